@@ -331,6 +331,10 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('outage/'), integration('outage-')],
   ),
+  subject(
+    [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
+    [lab('together/together-guards.')],
+  ),
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [

@@ -44,6 +44,7 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     primaries: (services ?? []).flatMap(({ service = '', primarySinceMs }) =>
       primarySinceMs === undefined ? [] : { name: service, since: Number(primarySinceMs) },
     ),
+    refused: converger.inForce().kept?.refused ?? [],
     draining: converger.draining(),
   };
 }

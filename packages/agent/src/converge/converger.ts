@@ -82,7 +82,7 @@ export interface Converger {
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */
-  inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped'> &
+  inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped' | 'kept'> &
     Partial<Pick<ConvergeState, 'pools' | 'isLost'>>;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;

@@ -20,6 +20,7 @@ import { convergePaths } from './context/paths.js';
 import { Progress } from './context/progress.js';
 import type { Converger } from './converger.js';
 import { Drains } from './drain/drains.js';
+import { isStandby } from './drain/standby.js';
 import { DriftRecord } from './drift/drift-record.js';
 import { DriftRepair } from './drift/drift-repair.js';
 import { DriftWatch } from './drift/drift-watch.js';
@@ -69,7 +70,10 @@ export function createConverger(options: ConvergerOptions): Converger {
   const rendering = new HostRendering({ ...base, addresses });
   const inForce = new RenderedInForce(host, rendering, logger);
   const drift = new DriftRecord({ ...base, intervalMs: options.driftIntervalMs ?? 10_000 });
-  const drains = new Drains(() => listener.reportChanged());
+  const drains = new Drains(
+    reportChanged,
+    () => host.state.current.kept?.refused.filter((name) => isStandby(name, facts())) ?? [],
+  );
   const progress = new Progress({ ...base, clock: host.clock });
   const tasks = new NodeTasks({ ...base, controller: options.tasks, stopping: stop.stopping });
   const ahead = new FetchAhead({
@@ -87,6 +91,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const loop: ConvergeLoop = new ConvergeLoop({
     ...base,
     attempts,
+    followers: attempts.followers,
     supply: supply.services,
     changedFacts: new ChangedFacts(parts),
     afterAttempt: (outcome, offered, postponed) =>

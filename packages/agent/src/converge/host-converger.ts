@@ -77,6 +77,7 @@ export class HostConverger implements Converger {
     const left = await loop.open();
     drains.ask(state.current.drained);
     drains.stop(state.current.stopped ?? []);
+    drains.updateStandby();
     for (const service of left?.draining() ?? []) drains.begin(service);
     const leaving = new Set(left?.removing().map((service) => service.name));
     for (const service of state.current.services) {
@@ -208,6 +209,7 @@ export class HostConverger implements Converger {
   }
 
   factsChanged(): void {
+    this.#parts.drains.updateStandby();
     this.#parts.loop.factsChanged();
   }
 }

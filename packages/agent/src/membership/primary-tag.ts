@@ -10,7 +10,7 @@ export interface PrimaryClaim {
 const mostClaims = 12;
 
 /** Of the same length for all names. */
-const keyOf = (service: string): string => sha256(service).slice(0, 7);
+export const keyOf = (service: string): string => sha256(service).slice(0, 7);
 
 /** The tag `pri`: for each claim, a digest of the service's name and the time in seconds. None without claims. */
 export function primaryTag(claims: readonly PrimaryClaim[]): Readonly<Record<string, string>> {

@@ -8,6 +8,7 @@ import {
   withServices,
 } from '@shoal/common';
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
+import { refusedTag } from './refused-tag.js';
 
 /** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
 export type Farewell = { readonly next: string } | { readonly removed: '1' };
@@ -29,6 +30,8 @@ export interface NodeFacts {
   readonly draining?: readonly string[];
   /** Default: none. */
   readonly primaries?: readonly PrimaryClaim[];
+  /** Services that run a refused version. Default: none. */
+  readonly refused?: readonly string[];
   readonly farewell?: Farewell | undefined;
 }
 
@@ -39,7 +42,7 @@ type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
- * `drain` as `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
+ * `ref` (see `refusedTag`), `drain` as `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
  */
@@ -54,6 +57,7 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     lease: leaseTag(facts.lease.state, facts.lease.leftMs),
     rev: String(facts.revision),
     ...primaryTag(facts.primaries ?? []),
+    ...refusedTag(facts.refused ?? []),
     ...facts.farewell,
   };
   const services = facts.services.map(({ name, health }) => ({

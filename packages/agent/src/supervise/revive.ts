@@ -39,9 +39,20 @@ export async function reviveUnit(
 ): Promise<boolean> {
   const { active } = await showActivity(run, unit);
   if (!states.some((state) => state === active)) return false;
-  const { lines } = await run(['systemctl', 'show', '--property', properties.join(), '--', unit], limit);
-  if (!isAbandoned(Object.fromEntries(lines.map((line) => line.split('=')))) || !isAllowed()) return false;
+  if (!isAbandoned(await historyOf(run, unit)) || !isAllowed()) return false;
   // The start limit also refuses starts on request.
   await run(['systemctl', 'reset-failed', '--', unit], limit);
   return (await run(['systemctl', 'start', '--no-block', '--', unit], limit)).code === 0;
+}
+
+/** Whether a unit is down, or going down, without having crashed. Rejects if systemd can't be queried. */
+export async function wasStoppedByHand(run: RunCommand, unit: string): Promise<boolean> {
+  const { found, active } = await showActivity(run, unit);
+  const isDown = found && ['inactive', 'failed', 'deactivating'].includes(active);
+  return isDown && !isAbandoned(await historyOf(run, unit));
+}
+
+async function historyOf(run: RunCommand, unit: string): Promise<UnitHistory> {
+  const { lines } = await run(['systemctl', 'show', '--property', properties.join(), '--', unit], limit);
+  return Object.fromEntries(lines.map((line) => line.split('=')));
 }

@@ -66,7 +66,7 @@ export function nodeFailureWords({
   }[onFailure];
   const lasting = tasks.find(({ preventsUndo }) => preventsUndo);
   if (lasting === undefined) return usual;
-  return `${usual}. Once ${lasting.task} has run, it stays out of the pool instead, and the rollout stops`;
+  return `${usual}. Once ${lasting.task} has run, it keeps the new version instead, drained while others serve, and the rollout stops`;
 }
 
 /**

@@ -125,6 +125,8 @@ function withReportedDrains({ local, reports }: Situation): Merged {
     const stopped = report.services.flatMap(({ service, process, stopped }) =>
       stopped || process === 'stopped' ? service : [],
     );
+    // So does a refused version.
+    if (report.failed?.failure.undone === false) stopped.push(report.failed.failure.service);
     const services = (report.draining ?? []).filter(
       (name) => asked.includes(name) || !stopped.includes(name),
     );

@@ -99,7 +99,7 @@ t.test(
   async (t) => {
     t.match(await apply(spec('v1')), /^0:/);
     await controller.write('/root/next.yaml', await spec('v2'));
-    t.match(await said('plan', '/root/next.yaml'), /the task migrate runs once.*it stays out of the pool/s);
+    t.match(await said('plan', '/root/next.yaml'), /the task migrate runs once.*it keeps the new version/s);
     t.match(await apply(spec('v2', 'sleep 3', {}, together)), /^0:.*waiting: migrate is running on web/s);
     t.match(await apply(spec('v2', 'sleep 1', {}, together)), /^0:/);
     t.match(await said('revision', 'restore', '1'), /^0:/);
@@ -164,7 +164,7 @@ t.test('under load', async (t) => {
   await t.test('after the task, a failed node stays out of the pool until a person decides', async (t) => {
     const text = await apply(spec('broken1'));
     t.comment(text, await said('status'));
-    t.match(text, /^7:.*web stays stopped on this node/s);
+    t.match(text, /^7:.*web keeps the new version on this node/s);
     t.strictSame(await versions(), ['down', 'v1']);
     t.match(await said('rollout', 'abort'), 'the old version may not work after it');
     t.match(await apply(spec('v5', 'false')), /^7:/);

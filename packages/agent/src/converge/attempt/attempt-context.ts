@@ -10,6 +10,7 @@ import type { TemplateFacts } from '../model/facts.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
+import type { Followers } from './followers.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
 
@@ -21,7 +22,9 @@ export interface AttemptContext {
   readonly signals: AttemptSignals;
   readonly progress: AttemptProgress;
   /** Ignores a service while it changes; the gate reports its health instead. */
-  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch'>;
+  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch' | 'replace'>;
+  /** Undefined while a service only follows the members, beside the loop's own work. */
+  readonly followers: Followers | undefined;
   readonly drains: Drains;
   readonly tasks: NodeTasks;
   readonly ahead: Pick<FetchAhead, 'finish'>;

@@ -3,24 +3,24 @@ import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
+import type { StepContext } from '../context/step-handler.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
-import { type ConvergeState, isInForce, isStopped } from '../model/state.js';
+import { isInForce, isStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { taskStep } from '../model/task-names.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
-import { notifyingFiles } from '../steps/service-action.js';
+import { notifyingFiles, wantedOf } from '../steps/service-action.js';
 import { recordClaims } from '../written/claims.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitProxy } from './await-proxy.js';
-import { disturbs } from './disturbs.js';
+import type { Followers } from './followers.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
-import { getReady } from './get-ready.js';
 import type { HeldRendering } from './held-rendering.js';
 import { Judgments } from './judgments.js';
 import { serviceInForce } from './new-state.js';
@@ -34,6 +34,7 @@ import { runBeforeRollout } from './run-task.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
 import { type StepParts, stepContext } from './step-context.js';
+import { staysDown } from './stopped-by-hand.js';
 
 /**
  * Applies the rendered services to the host: first the preflight of all, then the steps and gate of each
@@ -43,6 +44,7 @@ import { type StepParts, stepContext } from './step-context.js';
 export async function runAttempt(
   held: HeldRendering,
   attempt: AttemptContext,
+  followers: Followers,
 ): Promise<ServiceEvidence__Output[]> {
   const { journal, host, progress } = attempt;
   const { begin } = journal;
@@ -50,7 +52,8 @@ export async function runAttempt(
   const removed = servicesToRemove(held.current.services, before, host.supervisor.kind);
   const services = servicesToApply(held.current.services, begin, before);
   const judgments = new Judgments(host.clock);
-  const meanwhile = (changing: string) => followMembers(changing, held, attempt);
+  // In side attempts, the failure of one service neither holds up nor undoes the others.
+  if (begin.purpose === 'facts' && services.length > 1) followers.factsChanged();
 
   progress.enter('converging');
   if (begin.purpose === 'manifest') {
@@ -63,73 +66,84 @@ export async function runAttempt(
     for (const service of services) await checkPorts(service, services, attempt);
   }
   for (const service of services) {
-    await runPreflight(stepsToApply(service, begin, before), attempt, judgments);
+    await followers.within(service.name, 'locked', () =>
+      runPreflight(stepsToApply(held.latest(service), begin, host.state.current), attempt, judgments),
+    );
   }
   if (begin.purpose === 'manifest' && journal.begun().length === 0) {
     for (const service of services) await reportReplaced(service, attempt);
   }
   // A container that replaces a unit gets its image while the unit still serves.
   for (const service of services.filter(({ name }) => removed.some((old) => old.name === name))) {
-    const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
+    await followers.enter(service.name, 'changing');
+    const change = new ServiceChange(service, attempt, begin.purpose);
     for (const step of service.steps.filter((one) => isPreparation(one, service))) {
       throwIfStopped(attempt.signals);
+      const { digest } = change.service;
       await runStep(step, change, judgments);
+      if (change.service.digest !== digest) await runStep(step, change, judgments);
     }
     if (begin.purpose === 'manifest') await noteOldAnswers(service, attempt);
   }
   for (const service of removed) {
     const isReplaced = held.current.services.some(({ name }) => name === service.name);
-    await removeService(service, attempt, meanwhile, isReplaced);
+    await removeService(service, attempt, isReplaced);
   }
   const evidence: ServiceEvidence__Output[] = [];
   for (const planned of services) {
+    await followers.enter(planned.name, 'changing');
     const service = held.latest(planned);
-    const change = new ServiceChange(service, attempt, begin.purpose, meanwhile);
+    const change = new ServiceChange(service, attempt, begin.purpose);
     change.followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
-    await runService(change, before, judgments).finally(() => change.close());
-    if (journal.hasBegun(service.name)) evidence.push(change.seen());
-    held.settled(service.name);
+    await change.recallRefusal();
+    await runService(change, judgments).finally(() => change.close());
+    if (journal.hasBegun(service.name) || change.wasRefused) evidence.push(change.seen());
+    if (planned === services.at(-1)) break;
+    await followers.enter(service.name, 'changed');
     // A later service may need this one, through a load balancer on this node.
-    if (planned !== services.at(-1)) attempt.watcher.introduce(serviceInForce(service));
+    attempt.watcher.introduce(serviceInForce(service));
   }
   return evidence;
 }
 
 /**
- * Updates services that depend on the members while another service is being changed: a load balancer on this
- * node has to learn that the service is drained. A service that fails its own check stays as it is; the
- * rendering after the attempt reports why.
+ * Updates a service to changed facts. If it rejects its files, it stays as it is, and that error is returned. Throws like
+ * `runAttempt`.
  */
-async function followMembers(changing: string, held: HeldRendering, attempt: AttemptContext): Promise<void> {
-  if (held.current.services.every(({ name }) => name === changing)) return;
-  const before = attempt.host.state.current;
-  const fresh = await held.renderAgain();
-  if (fresh === undefined) return;
+export async function followService(
+  service: RenderedService,
+  attempt: AttemptContext,
+): Promise<StepFailed | undefined> {
   const judgments = new Judgments(attempt.host.clock);
-  for (const service of held.followers(fresh, changing, before)) {
-    if (await needsDrain(service, attempt)) continue;
-    try {
-      await runPreflight(withoutSupplied(service), attempt, judgments);
-    } catch (thrown) {
-      if (thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
-      continue;
-    }
-    await runService(new ServiceChange(service, attempt, 'facts'), before, judgments);
-    held.follow(fresh, service);
+  try {
+    await runPreflight(withoutSupplied(service), attempt, judgments);
+  } catch (thrown) {
+    if (thrown instanceof StepFailed) return thrown;
+    throw thrown;
+  }
+  await runService(new ServiceChange(service, attempt, 'facts'), judgments);
+  return undefined;
+}
+
+/** The same for some steps, which the service's process doesn't notice. */
+export async function followSteps(
+  steps: readonly RenderedStep[],
+  service: RenderedService,
+  attempt: AttemptContext,
+): Promise<void> {
+  for (const step of steps) {
+    const context = stepContext(service, step.id, attempt);
+    if ((await checkStep(step, context)).holds) continue;
+    await beginStep(step, context, attempt);
+    attempt.progress.event(service.name, step.id, 'done', await applyStep(step, context));
   }
 }
 
-/** Whether updating the service to the current members would drain it. That waits until the attempt has ended. */
-async function needsDrain(service: RenderedService, { host }: AttemptContext): Promise<boolean> {
-  const { name, process, drain } = service;
-  if (drain === undefined) return false;
-  return disturbs({ name, process, drain, files: notifyingFiles(service) }, undefined, host);
-}
-
-async function runService(change: ServiceChange, before: ConvergeState, judgments: Judgments): Promise<void> {
+async function runService(change: ServiceChange, judgments: Judgments): Promise<void> {
   const { service, attempt } = change;
-  const { journal, signals } = attempt;
-  const { steps } = stepsToApply(service, journal.begin, before);
+  const { journal, host, signals, followers } = attempt;
+  const before = host.state.current;
+  const { steps } = followers ? stepsToApply(service, journal.begin, before) : withoutSupplied(service);
   const failAt = (step: string) => (thrown: unknown) =>
     Promise.reject(failed(service, step, thrown, attempt));
   for (const step of steps) {
@@ -138,6 +152,8 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
       if (step.type === 'file') throw thrown;
       change.tolerate(step.id, thrown);
     });
+    if (change.service !== service) return runService(change, judgments);
+    followers?.passed(service.name, step);
     if (change.purpose === 'manifest') await awaitProxy(step, service, attempt).catch(failAt(step.id));
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
     if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
@@ -147,10 +163,10 @@ async function runService(change: ServiceChange, before: ConvergeState, judgment
     await retireUnits(service, attempt).catch(failAt('remove'));
   }
   const changed = steps.filter(({ id }) => journal.hasBegun(service.name, id));
-  const isChanged = journal.hasBegun(service.name) || !isInForce(service, before);
+  const isChanged = journal.hasBegun(service.name) || !isInForce(service, before) || change.wasRefused;
   // Such files can't harm the process. If it is unhealthy, its gate would hold up all changes of members on this node.
   const isUnnoticed = change.purpose === 'facts' && changed.length > 0 && changed.every(isQuietFile);
-  if (isChanged && isStopped(service.name, before))
+  if (isChanged && (change.isLeftDown || isStopped(service.name, before)))
     attempt.progress.event(service.name, 'health', 'output', 'not checked, because it is stopped');
   // A rescued service may only be healthy once its peers have their certificates.
   else if (isChanged && !isUnnoticed && !change.isRescue)
@@ -197,13 +213,13 @@ async function runPreflight(
   const context = stepContext(service, 'preflight', attempt);
   const refused = (step: string, line: string) => attempt.progress.event(service.name, step, 'output', line);
   try {
-    judgments.good(service.name, await preflight('staged', { ...context, refused }, context));
+    judgments.good(service, await preflight('staged', { ...context, refused }, context));
   } catch (thrown) {
     throw failed(service, 'preflight', thrown, attempt);
   }
 }
 
-/** Checks, applies and verifies a step. The journal records it if it changes anything. */
+/** Checks, applies and verifies a step. Applies nothing if `change.service` gets other members while it waits. */
 async function runStep(step: RenderedStep, change: ServiceChange, judgments: Judgments): Promise<void> {
   const { service, attempt, purpose } = change;
   const { journal, host, signals, progress, watcher } = attempt;
@@ -211,24 +227,18 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
   try {
     await recordClaims(service.name, [step], host);
     const before = await checkStep(step, context);
-    if (before.holds || isSkipped(step, purpose)) {
+    if (before.holds || isSkipped(step, purpose) || (await leavesDown(step, change, context))) {
       if (purpose === 'manifest') progress.event(service.name, step.id, 'unchanged', '');
       return;
     }
     await forgetIfDrifted(step, service.name, host.state);
-    if (!journal.hasBegun(service.name, step.id)) await getReady(step, change, context);
+    if (!journal.hasBegun(service.name, step.id)) await change.getReady(step, context);
     await change.before(step).catch((thrown: unknown) => change.tolerate(step.id, thrown));
+    if (change.refresh()) return;
     progress.event(service.name, step.id, 'started', before.difference);
-    if (!journal.hasBegun(service.name, step.id)) {
-      for (const text of await keepEdits(step, service.name, host))
-        progress.event(service.name, step.id, 'warning', text);
-      const undo = await prepareStep(step, context);
-      const { id, type, timeoutMs } = step;
-      const limit = timeoutMs === undefined ? {} : { timeoutMs };
-      await journal.append({ kind: 'begin', service: service.name, step: id, type, undo, ...limit });
-    }
+    await beginStep(step, context, attempt);
     if (step.type === 'service') watcher.changing(service.name);
-    const isJudged = judgments.isFresh(service.name, step.id, journal);
+    const isJudged = judgments.isFresh(service, step.id, journal);
     const signal = canEndHalfway(step)
       ? AbortSignal.any([context.signal, signals.superseded])
       : context.signal;
@@ -239,6 +249,33 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
     if (canEndHalfway(step) && signals.superseded.aborted) throw new Superseded();
     throw failed(service, step.id, thrown, attempt);
   }
+}
+
+/** Records how to undo a step, once. */
+async function beginStep(
+  step: RenderedStep,
+  context: StepContext,
+  { journal, host, progress }: StepParts,
+): Promise<void> {
+  const service = context.service.name;
+  const { id, type, timeoutMs } = step;
+  if (journal.hasBegun(service, id)) return;
+  for (const text of await keepEdits(step, service, host)) progress.event(service, id, 'warning', text);
+  const undo = await prepareStep(step, context);
+  const limit = timeoutMs === undefined ? {} : { timeoutMs };
+  await journal.append({ kind: 'begin', service, step: id, type, undo, ...limit });
+}
+
+/** Whether to skip a step, because it would start what somebody has stopped on the host. */
+async function leavesDown(step: RenderedStep, change: ServiceChange, context: StepContext): Promise<boolean> {
+  const { service, purpose, attempt } = change;
+  const { name, process } = service;
+  if (step.type === 'unit') return staysDown(name, step.unit, purpose, attempt);
+  if (step.type !== 'service' || !(await staysDown(name, process.unit, purpose, attempt))) return false;
+  change.isLeftDown = true;
+  // It reads these files when it is started.
+  await context.saveApplied(wantedOf(process, notifyingFiles(service), context.supervisor.kind));
+  return true;
 }
 
 /**
@@ -278,7 +315,7 @@ async function verify(step: RenderedStep, service: RenderedService, attempt: Ste
 
 async function gate(change: ServiceChange): Promise<void> {
   const { service, attempt } = change;
-  attempt.progress.enter('gating');
+  if (attempt.followers) attempt.progress.enter('gating');
   attempt.watcher.changing(service.name);
   let step = 'health';
   try {
@@ -288,7 +325,7 @@ async function gate(change: ServiceChange): Promise<void> {
   } catch (thrown) {
     throw failed(service, step, thrown, attempt);
   }
-  attempt.progress.enter('converging');
+  if (attempt.followers) attempt.progress.enter('converging');
 }
 
 /** If the agent itself ended the command, the step hasn't failed. */

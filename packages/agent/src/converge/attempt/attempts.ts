@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import { type Logger, redactTexts } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { SecretStore } from '../../trust/secrets/secret-store.js';
@@ -12,11 +13,11 @@ import type { Drains } from '../drain/drains.js';
 import { TriedTimes } from '../gate/tried-times.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
+import type { RenderedService } from '../model/rendered.js';
 import { type Failure, isInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
-import type { HostRendering } from '../render/host-rendering.js';
+import type { HostRendering, Rendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
-import { handlerOf } from '../steps/index.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { forgetMissingClaims, recordClaims } from '../written/claims.js';
@@ -24,14 +25,19 @@ import { withoutDigests, withWritten } from '../written/written-files.js';
 import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import { AttemptProgress } from './attempt-progress.js';
+import { cleanUpAfter } from './clean-up.js';
+import { Followers } from './followers.js';
 import { HeldRendering } from './held-rendering.js';
 import { type AttemptBegin, confidentialServices, Journal } from './journal.js';
-import { decideKeptOut, keepOutAfterFailure, withKeptOut } from './keep-out.js';
+import { keepMigrated } from './keep-migrated.js';
+import { keepOutAgain, releaseKeptOut } from './kept-out.js';
+import { limitRollback, mixManifests, runningMix, withKept } from './kept-version.js';
 import { newState } from './new-state.js';
 import { ObservedChanges } from './observed-changes.js';
 import { waitForOrphan } from './orphan.js';
 import { rediscoverServices } from './rediscover.js';
 import { isLater } from './selection.js';
+import { runSideAttempt } from './side-attempt.js';
 import { undoAttempt } from './undo.js';
 
 /** The parts of the converger that attempts use. */
@@ -64,16 +70,28 @@ const mostResumes = 5;
  * manifest is requested.
  */
 export class Attempts {
+  readonly followers: Followers;
   readonly #options: AttemptsOptions;
   readonly #tried = new TriedTimes();
 
   constructor(options: AttemptsOptions) {
     this.#options = options;
+    this.followers = new Followers({ ...options, sideAttempt: (...given) => this.#sideAttempt(...given) });
   }
 
   async begin(given: Omit<AttemptBegin, 'id'>, superseded: AbortSignal): Promise<Outcome> {
-    const { progress, ended, supply } = this.#options;
-    const begin = { ...given, id: randomUUID(), at: this.#options.host.clock.now() };
+    const { progress, ended, supply, host } = this.#options;
+    const limited = limitRollback(given, host.state.current);
+    if (limited && host.state.current.manifest === null) {
+      await host.state.remember({ failed: limited.failed });
+      return { kind: 'failed', failure: limited.failed.failure };
+    }
+    const begin = {
+      ...given,
+      ...(limited && { later: limited.later }),
+      id: randomUUID(),
+      at: host.clock.now(),
+    };
     progress.enter('converging', begin.hash);
     const outcome = await this.#begin(begin, superseded);
     ended(begin.purpose, outcome);
@@ -100,8 +118,7 @@ export class Attempts {
     try {
       // Resuming an attempt also needs the values of its secrets.
       await secrets.save();
-      const services = confidentialServices(begin.manifest, host.state.current.services);
-      journal = await Journal.create(host.paths.attempt, begin, { discretion: secrets, services });
+      journal = await this.#createJournal(host.paths.attempt, begin);
     } catch (thrown) {
       const { failure } = StepFailed.of('', 'begin', thrown);
       return this.#endFailed(begin, { ...failure, undone: true, untouched: true });
@@ -109,9 +126,35 @@ export class Attempts {
     return this.#run(journal, superseded);
   }
 
+  #createJournal(directory: string, begin: AttemptBegin): Promise<Journal> {
+    const { secrets, host } = this.#options;
+    const services = confidentialServices(begin.manifest, host.state.current.services);
+    return Journal.create(directory, begin, { discretion: secrets, services });
+  }
+
+  async #sideAttempt(service: RenderedService, all: Rendering, superseded: AbortSignal): Promise<Outcome> {
+    const { host, watcher, supply, ended, stop, logger } = this.#options;
+    const { manifest, running } = host.state.current;
+    if (manifest === null || running === null || stop.stopping.aborted) return { kind: 'interrupted' };
+    const begin = { purpose: 'facts', ...running, manifest, id: randomUUID(), at: host.clock.now() } as const;
+    const journal = await this.#createJournal(join(host.paths.sideAttempts, service.name), begin);
+    const attempt = {
+      ...this.#contextOf(journal, superseded),
+      followers: undefined,
+      tried: new TriedTimes(),
+    };
+    const outcome = await runSideAttempt(service, all, attempt, logger);
+    const inForce = host.state.current.services.find(({ name }) => name === service.name);
+    if (inForce !== undefined) await watcher.replace(inForce);
+    ended('facts', outcome);
+    supply.applied([service], 'facts', outcome);
+    return outcome;
+  }
+
   async #resume(journal: Journal, superseded: AbortSignal): Promise<Outcome> {
     const { host, stop } = this.#options;
-    await waitForOrphan(journal.lastCommand(), host.clock, stop.stopping);
+    this.followers.attach(this.#contextOf(journal, superseded));
+    for (const command of journal.commands()) await waitForOrphan(command, host.clock, stop.stopping);
     if (stop.stopping.aborted) return interrupted(journal);
     if (journal.failure() === undefined && journal.timesResumed() >= mostResumes) {
       return this.#rollBack(journal, interruptedTooOften(journal));
@@ -140,15 +183,23 @@ export class Attempts {
     const { journal, host, tried } = attempt;
     const { begin } = journal;
     await this.#recallWritten();
-    await decideKeptOut(attempt);
-    const held = await HeldRendering.create(begin.manifest, rendering);
+    await releaseKeptOut(attempt);
+    const { manifest: present } = host.state.current;
+    const limited = begin.later && limitRollback(begin, host.state.current);
+    const manifest =
+      limited && present ? mixManifests(present, begin.manifest, limited.later) : begin.manifest;
+    const held = await HeldRendering.create(manifest, rendering);
     await rediscoverServices(held.current.services, attempt);
     supply.applying(held.current.services);
-    const evidence = redactTexts(await runAttempt(held, attempt), this.#options.secrets.redactor);
+    this.followers.attach(attempt, held);
+    const evidence = redactTexts(await runAttempt(held, attempt, this.followers), attempt.redactor());
+    const error = await this.followers.detach();
+    if (error !== undefined) throw error;
     const before = host.state.current;
     const applied = held.current.services.filter((service) => !isLater(service, begin));
     const written = withWritten(before.written ?? {}, applied, attempt.redactor());
-    const state = { ...newState(begin, held.current, before), written };
+    const kept = limited && { ...runningMix(manifest), kept: limited.kept, failed: limited.failed };
+    const state = { ...newState(begin, held.current, before), written, ...kept };
     await host.state.update(begin.purpose === 'manifest' ? { ...state, evidence } : state);
     tried.succeeded(host.clock.now(), begin.revision < (before.running?.revision ?? 0));
     inForce.set(held.current.services);
@@ -171,11 +222,13 @@ export class Attempts {
     const attempt = this.#contextOf(journal, neverSuperseded);
     const { host, signals, progress, tried } = attempt;
     if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
-    const keptOut = await keepOutAfterFailure(attempt);
+    if (this.followers.rendering === undefined) this.followers.attach(attempt);
+    await keepMigrated(failure, attempt, this.#options.rendering);
+    await keepOutAgain(attempt);
     const rolledBack = await undoAttempt(failure, attempt);
-    const undone = withKeptOut(rolledBack, journal.begin.purpose === 'manifest' ? keptOut : []);
-    const untouched = undone.undone && journal.begun().length === 0 && journal.removing().length === 0;
-    const reported = untouched ? { ...undone, untouched } : undone;
+    await this.followers.detach();
+    const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
+    const reported = untouched ? { ...rolledBack, untouched } : rolledBack;
     if (signals.ending.aborted) return interrupted(journal);
     tried.failed(host.clock.now());
     await forgetMissingClaims(host, false);
@@ -184,12 +237,14 @@ export class Attempts {
     return outcome;
   }
 
-  async #endFailed(begin: AttemptBegin, failure: Failure): Promise<Outcome> {
+  async #endFailed(begin: AttemptBegin, cause: Failure): Promise<Outcome> {
     const { host, logger } = this.#options;
     const { id, hash, revision, attempt = 0, purpose } = begin;
+    const { kept } = host.state.current;
+    const isPostponed = purpose === 'manifest' && cause.passing === true && cause.undone;
+    const failure = kept && purpose === 'manifest' && !isPostponed ? withKept(cause, kept) : cause;
     // An abandoned attempt isn't a failure. Only a failed rollback has to be remembered.
     const isSuperseded = failure.superseded === true && failure.undone;
-    const isPostponed = purpose === 'manifest' && failure.passing === true && failure.undone;
     const isRemembered = purpose === 'manifest' && !isSuperseded && !isPostponed;
     const failed = isRemembered ? { failed: { hash, revision, attempt, failure } } : {};
     const error = await host.state.remember({ ...failed, endedAttempt: id });
@@ -206,6 +261,7 @@ export class Attempts {
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, journal.begin),
       watcher,
+      followers: this.followers,
       drains,
       tasks,
       ahead,
@@ -216,19 +272,6 @@ export class Attempts {
       redactor: () => this.#options.secrets.redactor,
       facts,
     };
-  }
-}
-
-/**
- * Deletes the files of an attempt whose outcome is in the state. Errors are only logged: the outcome is
- * unaffected, and the next start tries again.
- */
-export async function cleanUpAfter(journal: Journal, logger: Logger): Promise<void> {
-  try {
-    for (const begun of journal.begun()) await handlerOf(begun.type).forget?.(begun.undo);
-    await journal.end();
-  } catch (thrown) {
-    logger.warn({ err: thrown }, 'removing the files of a finished attempt failed');
   }
 }
 

@@ -46,10 +46,11 @@ async function obstacleNow(
   const { purpose, gate, manifest } = journal.begin;
   const { node, members } = facts();
   const definition = manifest.services.find(({ name }) => name === service);
+  const isRefused = host.state.current.kept?.refused.includes(service) === true;
   const obstacle = disruptionObstacle({
     ...disruptionOf({ service, node: node.name, members, definition }, 'drained'),
     own: { node: node.name, state: drains.has(service) ? 'drained' : 'serving' },
-    allowsDowntime: purpose === 'manifest' && gate?.keepsAvailable !== true,
+    allowsDowntime: purpose === 'manifest' && (gate?.keepsAvailable !== true || isRefused),
   });
   const inForce = host.state.current.services.find(({ name }) => name === service);
   // Its own tag doesn't follow its health during a change.

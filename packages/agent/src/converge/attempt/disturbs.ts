@@ -20,10 +20,18 @@ export interface FutureService {
 export async function disturbs(
   service: FutureService,
   step: RenderedStep | undefined,
+  host: Pick<HostAccess, 'state' | 'supervisor'>,
+): Promise<boolean> {
+  const known = host.state.current.services.find(({ name }) => name === service.name);
+  return known?.supervised === true && interrupts(service, step, host);
+}
+
+/** The same, also for a service that isn't in force yet. */
+export async function interrupts(
+  service: FutureService,
+  step: RenderedStep | undefined,
   { state, supervisor }: Pick<HostAccess, 'state' | 'supervisor'>,
 ): Promise<boolean> {
-  const known = state.current.services.find(({ name }) => name === service.name);
-  if (known === undefined || !known.supervised) return false;
   const status = await supervisor.status(service.process);
   if (status.state !== 'running') return false;
   if (service.drain.on === 'change' || (step !== undefined && mayRestart(step, service.process))) return true;

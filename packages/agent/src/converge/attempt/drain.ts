@@ -12,12 +12,6 @@ const step = 'drain';
 /** How often to check whether requests have stopped, in milliseconds. */
 const lookMs = 100;
 
-/** How often to call `Meanwhile`, in milliseconds. */
-export const meanwhileEveryMs: number = 1000;
-
-/** Runs regularly while the attempt waits for a service, whose name it receives. */
-export type Meanwhile = (service: string) => Promise<void>;
-
 type Draining = Pick<
   AttemptContext,
   'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts'
@@ -29,12 +23,7 @@ type Draining = Pick<
  * through the same wait, because the drain may be new or may be cancelled meanwhile. A service that no other
  * node serves isn't drained.
  */
-export async function drainService(
-  service: string,
-  drain: RenderedDrain,
-  attempt: Draining,
-  meanwhile?: Meanwhile,
-): Promise<void> {
+export async function drainService(service: string, drain: RenderedDrain, attempt: Draining): Promise<void> {
   const { journal, progress, drains } = attempt;
   if (!(await isServedElsewhere(service, drain, attempt))) {
     progress.event(service, step, 'output', 'no other node serves it, so it is changed without draining');
@@ -48,7 +37,7 @@ export async function drainService(
     : 'asked load balancers to send no new requests';
   const wait = `at least ${formatDuration(settleMs)}, until no request arrives for ${formatDuration(quietMs)}`;
   progress.event(service, step, 'started', `${request}; waiting ${wait}`);
-  progress.event(service, step, 'done', await waitForSilence(service, drain, attempt, meanwhile));
+  progress.event(service, step, 'done', await waitForSilence(service, drain, attempt));
 }
 
 /**
@@ -82,17 +71,11 @@ async function waitForSilence(
   service: string,
   drain: RenderedDrain,
   { host, signals, traffic }: Pick<AttemptContext, 'host' | 'signals' | 'traffic'>,
-  meanwhile: Meanwhile | undefined,
 ): Promise<string> {
   const { clock } = host;
   const begun = clock.elapsed();
-  let calledAt = Number.NEGATIVE_INFINITY;
   for (;;) {
     throwIfStopped(signals);
-    if (clock.elapsed() - calledAt >= meanwhileEveryMs) {
-      calledAt = clock.elapsed();
-      await meanwhile?.(service);
-    }
     const seen = traffic.lastSeen(service);
     const sinceRequestMs = seen === undefined ? undefined : clock.now() - seen;
     const sight = { elapsedMs: clock.elapsed() - begun, sinceRequestMs };
@@ -111,17 +94,11 @@ async function waitForSilence(
 export async function waitForReturn(
   { name, drain }: Pick<RenderedService, 'name' | 'drain'>,
   attempt: Draining,
-  meanwhile: Meanwhile | undefined,
 ): Promise<void> {
   if (!drain?.outerMs || attempt.drains.has(name)) return;
   const text = `waiting ${formatDuration(drain.outerMs)} for outer load balancers to use it again`;
   attempt.progress.event(name, step, 'output', text);
-  await waitForSilence(
-    name,
-    { ...drain, quietMs: 0, settleMs: drain.outerMs, timeoutMs: 0 },
-    attempt,
-    meanwhile,
-  );
+  await waitForSilence(name, { ...drain, quietMs: 0, settleMs: drain.outerMs, timeoutMs: 0 }, attempt);
 }
 
 /** Lets load balancers use the service again. Does nothing if this attempt isn't draining it. */
@@ -134,6 +111,7 @@ export async function undrainService(
   // Without this entry the next agent keeps the service drained until it is done, which is safe. A full disk
   // must not stop the rest.
   await journal.append({ kind: 'undrained', service }).catch(() => {});
+  const open = drains.has(service) ? 'stays drained while other instances serve' : 'accepts requests again';
   const stays = `stays drained ${isStopped(service, host.state.current) ? 'while it is stopped' : 'by an operator'}`;
-  progress.event(service, step, 'done', drains.isAsked(service) ? stays : 'accepts requests again');
+  progress.event(service, step, 'done', drains.isAsked(service) ? stays : open);
 }

@@ -4,7 +4,7 @@ import { digestOfFile, fileAt } from '../adopt/config-files.js';
 import type { HostAccess } from '../context/host-access.js';
 import { checksumOf } from '../files/checksum.js';
 import type { RenderedStep } from '../model/rendered.js';
-import type { ServiceInForce } from '../model/state.js';
+import { type ServiceInForce, setApplied } from '../model/state.js';
 import type { StateFile } from '../model/state-file.js';
 import type { Journal } from './journal.js';
 
@@ -23,7 +23,7 @@ export async function forgetIfDrifted(step: RenderedStep, service: string, state
   if (there === known.digest) return;
   if (step.type === 'file' && step.essential !== undefined && there === sha256(step.content)) return;
   const { [step.path]: _, ...files } = applied.files;
-  await state.update({ applied: { ...state.current.applied, [service]: { ...applied, files } } });
+  await state.update(setApplied(service, { ...applied, files }));
 }
 
 /**
@@ -59,7 +59,7 @@ async function forgetDriftedFiles(service: string, state: StateFile): Promise<vo
     if (file.carried && digestOfFile(await fileAt(path)) !== file.digest)
       files[path] = { ...file, digest: '' };
   }
-  await state.update({ applied: { ...state.current.applied, [service]: { ...applied, files } } });
+  await state.update(setApplied(service, { ...applied, files }));
 }
 
 /**
@@ -83,6 +83,6 @@ export async function forgetIfRestarted(
   const files = Object.fromEntries(
     Object.entries(applied.files).filter(([path]) => !replaced.includes(path)),
   );
-  await state.remember({ applied: { ...state.current.applied, [name]: { ...applied, files } } });
+  await state.remember(setApplied(name, { ...applied, files }));
   return true;
 }

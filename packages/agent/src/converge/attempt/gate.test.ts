@@ -39,12 +39,7 @@ function attempt(...statuses: readonly ProcessStatus[]): GateContext {
     host: host as HostAccess,
     progress: { event: () => undefined },
     signals: { stopping: never, ending: never, superseded: never, wakes: never },
-    watcher: {
-      changing: () => undefined,
-      gateSaw: () => undefined,
-      introduce: () => undefined,
-      watch: async () => undefined,
-    },
+    watcher: { gateSaw: () => undefined },
   };
 }
 

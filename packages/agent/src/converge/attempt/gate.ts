@@ -32,18 +32,18 @@ export interface GatedService {
 }
 
 /** What a gate needs of an attempt. */
-export type GateContext = Pick<AttemptContext, 'host' | 'signals' | 'watcher'> & {
+export type GateContext = Pick<AttemptContext, 'host' | 'signals'> & {
+  readonly watcher: Pick<AttemptContext['watcher'], 'gateSaw'>;
   readonly progress: Pick<AttemptContext['progress'], 'event'>;
 };
 
-/** What happens between the checks of a gate. Both may throw. */
+/** What happens between the checks of a gate. It may throw. */
 export interface BetweenChecks {
   /**
    * The service has been healthy since then, by `Clock.elapsed`. Takes up to `ms`. True: its traffic has proved it, so
    * one more good check is enough.
    */
   whileHealthy(since: number, ms: number): Promise<boolean>;
-  whileUnhealthy(): Promise<void>;
 }
 
 /**
@@ -97,7 +97,6 @@ export async function passGate(
         reported = { at: now, detail: result.detail };
         progress.event(service.name, 'health', 'output', `not healthy yet: ${result.detail}`);
       }
-      await between?.whileUnhealthy();
       await clock.sleep(Math.min(intervalMs, Math.max(leastIntervalMs, (now - begun) / 4)), signals.wakes);
     } else {
       const ms = Math.min(intervalMs, Math.ceil(healthySince + health.healthyForMs - now));

@@ -6,6 +6,7 @@ import {
   type Manifest,
   readIfExists,
   redactTexts,
+  SerialQueue,
   syncDirectory,
   type TrafficWindow,
 } from '@shoal/common';
@@ -32,8 +33,8 @@ export interface AttemptBegin {
   /** For a repair: what an operator wants of a service's process. */
   readonly asked?: { readonly service: string; readonly command: 'restart' | 'reload' };
   /**
-   * Services that keep their rendering because it isn't their turn to restart for changed members; absent:
-   * none.
+   * Services that keep their rendering because it isn't their turn to restart for changed members, or because
+   * a rollback must leave them alone; absent: none.
    */
   readonly later?: readonly string[];
   readonly hash: string;
@@ -101,7 +102,8 @@ export class Journal {
   readonly begin: AttemptBegin;
   readonly directory: string;
   readonly #file: FileHandle;
-  readonly #entries: Entry[];
+  readonly #writes = new SerialQueue();
+  #entries: Entry[];
   readonly #privacy: JournalPrivacy;
   /** A write failed, maybe in the middle of a line, so the next entry starts a new line. */
   #torn = false;
@@ -160,7 +162,11 @@ export class Journal {
     return journal;
   }
 
-  async append(given: Entry): Promise<void> {
+  append(entry: Entry): Promise<void> {
+    return this.#writes.run(() => this.#append(entry));
+  }
+
+  async #append(given: Entry): Promise<void> {
     const entry = redactedFailure(given, this.#privacy.discretion);
     const path = journalFiles(this.directory).entries;
     const text = `${this.#torn ? '\n' : ''}${lineOf(entry, this.#privacy)}\n`;
@@ -183,6 +189,22 @@ export class Journal {
 
   hasBegun(service: string, step?: string): boolean {
     return this.begun().some((entry) => entry.service === service && (step ?? entry.step) === entry.step);
+  }
+
+  /** Whether the service's process may have been started, reloaded or stopped. */
+  hasBegunProcess(service: string): boolean {
+    return this.begun().some((entry) => entry.service === service && entry.type === 'service');
+  }
+
+  /** Forgets the changes of these services, in memory only, so that they aren't undone. Returns their steps. */
+  release(services: readonly string[]): readonly BegunStep[] {
+    const steps = this.begun().filter(({ service }) => services.includes(service));
+    this.#entries = this.#entries.filter((entry) =>
+      entry.kind === 'removing'
+        ? !services.includes(entry.service.name)
+        : entry.kind !== 'begin' || !services.includes(entry.service),
+    );
+    return steps;
   }
 
   /** The commands that ran and have no undo command, as `service/step`: of one service, or (default) of all. */
@@ -245,8 +267,8 @@ export class Journal {
     return this.#entries.filter((entry) => entry.kind === 'resumed').length;
   }
 
-  lastCommand(): NotedCommand | undefined {
-    return this.#entries.findLast((entry) => entry.kind === 'command');
+  commands(): readonly NotedCommand[] {
+    return this.#entries.filter((entry) => entry.kind === 'command');
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { Clock } from '../../host/clock.js';
+import type { RenderedService } from '../model/rendered.js';
 import type { Journal } from './journal.js';
 
 /** How long the result of a preflight is valid, in milliseconds: others may change the host meanwhile. */
@@ -17,13 +18,13 @@ export class Judgments {
   }
 
   /** Records the ids of a service's steps whose files are valid now. */
-  good(service: string, steps: readonly string[]): void {
-    for (const step of steps) this.#judgedAt.set(`${service}/${step}`, this.#clock.now());
+  good({ digest }: RenderedService, steps: readonly string[]): void {
+    for (const step of steps) this.#judgedAt.set(`${digest}/${step}`, this.#clock.now());
   }
 
   /** Whether a started step can skip its validation. */
-  isFresh(service: string, step: string, journal: Journal): boolean {
-    const judgedAt = this.#judgedAt.get(`${service}/${step}`);
+  isFresh({ name: service, digest }: RenderedService, step: string, journal: Journal): boolean {
+    const judgedAt = this.#judgedAt.get(`${digest}/${step}`);
     if (judgedAt === undefined || this.#clock.now() - judgedAt > freshMs) return false;
     const isFirst = journal.begun().every((begun) => begun.service === service && begun.step === step);
     return isFirst && journal.removing().length === 0 && journal.timesResumed() === 0;

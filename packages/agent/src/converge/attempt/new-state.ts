@@ -4,7 +4,6 @@ import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptBegin } from './journal.js';
-import { stillKeptOut } from './keep-out.js';
 import { isLater } from './selection.js';
 
 /** What changes in the state when an attempt succeeds. `rendering`: what it applied. */
@@ -15,16 +14,18 @@ export function newState(
 ): Partial<Omit<ConvergeState, 'format'>> {
   const known = ({ name }: RenderedService) => before.services.find((old) => old.name === name);
   const stopped = before.stopped?.filter((name) => services.some((one) => one.name === name));
+  const keptOut = before.keptOut?.filter((name) => stopped?.includes(name));
   return {
     running: { hash: begin.hash, revision: begin.revision },
-    ...(begin.purpose === 'manifest' ? { failed: null } : {}),
+    ...(begin.purpose === 'manifest' ? { failed: null, kept: undefined } : {}),
     ...(before.isLost && { isLost: false }),
     manifest: begin.manifest,
     services: services.flatMap((service) =>
       isLater(service, begin) ? (known(service) ?? []) : serviceInForce(service),
     ),
     ...(stopped && { stopped }),
-    ...stillKeptOut(begin, before, stopped),
+    ...(keptOut && { keptOut }),
+    ...(keptOut?.length === 0 && !!before.keptOut?.length && { failed: null }),
     pools,
     ports,
     sizes,

@@ -16,7 +16,6 @@ import type { RenderedService } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { AttemptContext } from './attempt-context.js';
-import { type Meanwhile, meanwhileEveryMs } from './drain.js';
 import type { Evidence } from './evidence.js';
 import { healthOf, requireSameProcess } from './gate.js';
 import { serviceInForce } from './new-state.js';
@@ -120,12 +119,11 @@ export async function observe(
   service: RenderedService,
   attempt: Pick<
     AttemptContext,
-    'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'observed' | 'watcher'
+    'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'observed' | 'watcher' | 'followers'
   >,
   { isRestarted, usedSince, evidence, isRehearsed }: HealthyChange,
-  meanwhile: Meanwhile | undefined,
 ): Promise<Observed | undefined> {
-  const { journal, host, signals, progress, drains, observed, watcher } = attempt;
+  const { journal, host, signals, progress, drains, observed, watcher, followers } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
   const rules = gateRules(journal.begin.gate, isRestarted, name);
@@ -143,15 +141,14 @@ export async function observe(
   if (rules.adapts && !isRestarted && service.health !== null) evidence.collect(since);
   else evidence.close();
   let unhealthyChecks = 0;
-  let calledAt = Number.NEGATIVE_INFINITY;
+  const check = async () => {
+    await requireSameProcess(service, host, first);
+    // Its health check may name the digest of a file with the members.
+    return healthOf(followers?.latest(service) ?? service, host);
+  };
   for (;;) {
     throwIfStopped(signals);
-    if (clock.elapsed() - calledAt >= meanwhileEveryMs) {
-      calledAt = clock.elapsed();
-      await meanwhile?.(name);
-    }
-    await requireSameProcess(service, host, first);
-    const health = await healthOf(service, host);
+    const health = await (followers?.within(name, 'locked', check) ?? check());
     unhealthyChecks = health.healthy ? 0 : unhealthyChecks + 1;
     if (unhealthyChecks > 1) throw new StepError(`no longer healthy: ${health.detail}`);
     const judgment = judgeSince(since, name, before, attempt, rules);

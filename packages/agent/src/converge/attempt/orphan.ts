@@ -8,11 +8,10 @@ import type { NotedCommand } from './journal.js';
  * run at the same time. Resolves early if the agent is stopping.
  */
 export async function waitForOrphan(
-  command: NotedCommand | undefined,
+  command: NotedCommand,
   clock: Clock,
   stopping: AbortSignal,
 ): Promise<void> {
-  if (command === undefined) return;
   while (isAlive(command) && !stopping.aborted) {
     const left = command.deadline - clock.now();
     if (left <= 0) killGroup(command.pid, 'SIGKILL');

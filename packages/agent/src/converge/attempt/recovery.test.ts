@@ -261,6 +261,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     secrets: openly,
     logger: createLogger({ name: 'test', level: 'silent' }),
     factsDelayMs: 500,
+    followers: { during: (task) => task(), factsChanged: () => {} },
     supply: { hasExpired: () => false },
     attempts: {
       begin: async () => {

@@ -1,11 +1,11 @@
 import { changeUnit, showUnit } from '../../supervise/systemctl.js';
 import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
-import type { ServiceInForce } from '../model/state.js';
+import { type ServiceInForce, setApplied } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
-import { drainService, type Meanwhile } from './drain.js';
+import { drainService } from './drain.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { type StepParts, undoContext } from './step-context.js';
 
@@ -21,15 +21,17 @@ const step = 'remove';
 export async function removeService(
   service: ServiceInForce,
   attempt: AttemptContext,
-  meanwhile: Meanwhile,
   isReplaced: boolean,
 ): Promise<void> {
-  const { journal, host, signals, progress, watcher } = attempt;
+  const { journal, host, signals, progress, watcher, followers } = attempt;
   const { state, supervisor } = host;
   const { name, process, supervised, units } = service;
   throwIfStopped(signals);
   try {
-    if (!process.adopted) await drainFor(service, attempt, meanwhile);
+    // Its steps could make it join its peers again.
+    if (service.drain?.handOver !== undefined) await followers?.enter(name, 'locked');
+    if (!process.adopted) await drainFor(service, attempt);
+    await followers?.enter(name, 'locked');
     const text = process.adopted
       ? `releasing ${process.unit}`
       : `stopping ${process.unit ?? name}, which this node no longer needs`;
@@ -42,8 +44,7 @@ export async function removeService(
     for (const unit of units) await disableUnit(name, unit, attempt);
     for (const warning of isReplaced ? [] : await keepEditsOfRemoved(name, host, attempt.redactor()))
       progress.event(name, step, 'warning', warning);
-    const { [name]: _, ...applied } = state.current.applied;
-    await state.update({ applied });
+    await state.update(setApplied(name, undefined));
     progress.event(
       name,
       step,
@@ -61,18 +62,14 @@ export async function removeService(
 }
 
 /** Drains the service first if other nodes serve it, so that no requests are lost. */
-async function drainFor(
-  service: ServiceInForce,
-  attempt: AttemptContext,
-  meanwhile: Meanwhile,
-): Promise<void> {
+async function drainFor(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
   await handOverGuards(service, undefined, 'removal', attempt);
   const { drain } = service;
   if (drain === undefined) return;
   const future = { ...service, drain: { ...drain, on: 'change' as const } };
   if (!(await disturbs(future, undefined, attempt.host))) return;
   await handOver(service.name, drain, 'removal', attempt);
-  await drainService(service.name, drain, attempt, meanwhile);
+  await drainService(service.name, drain, attempt);
 }
 
 /** Journaled like a unit step, so that a rollback restores it. */

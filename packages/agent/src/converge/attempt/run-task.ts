@@ -62,7 +62,6 @@ async function claim(run: RunName, version: string, change: ServiceChange): Prom
     if (answer.text !== shown)
       progress.event(run.service, taskStep(run.task), 'started', `waiting: ${answer.text}`);
     shown = answer.text;
-    await change.letOthersFollow();
     await host.clock.sleep(claimEveryMs, signals.wakes);
   }
 }
@@ -75,7 +74,6 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
   let run = await tasks.look(name);
   while (run?.result === 'running') {
     if (signals.stopping.aborted) throw new Interrupted();
-    if (!signals.superseded.aborted) await change.letOthersFollow();
     await host.clock.sleep(lookEveryMs, signals.stopping);
     run = await tasks.look(name);
   }

@@ -3,7 +3,7 @@ import type { RenderedService } from '../model/rendered.js';
 import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
 
-/** Whether the service keeps its present rendering because it has to wait for its turn. */
+/** Whether the service keeps its present rendering. */
 export function isLater({ name }: RenderedService, { later = [] }: AttemptBegin): boolean {
   return later.includes(name);
 }
@@ -14,7 +14,7 @@ export function servicesToApply(
   begin: AttemptBegin,
   state: ConvergeState,
 ): readonly RenderedService[] {
-  if (begin.purpose === 'manifest') return services;
+  if (begin.purpose === 'manifest') return services.filter((service) => !isLater(service, begin));
   return services.filter(
     (service) =>
       (!isInForce(service, state) && !isLater(service, begin)) || begin.drifted?.[service.name] !== undefined,

@@ -1,22 +1,25 @@
 import { formatDuration, gateRules, isIdle, messageOf, type ServiceEvidence__Output } from '@shoal/common';
+import { isFetched } from '../ahead/fetch-step.js';
 import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded } from '../context/signals.js';
+import type { StepContext } from '../context/step-handler.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
-import { hasNewPrimary } from '../model/state.js';
+import { hasNewPrimary, isInForce } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
+import { readyStep } from '../steps/run-step.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
 import { disturbs } from './disturbs.js';
-import { drainService, type Meanwhile, meanwhileEveryMs, undrainService, waitForReturn } from './drain.js';
+import { drainService, undrainService, waitForReturn } from './drain.js';
 import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
-import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
+import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { seenOf } from './seen.js';
 
 /** After a reload, old workers may accept connections for this long, milliseconds. */
@@ -32,7 +35,7 @@ const rehearsalDrain: RenderedDrain = { on: 'change', quietMs: 1000, settleMs: 4
  * and its traffic is then compared.
  */
 export class ServiceChange implements BetweenChecks {
-  readonly service: RenderedService;
+  service: RenderedService;
   readonly attempt: AttemptContext;
   /** `facts` also if the service only follows the members while the attempt changes another one. */
   readonly purpose: Purpose;
@@ -41,7 +44,9 @@ export class ServiceChange implements BetweenChecks {
    * slow at first as that one.
    */
   followsRestart = false;
-  readonly #meanwhile: Meanwhile | undefined;
+  /** Somebody has stopped its process on the host, so only its files change. */
+  isLeftDown = false;
+  readonly #ready = new Set<string>();
   readonly #evidence: Evidence;
   #isDrainDecided = false;
   #isAllowed = false;
@@ -49,18 +54,16 @@ export class ServiceChange implements BetweenChecks {
   #isRestarted = false;
   #rehearsal: RehearsalResult | undefined;
   #observed: Observed | undefined;
-  #followedAt = Number.NEGATIVE_INFINITY;
   /**
    * The old process: when it started (milliseconds since the epoch), and when it was last certainly available
    * (`Clock.elapsed`).
    */
   #process: { readonly startedAt: number | null; readonly touchedAt: number } | undefined;
 
-  constructor(service: RenderedService, attempt: AttemptContext, purpose: Purpose, meanwhile?: Meanwhile) {
+  constructor(service: RenderedService, attempt: AttemptContext, purpose: Purpose) {
     this.service = service;
     this.attempt = attempt;
     this.purpose = purpose;
-    this.#meanwhile = meanwhile;
     this.#evidence = new Evidence(service, attempt);
   }
 
@@ -79,10 +82,21 @@ export class ServiceChange implements BetweenChecks {
     this.attempt.progress.event(this.service.name, step, 'warning', text);
   }
 
+  /** Waits until a step can start, once. An image, a download or a package manager's lock can take many minutes. */
+  async getReady(step: RenderedStep, context: StepContext): Promise<void> {
+    if (this.#ready.has(step.id)) return;
+    this.#ready.add(step.id);
+    if (!isFetched(step) && step.type !== 'package') return readyStep(step, context);
+    const { ahead, journal, followers } = this.attempt;
+    await this.#whileFollowing(async () => {
+      if (isFetched(step) && followers) await ahead.finish(journal.begin.revision, context);
+      await readyStep(step, context);
+    });
+  }
+
   /** Call this before a step changes the host. */
   async before(step: RenderedStep): Promise<void> {
     const { name, process } = this.service;
-    await this.letOthersFollow();
     if (isPreparation(step, this.service)) return;
     await this.#noteProcess(step);
     await this.#noteTraffic();
@@ -99,7 +113,7 @@ export class ServiceChange implements BetweenChecks {
       !this.#isAllowed &&
       (await disturbs({ ...future, drain: inPlace }, step, this.attempt.host))
     ) {
-      await awaitDisruption(name, this.attempt);
+      await this.#whileFollowing(() => awaitDisruption(name, this.attempt));
       this.#isAllowed = true;
     }
     // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
@@ -112,7 +126,7 @@ export class ServiceChange implements BetweenChecks {
     if (!(await disturbs({ ...future, drain }, step, this.attempt.host))) return;
     this.#isDrainDecided = true;
     await handOver(name, drain, 'restart', this.attempt);
-    await drainService(name, drain, this.attempt, this.#meanwhile);
+    await this.#whileFollowing(() => drainService(name, drain, this.attempt));
   }
 
   /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */
@@ -124,16 +138,38 @@ export class ServiceChange implements BetweenChecks {
     return isPooled ? { ...(drain ?? rehearsalDrain), on: 'change' } : drain;
   }
 
-  /** Calls `followNow` at most once a second, and only for a new manifest: other attempts are usually short. */
-  async letOthersFollow(): Promise<void> {
-    const isDue = this.attempt.host.clock.elapsed() - this.#followedAt >= meanwhileEveryMs;
-    if (this.purpose === 'manifest' && isDue) await this.followNow();
+  /** Until its first step, the service itself can follow the members. Not if it hands over: that could reverse it. */
+  #whileFollowing(wait: () => Promise<void>): Promise<void> {
+    const { journal, followers } = this.attempt;
+    const { name, drain } = this.service;
+    if (followers === undefined || journal.hasBegun(name) || drain?.handOver !== undefined) return wait();
+    return followers.within(name, 'untouched', wait);
   }
 
-  /** Updates the node's other services to the current members. */
-  async followNow(): Promise<void> {
-    await this.#meanwhile?.(this.service.name);
-    this.#followedAt = this.attempt.host.clock.elapsed();
+  /** Takes over the members that the service has followed before its first step. Returns whether there are any. */
+  refresh(): boolean {
+    const { journal, followers } = this.attempt;
+    const latest = followers?.latest(this.service) ?? this.service;
+    if (journal.hasBegun(latest.name) || latest.digest === this.service.digest) return false;
+    this.service = latest;
+    return true;
+  }
+
+  /** An earlier attempt has refused and kept its version. So it is judged again, even if nothing changes. */
+  get wasRefused(): boolean {
+    const { kept } = this.attempt.host.state.current;
+    return this.purpose === 'manifest' && kept?.refused.includes(this.service.name) === true;
+  }
+
+  /** If that version stays, it is compared with the one before it, not with itself. */
+  async recallRefusal(): Promise<void> {
+    const { journal, host } = this.attempt;
+    const service = this.service.name;
+    if (!this.wasRefused || !isInForce(this.service, host.state.current)) return;
+    const answers = host.state.current.kept?.answers?.[service] as OldAnswers | undefined;
+    if (answers && rehearsalOf(this.service, this.attempt))
+      await journal.append({ kind: 'answers', service, answers });
+    await this.#noteTraffic();
   }
 
   /** A package or service step may stop the process, so this is the last time that it certainly answered. */
@@ -194,10 +230,6 @@ export class ServiceChange implements BetweenChecks {
     );
   }
 
-  whileUnhealthy(): Promise<void> {
-    return this.letOthersFollow();
-  }
-
   /** The service changed and has been healthy since then. Throws StepError if its traffic got worse. */
   async passed(healthySince: number | undefined): Promise<void> {
     const isReplaced = (await this.#fateOfProcess()) === 'replaced';
@@ -206,18 +238,22 @@ export class ServiceChange implements BetweenChecks {
     this.#isRestarted = isRestarted;
     const isRehearsed = this.#isRehearsed;
     if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
-    const wasDrained = this.attempt.journal.draining().includes(this.service.name);
+    const { journal, drains, followers } = this.attempt;
+    const { name, drain } = this.service;
+    const wasDrained = journal.draining().includes(name) || (this.wasRefused && drains.has(name));
+    if (this.wasRefused) drains.trust(name);
     await this.over();
     // For changed members and repairs there is nothing to compare: the configuration is the same.
     if (this.purpose !== 'manifest') return;
-    if (wasDrained) await waitForReturn(this.service, this.attempt, this.#meanwhile);
+    if (drain?.handOver === undefined) await followers?.enter(name, 'observed');
+    if (wasDrained) await waitForReturn(this.service, this.attempt);
     const change = {
       isRestarted: isRestarted || this.followsRestart,
       isRehearsed,
       usedSince: wasDrained ? undefined : healthySince,
       evidence: this.#evidence,
     };
-    this.#observed = await observe(this.service, this.attempt, change, this.#meanwhile);
+    this.#observed = await observe(this.service, this.attempt, change);
   }
 
   /** What was seen of a change that passed. */
@@ -230,7 +266,7 @@ export class ServiceChange implements BetweenChecks {
     return seenOf(this.service, seen, this.attempt);
   }
 
-  /** The node had the service, but no process of it: it had crashed, or was kept out. The new one is slow at first. */
+  /** The node had the service, but no process of it: it had crashed, or was stopped. The new one is slow at first. */
   get #wasDown(): boolean {
     const { services } = this.attempt.host.state.current;
     return this.#process?.startedAt === null && services.some(({ name }) => name === this.service.name);
@@ -259,7 +295,8 @@ export class ServiceChange implements BetweenChecks {
 
   /** The service's change is complete. */
   async over(): Promise<void> {
-    await undrainService(this.service.name, this.attempt);
+    // A follower drains nothing, and must not end the drain of a rollback.
+    if (this.attempt.followers) await undrainService(this.service.name, this.attempt);
   }
 
   /** The change has ended, whatever its result. */

@@ -3,6 +3,7 @@ import { identifyProcess } from '../../host/proc-stat.js';
 import type { StepContext, UndoContext } from '../context/step-handler.js';
 import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedService } from '../model/rendered.js';
+import { setApplied } from '../model/state.js';
 import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 
@@ -26,9 +27,7 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     asked: stillAsked(service.name, state.current, attempt.journal.begin),
     saveApplied: (applied) => {
       const { id, asked } = attempt.journal.begin;
-      return state.update({
-        applied: { ...state.current.applied, [service.name]: { ...applied, ...(asked && { askedIn: id }) } },
-      });
+      return state.update(setApplied(service.name, { ...applied, ...(asked && { askedIn: id }) }));
     },
   };
 }

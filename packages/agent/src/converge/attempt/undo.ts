@@ -3,7 +3,7 @@ import type { Supervisor } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
 import { Interrupted } from '../context/signals.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
-import { isStopped } from '../model/state.js';
+import { isStopped, setApplied } from '../model/state.js';
 import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
@@ -15,6 +15,7 @@ import { passGate } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
 import { undoContext } from './step-context.js';
+import { staysDown } from './stopped-by-hand.js';
 
 /**
  * Rolls back an attempt: drains services that must restart, stops processes of new services, undoes steps in
@@ -22,8 +23,8 @@ import { undoContext } from './step-context.js';
  * stop the others. Resolves with the failure to report. Safe to repeat after an interruption.
  */
 export async function undoAttempt(failure: Failure, attempt: AttemptContext): Promise<Failure> {
-  const { journal, host, progress } = attempt;
-  progress.enter('undoing');
+  const { journal, host, progress, followers } = attempt;
+  if (followers) progress.enter('undoing');
   const problems: string[] = [];
   /** Reports the text that `act` resolves with, or its error. */
   const tried = async (service: string, step: string, act: () => Promise<unknown>) => {
@@ -46,6 +47,7 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
     await tried(service.name, 'drain', () => drainAgain(service, attempt));
   }
+  await followers?.leaveAttempt();
   for (const begun of serviceSteps(journal)) {
     await tried(begun.service, 'hand-over', () => handOverIfNew(begun, attempt));
     await tried(begun.service, begun.step, () => stopIfNew(begun, attempt));
@@ -59,6 +61,7 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
       restoreProcess(service, journal, host, restarted.has(service.name)),
     );
     await tried(service.name, 'drain', () => releaseService(service, attempt));
+    await followers?.enter(service.name, 'restored');
   }
   for (const begun of serviceSteps(journal)) {
     await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));
@@ -94,8 +97,7 @@ async function stopIfNew(begun: BegunStep, { host, drains }: AttemptContext): Pr
   // Load balancers may have used it while its traffic was watched.
   if (old === undefined && !process.adopted) drains.begin(begun.service);
   if (!process.adopted) await supervisor.stop(process);
-  const { [begun.service]: _, ...applied } = state.current.applied;
-  await state.remember({ applied });
+  await state.remember(setApplied(begun.service, undefined));
 }
 
 /** After a failed takeover that replaced files, the process has to load the host's own files again. */
@@ -160,15 +162,16 @@ async function releaseService(service: ServiceInForce, attempt: AttemptContext):
 async function restoreProcess(
   service: ServiceInForce,
   journal: Journal,
-  { state, supervisor }: HostAccess,
+  host: HostAccess,
   hasRestarted: boolean,
 ): Promise<string> {
+  const { state, supervisor } = host;
   if (isStopped(service.name, state.current)) {
     await supervisor.stop(service.process);
     return 'the process stays stopped';
   }
   const removed = journal.removing().some(({ name }) => name === service.name);
-  const asked = serviceSteps(journal).some((begun) => begun.service === service.name);
+  const asked = journal.hasBegunProcess(service.name);
   const running = (await supervisor.status(service.process)).state === 'running';
   // The attempt never reached the service step, so a running process still has the old files.
   if (running && !asked && !removed && !hasRestarted) return 'the process still runs with the previous files';
@@ -178,8 +181,12 @@ async function restoreProcess(
     removed && service.process.adopted && !isUnitChanged(service, journal)
       ? wanted
       : state.current.applied[service.name];
-  const text = await restoreTo(service, wanted, applied, supervisor);
-  await state.remember({ applied: { ...state.current.applied, [service.name]: wanted } });
+  const isDown = await staysDown(service.name, service.process.unit, journal.begin.purpose, {
+    journal,
+    host,
+  });
+  const text = isDown ? 'the process stays stopped' : await restoreTo(service, wanted, applied, supervisor);
+  await state.remember(setApplied(service.name, wanted));
   return text;
 }
 

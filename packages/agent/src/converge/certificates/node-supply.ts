@@ -86,8 +86,12 @@ export class NodeSupply {
   }
 
   attemptEnded(purpose: Purpose, outcome: Outcome): void {
-    const applied = this.#applying;
+    this.applied(this.#applying, purpose, outcome);
     this.#applying = [];
+  }
+
+  /** An attempt with these services has ended. */
+  applied(services: readonly RenderedService[], purpose: Purpose, outcome: Outcome): void {
     this.#watchPublished();
     if (outcome.kind === 'done') {
       this.#isHalfUndone = false;
@@ -99,7 +103,7 @@ export class NodeSupply {
     this.#isHalfUndone ||= !outcome.failure.undone;
     // A new manifest or a repair can fail for reasons of its own.
     if (purpose !== 'facts') return;
-    const versions = applied.find(({ name }) => name === outcome.failure.service)?.supplied;
+    const versions = services.find(({ name }) => name === outcome.failure.service)?.supplied;
     if (versions !== undefined && this.services.failed(outcome.failure, versions)) this.#options.changed();
   }
 

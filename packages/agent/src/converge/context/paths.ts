@@ -8,6 +8,8 @@ export interface ConvergePaths {
   readonly state: string;
   /** The current attempt: journal and backups. */
   readonly attempt: string;
+  /** The same for side attempts, by service. */
+  readonly sideAttempts: string;
   /** The last attempt whose rollback failed in part, or that lost files kept from resuming; kept for people. */
   readonly unfinished: string;
   /** Staged copies of dry runs, for files whose directory doesn't exist yet. */
@@ -37,6 +39,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
   return {
     state: dataFile(dataDir, 'state'),
     attempt: join(own, 'attempt'),
+    sideAttempts: join(own, 'side-attempts'),
     unfinished: join(own, 'unfinished'),
     dryRun: join(own, 'dry-run'),
     images: join(own, 'images'),

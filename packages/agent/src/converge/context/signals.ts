@@ -11,7 +11,10 @@ export interface AttemptSignals extends Pick<AgentStop, 'stopping' | 'ending'> {
 /** For rollbacks: a newer manifest doesn't stop them. */
 export const neverSuperseded: AbortSignal = new AbortController().signal;
 
-export function attemptSignals({ stopping, ending }: AgentStop, superseded: AbortSignal): AttemptSignals {
+export function attemptSignals(
+  { stopping, ending }: Pick<AgentStop, 'stopping' | 'ending'>,
+  superseded: AbortSignal,
+): AttemptSignals {
   return { stopping, ending, superseded, wakes: AbortSignal.any([stopping, superseded]) };
 }
 

@@ -16,7 +16,7 @@ import {
 import { Drains } from './drains.js';
 import { elsewhere } from './elsewhere.js';
 import { drainProgress } from './progress.js';
-import { change, goodMinute, other, type Scene, scene } from './scene.test.support.js';
+import { balancer, change, goodMinute, other, scene } from './scene.test.support.js';
 
 t.test('when a service may be disturbed', (t) => {
   const drain = { on: 'restart', quietMs: 1000, settleMs: 3000, timeoutMs: 30_000 } as const;
@@ -230,16 +230,6 @@ t.test('a service that goes from the node is drained first', async (t) => {
   t.equal(await fetchText(s.url), undefined);
 });
 
-/** A toy whose body is its pool. */
-function balancer(s: Scene, port: number): ManifestService {
-  const toy = toyService({ name: 'lb', directory: s.directory, port, body: '', address: '127.41.0.1' });
-  const body = '{{ members | serving: "toy" | map: "name" | join: "," | json }}';
-  const content = `{ "address": "127.41.0.1", "port": ${port}, "body": ${body}, "digest": "{{ digest }}" }`;
-  const steps = toy.steps.map((step) => (step.type === 'file' ? { ...step, content } : step));
-  // It has a drain of its own, which a reload doesn't need.
-  return { ...toy, steps, drain: {} };
-}
-
 t.test('a new service reaches another new one through a load balancer on the same node', async (t) => {
   const s = await scene(t, 18491, []);
   const client = toyService({
@@ -256,6 +246,7 @@ t.test('a new service reaches another new one through a load balancer on the sam
   await until('the last service to start', () => notesOf(s.directory, 'client').length > 0);
   t.match(s.host.converger.report().services?.[0], { service: 'toy', health: 'healthy' });
   s.host.members = [{ ...member('one', '127.41.0.1'), tags: { svc: 'toy:h' } }];
+  s.host.converger.factsChanged();
   await until(
     'the load balancer to follow',
     async () => (await fetchText('http://127.41.0.1:18492/')) === 'one',
@@ -277,6 +268,7 @@ t.test('a restarted service may be slow at first, also behind a load balancer on
   const changing = change(s, 2, [s.service('two'), balancer(s, 18496)], { observeMs: 600, adapts: true });
   await until('it to drain', () => s.host.converger.draining().includes('toy'));
   s.host.members = [own('toy'), other()];
+  s.host.converger.factsChanged();
   await until(
     'the load balancer to follow',
     async () => (await fetchText('http://127.41.0.1:18496/')) === 'two',
@@ -295,6 +287,7 @@ t.test('a load balancer keeps the members that it got while an earlier service c
   const changing = change(s, 2, [s.service('two'), balancer(s, 18498)]);
   await until('it to drain', () => s.host.converger.draining().includes('toy'));
   s.host.members = [own('toy'), { ...other(), name: 'three' }];
+  s.host.converger.factsChanged();
   await until('the load balancer to follow', async () => (await pool()) === 'three');
   s.traffic.seen = undefined;
   t.equal((await changing).failure, null);
@@ -313,10 +306,13 @@ t.test('a load balancer on the same node hears of the draining before the servic
   const changing = change(s, 2, [s.service('two'), balancer(s, 18410)]);
   await until('it to drain', () => s.host.converger.draining().includes('toy'));
   s.host.members = [own('toy'), other()];
+  s.host.converger.factsChanged();
   await until('the load balancer to follow', async () => (await pool()) === 'two');
   s.host.members = [own('toy'), { ...other(), name: 'three' }, other()];
+  s.host.converger.factsChanged();
   await until('it to follow again', async () => (await pool()) === 'three,two');
   s.host.members = [own('toy'), other()];
+  s.host.converger.factsChanged();
   t.equal(await fetchText(s.url), 'one', 'the service waits until no request comes');
   s.traffic.seen = undefined;
   await changing;

@@ -2,28 +2,32 @@
 export const everyService = '*';
 
 /**
- * The services of this node that load balancers shouldn't use, because an attempt will interrupt them or an
- * operator drained them. Both are announced with the gossip tag `drain`.
+ * The services of this node that load balancers shouldn't use, because an attempt will interrupt them, an
+ * operator drained them, or their version was refused. All are announced with the gossip tag `drain`.
  */
 export class Drains {
   readonly #changing = new Set<string>();
   readonly #changed: () => void;
+  readonly #findStandby: () => readonly string[];
+  readonly #trusted = new Set<string>();
+  #standby: readonly string[] = [];
   #asked: readonly string[] = [];
   #stopped: readonly string[] = [];
 
-  /** `changed` is called when the tag changes. */
-  constructor(changed: () => void) {
+  /** `changed` is called when the tag changes. `findStandby`: the refused services to drain now. */
+  constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
+    this.#findStandby = findStandby;
     this.#changed = changed;
   }
 
   /** Names for the tag, sorted; `*` alone means all. */
   get names(): readonly string[] {
-    const all = new Set([...this.#changing, ...this.#asked, ...this.#stopped]);
+    const all = new Set([...this.#changing, ...this.#asked, ...this.#stopped, ...this.#standby]);
     return all.has(everyService) ? [everyService] : [...all].sort();
   }
 
   has(service: string): boolean {
-    return this.#changing.has(service) || this.isAsked(service);
+    return this.#changing.has(service) || this.#standby.includes(service) || this.isAsked(service);
   }
 
   /** Whether an operator drained or stopped the service. */
@@ -46,6 +50,25 @@ export class Drains {
     this.#changed();
   }
 
+  /** Call it when the members or the refused services have changed. */
+  updateStandby(): void {
+    const standby = this.#findStandby().filter((service) => !this.#trusted.has(service));
+    if (standby.join() === this.#standby.join()) return;
+    this.#standby = standby;
+    this.#changed();
+  }
+
+  /** A refused service gets requests until `distrust`, so that an attempt can judge it again. */
+  trust(service: string): void {
+    this.#trusted.add(service);
+    this.updateStandby();
+  }
+
+  distrust(): void {
+    this.#trusted.clear();
+    this.updateStandby();
+  }
+
   /** An attempt starts to drain the service. */
   begin(service: string): void {
     this.#changing.add(service);
@@ -59,6 +82,7 @@ export class Drains {
 
   /** No attempt is running. */
   endAll(): void {
+    this.distrust();
     if (this.#changing.size === 0) return;
     this.#changing.clear();
     this.#changed();

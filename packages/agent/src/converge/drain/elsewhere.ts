@@ -1,4 +1,5 @@
 import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
+import { runsRefused } from '../../membership/refused-tag.js';
 
 /**
  * Whether other living members run a service: `serves`: at least one is available for requests; `runs`: all
@@ -12,7 +13,9 @@ export function elsewhere(members: readonly MemberView[], self: string, service:
   for (const { name, tags } of members) {
     const services = servicesOfTags(tags);
     if (name === self || !Object.hasOwn(services, service)) continue;
-    if (services[service] !== 'unhealthy' && !drainingOfTags(tags).includes(service)) return 'serves';
+    // A refused version ends its drain when no other instance serves.
+    const isOpen = !drainingOfTags(tags).includes(service) || runsRefused(tags, service);
+    if (services[service] !== 'unhealthy' && isOpen) return 'serves';
     found = 'runs';
   }
   return found;

@@ -103,3 +103,13 @@ export async function change(
     return ended && [report.runningHash, report.failedHash].includes(hash) ? report : undefined;
   });
 }
+
+/** A toy whose body is its pool. */
+export function balancer(s: Scene, port: number): ManifestService {
+  const toy = toyService({ name: 'lb', directory: s.directory, port, body: '', address: '127.41.0.1' });
+  const body = '{{ members | serving: "toy" | map: "name" | join: "," | json }}';
+  const content = `{ "address": "127.41.0.1", "port": ${port}, "body": ${body}, "digest": "{{ digest }}" }`;
+  const steps = toy.steps.map((step) => (step.type === 'file' ? { ...step, content } : step));
+  // It has a drain of its own, which a reload doesn't need.
+  return { ...toy, steps, drain: {} };
+}

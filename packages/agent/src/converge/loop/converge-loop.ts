@@ -1,6 +1,9 @@
 import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
-import { type Attempts, cleanUpAfter } from '../attempt/attempts.js';
+import type { Attempts } from '../attempt/attempts.js';
+import { cleanUpAfter } from '../attempt/clean-up.js';
+import type { Followers } from '../attempt/followers.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
+import { dropSideAttempts } from '../attempt/side-attempt.js';
 import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import { neverSuperseded } from '../context/signals.js';
@@ -21,6 +24,7 @@ export interface LoopOptions {
   /** How long to collect changed facts, in milliseconds. */
   readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
+  readonly followers: Pick<Followers, 'during' | 'factsChanged'>;
   readonly supply: Pick<ServiceSupply, 'hasExpired'>;
   readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
   readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: Postponed) => Promise<void>;
@@ -39,7 +43,7 @@ const supplyDelayMs = 100;
 
 /**
  * Runs one task at a time: first an unfinished attempt of an earlier agent, then the latest offer, a due
- * retry, changed facts, and finally other jobs.
+ * retry, changed facts, and finally other jobs. `Followers` applies the facts that change during a task.
  */
 export class ConvergeLoop {
   readonly #options: LoopOptions;
@@ -70,6 +74,7 @@ export class ConvergeLoop {
     this.#postponement = new Postponement(options.host.clock, () => this.run(), options.retry);
     this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
       this.#factsDue = true;
+      options.followers.factsChanged();
       this.run();
     });
   }
@@ -78,6 +83,7 @@ export class ConvergeLoop {
   async open(): Promise<Journal | undefined> {
     const { host, secrets, logger } = this.#options;
     const { state, paths } = host;
+    await dropSideAttempts(host, secrets, logger);
     const journal = await Journal.open(paths.attempt, (begin) => ({
       discretion: secrets,
       services: confidentialServices(begin.manifest, state.current.services),
@@ -199,7 +205,10 @@ export class ConvergeLoop {
       const next = this.#next();
       if (next === undefined) return;
       try {
-        const outcome = await next();
+        const { followers } = this.#options;
+        const task = followers.during(next, this.#currentTask?.superseded.signal ?? neverSuperseded);
+        if (this.#factsDue) followers.factsChanged();
+        const outcome = await task;
         // Drift is detected again, but changed members aren't reported twice.
         if (outcome?.kind === 'superseded') this.#factsDue = true;
         await this.#afterAttempt(outcome);
@@ -279,7 +288,9 @@ export class ConvergeLoop {
       if (err !== undefined) this.#options.logger.warn({ err }, 'the revision could not be saved');
       return undefined;
     }
-    if ((await this.#replaceExpired())?.kind === 'interrupted') return { kind: 'interrupted' };
+    // Without a wait here, no report calls the node idle between an offer and its attempt.
+    if (this.#options.supply.hasExpired() && (await this.#replaceExpired())?.kind === 'interrupted')
+      return { kind: 'interrupted' };
     const { retryFailed: _, ...given } = offer;
     const begin = { ...given, purpose: 'manifest', revision: offer.manifest.revision } as const;
     const outcome = await attempts.begin(begin, superseded);

@@ -31,6 +31,10 @@ type StoredState = Omit<ConvergeState, 'services'> & {
   readonly serial?: number;
 };
 
+type Fields = Partial<Omit<ConvergeState, 'format'>>;
+/** A function gets the state after all earlier changes. Use one for fields that several services share. */
+type Change = Fields | ((state: ConvergeState) => Fields);
+
 /** Keeps the state in memory and on disk (mode 0600). Parts that may contain secrets are encrypted. */
 export class StateFile {
   readonly #path: string;
@@ -56,7 +60,7 @@ export class StateFile {
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
-  update(change: Partial<Omit<ConvergeState, 'format'>>): Promise<void> {
+  update(change: Change): Promise<void> {
     return this.#updates.run(() => this.#save(this.#with(change)));
   }
 
@@ -64,7 +68,7 @@ export class StateFile {
    * Like `update`, but keeps the change in memory even if it can't be saved. Resolves with the error in that
    * case.
    */
-  remember(change: Partial<Omit<ConvergeState, 'format'>>): Promise<Error | undefined> {
+  remember(change: Change): Promise<Error | undefined> {
     return this.#updates.run(async () => {
       const next = this.#with(change);
       try {
@@ -77,8 +81,9 @@ export class StateFile {
     });
   }
 
-  #with(change: Partial<Omit<ConvergeState, 'format'>>): ConvergeState {
-    return { ...this.#state, ...redactedFailure(change, this.#discretion) };
+  #with(change: Change): ConvergeState {
+    const fields = typeof change === 'function' ? change(this.#state) : change;
+    return { ...this.#state, ...redactedFailure(fields, this.#discretion) };
   }
 
   async #save(next: ConvergeState): Promise<void> {
@@ -107,10 +112,7 @@ export function openServices(stored: StoredState, discretion: Discretion): Conve
   return { ...stored, services };
 }
 
-function redactedFailure(
-  change: Partial<Omit<ConvergeState, 'format'>>,
-  { redactor }: Discretion,
-): Partial<Omit<ConvergeState, 'format'>> {
+function redactedFailure(change: Fields, { redactor }: Discretion): Fields {
   return change.failed == null ? change : { ...change, failed: redactTexts(change.failed, redactor) };
 }
 

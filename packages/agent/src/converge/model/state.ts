@@ -128,6 +128,18 @@ export interface Claim {
   readonly isWritable?: true;
 }
 
+/** What a failed change has left in force, because it can't be undone after its tasks. */
+export interface Kept {
+  /** Services that must not return to their old version. */
+  readonly migrated: readonly string[];
+  /** Those of them that didn't pass their checks. They only get requests while no other instance serves. */
+  readonly refused: readonly string[];
+  /** `OldAnswers` by service, to judge a retry. */
+  readonly answers?: Readonly<Record<string, unknown>>;
+  /** The id of the last attempt whose own rollback left services out, and their names. */
+  readonly by?: { readonly attempt: string; readonly services: readonly string[] };
+}
+
 /** What the converger knows about this host. The file is replaced as a whole, so it is always consistent. */
 export interface ConvergeState {
   readonly format: 1;
@@ -156,7 +168,9 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** Services that operators stopped. Absent: none. */
   readonly stopped?: readonly string[];
-  /** Services that are in `stopped` because their change failed after a task had run. Absent: none. */
+  /** Absent: nothing. It ends when a revision succeeds. */
+  readonly kept?: Kept | undefined;
+  /** Services that version 0.2 put in `stopped`, because their change failed after a task. Absent: none. */
   readonly keptOut?: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */
   readonly images?: readonly KeptImage[];
@@ -188,4 +202,14 @@ export function hasNewPrimary({ name, primaries }: RenderedService, state: Conve
 /** Whether an operator has stopped the service. */
 export function isStopped(service: string, { stopped = [] }: ConvergeState): boolean {
   return stopped.includes(service);
+}
+
+/** The change that records what a service's process runs with; undefined: it has none. */
+export function setApplied(
+  service: string,
+  applied: Applied | undefined,
+): (state: ConvergeState) => Pick<ConvergeState, 'applied'> {
+  return ({ applied: { [service]: _, ...others } }) => ({
+    applied: applied ? { ...others, [service]: applied } : others,
+  });
 }

@@ -8,6 +8,9 @@ type Step = ManifestService['steps'][number];
 /** The id of the step that starts the proxy to a service. */
 export const proxyStartStep = (service: string): string => `proxy.${service}.start`;
 
+/** Whether a step writes the nodes that a proxy asks. The proxy reads that file by itself. */
+export const isProxyMembersStep = (id: string): boolean => /^proxy\..+\.members$/.test(id);
+
 const directoryOf = ({ unit }: LocalProxy): string => `/etc/shoal-proxy/${unit}`;
 const clientsOf = ({ unit }: LocalProxy): string => `/run/${unit}/clients`;
 

@@ -36,6 +36,9 @@ export interface Freezer {
 /** Whether calls count as points; asked at each. */
 export type Counts = () => boolean;
 
+/** Writing the journal's copy is no part of a step. */
+const isJournal = (path: unknown): boolean => String(path).endsWith('/journal.copy');
+
 const real = { ...fs };
 
 /** Takes the place of an earlier one. */
@@ -55,7 +58,9 @@ export function createFreezer(counts: Counts = () => true): Freezer {
   const never = () => new Promise<never>(() => {});
   for (const name of changing) {
     const call = real[name] as (...args: unknown[]) => Promise<unknown>;
-    Object.assign(fs, { [name]: (...args: unknown[]) => (passes() ? call(...args) : never()) });
+    Object.assign(fs, {
+      [name]: (...args: unknown[]) => (isJournal(args[0]) || passes() ? call(...args) : never()),
+    });
   }
   syncBuiltinESMExports();
   return {

@@ -83,27 +83,33 @@ export class ServiceWatcher {
 
   /** Replaces the list of services in force. The known state of those that stay is kept. */
   async watch(services: readonly ServiceInForce[]): Promise<void> {
-    const before = this.#watched;
     this.stop();
-    this.#watched = new Map(
-      services.map((service) => {
-        const known = before.get(service.name);
-        const { status = unknownStatus, health } = known ?? {};
-        const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
-        const proxy = service.localProxies && known?.proxy;
-        return [
-          service.name,
-          { service, stop: new AbortController(), status, health, primarySince, proxy, changing: false },
-        ];
-      }),
-    );
-    await Promise.all([...this.#watched.values()].map((watched) => this.#lookAtProcess(watched)));
-    for (const watched of this.#watched.values()) {
-      void this.#watchHealth(watched);
-      void this.#watchPrimary(watched);
-      void this.#watchProxies(watched);
-      void this.#watchProcess(watched);
-    }
+    this.#watched = new Map(services.map((service) => [service.name, this.#renewed(service)]));
+    await Promise.all([...this.#watched.values()].map((watched) => this.#start(watched)));
+  }
+
+  /** The same for one service. */
+  async replace(service: ServiceInForce): Promise<void> {
+    this.#watched.get(service.name)?.stop.abort();
+    const watched = this.#renewed(service);
+    this.#watched.set(service.name, watched);
+    await this.#start(watched);
+  }
+
+  #renewed(service: ServiceInForce): Watched {
+    const known = this.#watched.get(service.name);
+    const { status = unknownStatus, health } = known ?? {};
+    const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
+    const proxy = service.localProxies && known?.proxy;
+    return { service, stop: new AbortController(), status, health, primarySince, proxy, changing: false };
+  }
+
+  async #start(watched: Watched): Promise<void> {
+    await this.#lookAtProcess(watched);
+    void this.#watchHealth(watched);
+    void this.#watchPrimary(watched);
+    void this.#watchProxies(watched);
+    void this.#watchProcess(watched);
   }
 
   stop(): void {

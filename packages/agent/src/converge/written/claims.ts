@@ -33,7 +33,7 @@ export async function recordClaims(
     added.push(claim.origin === 'made' && (await exists(claim, run)) ? { ...claim, origin: 'found' } : claim);
   }
   if (added.length > 0)
-    await state.remember({ claims: { ...state.current.claims, [service]: [...known, ...added] } });
+    await state.remember(({ claims }) => ({ claims: { ...claims, [service]: [...known, ...added] } }));
 }
 
 /**

@@ -248,6 +248,9 @@ web      others (12)       120.0    ?    ?       -  12 ms       -
   const nodes = promoted.nodes.map((node) => ({ ...node, failure: { ...failure, undone: false } }));
   const partly: RolloutView = { ...promoted, status: 'failed', undone: true, nodes };
   t.match(rolloutText(partly, plain), 'failed, partly undone');
+  const evidence = [{ service: 'db', verified: true, text: '', lastingSteps: ['db/users'] }];
+  const lasting = promoted.nodes.map((node) => ({ ...node, status: 'undone' as const, evidence }));
+  t.notMatch(rolloutText({ ...partly, nodes: lasting }, plain), /(?<!partly )undone/, 'its nodes agree');
   t.match(rolloutTable([partly], plain), /failed +partly /);
   t.match(
     rolloutTable([promoted], plain),

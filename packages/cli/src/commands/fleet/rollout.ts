@@ -7,6 +7,8 @@ import { paintRolloutStatus, rolloutTable, rolloutText } from '../../terminal/ou
 import { printable } from '../../terminal/output/text.js';
 import { findRollout, followRollout, type RequestedEnd } from './follow-rollout.js';
 
+type Request = RolloutRequestView['what'] | 'accept';
+
 interface Flags {
   readonly revision?: number;
   readonly follow?: boolean;
@@ -46,7 +48,7 @@ async function watch(context: CommandContext, flags: Flags): Promise<void> {
 }
 
 /** The end that the user requested, if any. */
-function endOf(what: RolloutRequestView['what'], { keep }: Flags): RequestedEnd | undefined {
+function endOf(what: Request, { keep }: Flags): RequestedEnd | undefined {
   if (what !== 'abort') return undefined;
   return keep === true ? 'keep' : 'abort';
 }
@@ -59,10 +61,7 @@ function answer(rollout: RolloutView, context: CommandContext): string {
   return `revision ${rollout.revision}: ${status}\n${message}`;
 }
 
-function createAction(
-  what: RolloutRequestView['what'],
-  send: Send,
-): (context: CommandContext, flags: Flags) => Promise<void> {
+function createAction(what: Request, send: Send): (context: CommandContext, flags: Flags) => Promise<void> {
   return (context, flags) =>
     context.withClient(async (client) => {
       const rollout = await send(client, flags);
@@ -72,7 +71,7 @@ function createAction(
     });
 }
 
-const requests: readonly (readonly [RolloutRequestView['what'], string, Send])[] = [
+const requests: readonly (readonly [Request, string, Send])[] = [
   [
     'pause',
     'Finish the nodes in progress and start no others; failures are still rolled back',
@@ -88,6 +87,11 @@ const requests: readonly (readonly [RolloutRequestView['what'], string, Send])[]
     'retry',
     'Try the revision again on nodes where it failed, was rolled back, or had not arrived',
     (client, flags) => client.call('rollout.retry', inputOf(flags)),
+  ],
+  [
+    'accept',
+    'Accept a version that was refused after its task had run, and continue with health checks only',
+    (client, flags) => client.call('rollout.retry', { ...inputOf(flags), accept: true }),
   ],
   [
     'abort',
@@ -113,7 +117,7 @@ function addRequests(rollout: Command): void {
   }
 }
 
-/** `shoal rollout ls|show|watch|pause|resume|promote|retry|abort`. */
+/** `shoal rollout ls|show|watch|pause|resume|promote|retry|accept|abort`. */
 export function addRolloutCommands(program: Command): void {
   const rollout = program
     .command('rollout')

@@ -25,6 +25,13 @@ export function paintRolloutStatus(status: string, paint: Palette): string {
   return status === 'failed' ? paint.bad(status) : paint.warn(status);
 }
 
+function paintNodeStatus(node: RolloutNodeView, paint: Palette): string {
+  return paintRolloutStatus(
+    node.status === 'undone' ? `${partly({ nodes: [node] })}undone` : node.status,
+    paint,
+  );
+}
+
 /** How many of the affected nodes have succeeded: `2 of 5`. */
 function done({ nodes }: RolloutView): string {
   return `${nodes.filter(({ status }) => status === 'succeeded').length} of ${nodes.length}`;
@@ -51,7 +58,7 @@ export function rolloutText(rollout: RolloutView, paint: Palette): string {
     formatTable(rollout.nodes, [
       { heading: 'BATCH', cell: (n) => (n.batch === 0 ? '-' : String(n.batch)), right: true },
       { heading: 'NODE', cell: (n) => n.node },
-      { heading: 'STATUS', cell: (n) => paintRolloutStatus(n.status, paint) },
+      { heading: 'STATUS', cell: (n) => paintNodeStatus(n, paint) },
       { heading: 'TOOK', cell: seconds, right: true },
     ]),
     rollout.canary === undefined ? '' : canaryText(rollout.canary),
@@ -153,7 +160,7 @@ export function createProgress(
       }
       printed.set(n.node, n.status);
       const took = n.endedAt === null || n.startedAt === null ? '' : ` in ${seconds(n)}`;
-      const word = words[n.status] ?? paintRolloutStatus(n.status, paint);
+      const word = words[n.status] ?? paintNodeStatus(n, paint);
       lines.push(`${paint.bold(n.node)}: ${word}${took}`);
     }
     const isAtWork = rollout.nodes.some(({ status }) => status === 'offered');

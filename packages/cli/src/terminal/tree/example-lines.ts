@@ -97,6 +97,7 @@ shoal rollout pause
 shoal rollout resume --follow
 shoal rollout promote --follow
 shoal rollout retry --follow
+shoal rollout accept --follow
 shoal rollout abort --follow # Roll it back, and wait for that
 shoal rollout abort --keep # End it, and leave the nodes as they are
 shoal blueprint ls

@@ -25,7 +25,13 @@ export interface RolloutOperations {
   'rollout.pause': { input: RequestInput; output: RolloutView };
   'rollout.resume': { input: RequestInput; output: RolloutView };
   'rollout.promote': { input: RequestInput; output: RolloutView };
-  'rollout.retry': { input: RequestInput; output: RolloutView };
+  'rollout.retry': {
+    input: RequestInput & {
+      /** Accept a version that was refused after its task had run. The rest of the rollout only checks health. */
+      accept?: boolean;
+    };
+    output: RolloutView;
+  };
   'rollout.abort': {
     input: RequestInput & {
       /** Leave the nodes as they are, even if they are being rolled back. */

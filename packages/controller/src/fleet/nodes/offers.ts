@@ -112,7 +112,9 @@ export class Offers {
   }
 
   #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
-    if (target?.undo) return { observeMs: 0, ...(target.keepOut && { keepOut: [...target.keepOut] }) };
+    const { undo, isAccepted, keepOut, refusal } = target ?? {};
+    if (undo || isAccepted)
+      return { observeMs: 0, ...(keepOut && { keepOut: [...keepOut] }), ...(refusal && { refusal }) };
     const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
     // Outside of its rollout, the paths that were accepted for a revision are no longer known.
     return (target && this.#gate(target, manifest)) ?? gateOf(policy, 'warn', target?.batch);

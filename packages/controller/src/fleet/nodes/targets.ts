@@ -1,9 +1,10 @@
+import type { GatePolicy } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 
 /** The target of a node, key `targets/<node>`. */
-export interface Target {
+export interface Target extends Pick<TargetChange, 'batch' | 'keepOut' | 'refusal' | 'isAccepted'> {
   readonly node: string;
   /** 0: no target. */
   readonly revision: number;
@@ -13,10 +14,6 @@ export interface Target {
   readonly attempt?: number;
   /** The node returns to an earlier revision, so the gate doesn't check its traffic. Default: false. */
   readonly undo?: boolean;
-  /** See `TargetChange`. */
-  readonly batch?: number;
-  /** See `TargetChange`. */
-  readonly keepOut?: readonly string[];
 }
 
 /** The nodes' targets, stored and cached in memory. */
@@ -67,6 +64,10 @@ export interface TargetChange {
   readonly undo: boolean;
   /** Its batch in the rollout: the gate watches the first ones longer. Absent: it isn't part of one. */
   readonly batch?: number;
-  /** With `undo`: services that stay stopped instead of returning to their old version. Absent: none. */
+  /** With `undo`: services that must not return to their old version. Absent: none. */
   readonly keepOut?: readonly string[];
+  /** With `keepOut`: why the node failed. */
+  readonly refusal?: GatePolicy['refusal'];
+  /** An operator has accepted the revision, so the gate doesn't check its traffic. */
+  readonly isAccepted?: true;
 }

@@ -70,6 +70,8 @@ export interface RolloutRequest {
   readonly revision?: number;
   /** With `abort`: leave the nodes as they are. Default: false. */
   readonly keep?: boolean;
+  /** With `retry`: accept a refused version. Default: false. */
+  readonly accept?: boolean;
 }
 
 /**
@@ -135,7 +137,7 @@ export class RolloutDriver {
    * `failed_precondition` if the request isn't possible now
    */
   request(
-    { what, revision, keep = false }: RolloutRequest,
+    { what, revision, keep = false, accept = false }: RolloutRequest,
     actor: Actor,
     check?: () => Promise<void>,
   ): Promise<RolloutView> {
@@ -149,8 +151,8 @@ export class RolloutDriver {
       await check?.();
       const { state, observation } = await this.#observe(present);
       const { at } = observation;
-      const next = applyRequest(state, { what, by: actor.name, at, keep }, observation);
-      const input = { revision: present.revision, ...(keep ? { keep } : {}) };
+      const next = applyRequest(state, { what, by: actor.name, at, keep, accept }, observation);
+      const input = { revision: present.revision, ...(keep ? { keep } : {}), ...(accept && { accept }) };
       const audit = auditWrite({ at, actor, operation: `rollout.${what}`, input, outcome: 'ok' });
       await rollouts.put(next, [audit]);
       this.#wakeUp.now();

@@ -1,6 +1,7 @@
 import { isRolloutEnded } from '@shoal/common';
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
+import { refusalAfterTask, withTaskRules } from './after-task.js';
 import { updateNodes } from './batches.js';
 import { nodeNames } from './node-names.js';
 import { offerNext } from './offer-next.js';
@@ -84,15 +85,9 @@ export function nextDeadline(
  * After a rollout has ended, it still tracks the nodes that were offline or in progress then.
  */
 export function advance(before: RolloutState, observation: Observation): Advance {
-  const { state, targets } = step(before, observation);
-  const { migrated: keepOut = [] } = state;
-  return {
-    state,
-    targets:
-      keepOut.length === 0
-        ? targets
-        : targets.map((target) => (target.undo ? { ...target, keepOut } : target)),
-  };
+  return withTaskRules(
+    step(before, before.policy.isAccepted ? { ...observation, verdicts: undefined } : observation),
+  );
 }
 
 function step(before: RolloutState, observation: Observation): Advance {
@@ -173,7 +168,7 @@ function judge(
   targets: TargetChange[],
 ): RolloutNode {
   const verdict = verdicts?.nodes.get(node.node);
-  const refusal = refusalOf(verdict);
+  const refusal = refusalOf(verdict, node, state);
   if (node.status === 'succeeded' && refusal !== null)
     return { ...node, status: 'failed', endedAt: at, failure: refusal };
   if ((node.status !== 'offered' && !isWaiting(node)) || verdict === 'watch') return node;
@@ -204,8 +199,14 @@ function judge(
   return node;
 }
 
-function refusalOf(verdict: NodeVerdict | undefined): RolloutNode['failure'] {
-  return typeof verdict === 'object' && 'failure' in verdict ? verdict.failure : null;
+function refusalOf(
+  verdict: NodeVerdict | undefined,
+  node: RolloutNode,
+  state: RolloutState,
+): RolloutNode['failure'] {
+  return typeof verdict === 'object' && 'failure' in verdict
+    ? refusalAfterTask(verdict.failure, node, state)
+    : null;
 }
 
 function failureOf(

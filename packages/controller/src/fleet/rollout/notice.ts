@@ -2,11 +2,13 @@ import {
   correctAction,
   failedRollbacks,
   hasUndone,
+  listed,
   type Notice,
   type NoticeAction,
   type RolloutRequestView,
   seeAction,
 } from '@shoal/common';
+import { canAccept } from './after-task.js';
 import { nodeNames } from './node-names.js';
 import { requestWords } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
@@ -70,7 +72,8 @@ export function attentionNotice(state: RolloutState, now: number): Notice | unde
   return noticeOf(state, { text, actions: [action(state, 'promote'), action(state, 'abort')] }, since);
 }
 
-const requests: Readonly<Record<RolloutRequestView['what'], string>> = {
+const requests: Readonly<Record<RolloutRequestView['what'] | 'accept', string>> = {
+  accept: 'If its answers are intended, accept it',
   pause: 'Pause it',
   resume: 'Resume it',
   promote: 'Promote it',
@@ -80,7 +83,7 @@ const requests: Readonly<Record<RolloutRequestView['what'], string>> = {
 
 function action(
   { revision }: RolloutState,
-  what: RolloutRequestView['what'],
+  what: keyof typeof requests,
   text = requests[what],
 ): NoticeAction {
   const command = `shoal rollout ${what} --revision ${revision}`;
@@ -208,6 +211,7 @@ function endWords(state: RolloutState, newest: number): Words {
     isOld
       ? [restoreAction(revision, 'Apply this revision again')]
       : [
+          ...(canAccept(state) ? [action(state, 'accept')] : []),
           ...(isRejected(state) || migrated.length > 0 ? [correctAction(revision)] : []),
           ...(migrated.length > 0
             ? [restoreAction(state.from, 'Or, if the old version still works, restore it')]
@@ -224,6 +228,9 @@ function endWords(state: RolloutState, newest: number): Words {
     migrated.length > 0
       ? `No node returns to the old version of ${migrated.join(', ')}, because its task has run, or may have`
       : undefined,
+    canAccept(state) && !isOld
+      ? 'The refused version keeps running, drained while other instances serve'
+      : undefined,
     about(of('undoing'), (one) => `${one ? 'is' : 'are'} not restored yet (offline nodes: on reconnecting)`),
     about(of('offered'), (one) => `${one ? 'is' : 'are'} still in progress`),
     about(firstTimers, (one) => `ran nothing before and ${one ? 'keeps' : 'keep'} revision ${revision}`),
@@ -237,7 +244,10 @@ function endWords(state: RolloutState, newest: number): Words {
 
 function undoneWords(state: RolloutState): string {
   const failed = failedRollbacks(state);
+  const steps = failed.flatMap(({ failure, evidence = [] }) =>
+    [failure, ...evidence].flatMap((one) => one?.lastingSteps ?? []),
+  );
   if (failed.length > 0)
-    return `Its changes were only partly undone: a step couldn't be undone on ${nodeNames(failed)}`;
+    return `Its changes were only partly undone: ${steps.length === 0 ? 'a step' : listed([...new Set(steps)], 3)} couldn't be undone on ${nodeNames(failed)}`;
   return hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed';
 }

@@ -28,6 +28,8 @@ export interface Policy {
   readonly accept?: readonly string[];
   /** The watch is restoring a revision, so there is no gate. */
   readonly isUndo?: true;
+  /** An operator has accepted a refused version, so only health is checked. */
+  readonly isAccepted?: true;
 }
 
 /** Fills in the defaults of a spec's `rollout` section. */

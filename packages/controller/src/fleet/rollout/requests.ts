@@ -6,6 +6,7 @@ import {
   utcTime,
 } from '@shoal/common';
 import type { TargetChange } from '../nodes/targets.js';
+import { canAccept, withTaskRules } from './after-task.js';
 import { nextTarget } from './offer-next.js';
 import { type Advance, type Observation, type RolloutNode, type RolloutState, withoutTurn } from './state.js';
 import { beginUndo, previousTarget } from './undo.js';
@@ -14,6 +15,8 @@ import { beginUndo, previousTarget } from './undo.js';
 export interface OperatorRequest extends RolloutRequestView {
   /** With `abort`: don't undo changes. */
   readonly keep: boolean;
+  /** With `retry`: accept a refused version. Default: false. */
+  readonly accept?: boolean;
 }
 
 const done: Readonly<Record<RolloutRequestView['what'], string>> = {
@@ -57,7 +60,7 @@ function refuse(state: RolloutState, cause: ErrorReason, why: string, hint: stri
  */
 export function applyRequest(
   before: RolloutState,
-  { what, by, at, keep }: OperatorRequest,
+  { what, by, at, keep, accept }: OperatorRequest,
   observation: Observation,
 ): Advance {
   const state = { ...before, request: { what, by, at } };
@@ -69,7 +72,7 @@ export function applyRequest(
     case 'promote':
       return { state: promote(before, state, observation), targets: [] };
     case 'retry':
-      return retry(before, state, observation);
+      return withTaskRules(retry(before, accept ? accepted(before, state) : state, observation));
     case 'abort':
       return keep ? { state: endAsIs(before, state, at), targets: [] } : abort(before, state, observation);
   }
@@ -109,12 +112,22 @@ function promote(before: RolloutState, state: RolloutState, { verdicts }: Observ
         : `Show it: shoal rollout show --revision ${before.revision}`;
     throw refuse(before, 'rollout-not-awaiting-promotion', "it isn't waiting for promotion", hint);
   }
-  if (verdicts?.doubt !== undefined) {
+  if (verdicts?.doubt !== undefined && !before.policy.isAccepted) {
     const { node, service } = verdicts.doubt;
     const hint = `Wait until it recovers, or undo it: shoal rollout abort --revision ${before.revision}`;
     throw refuse(before, 'rollout-canary-bad', `${service} on ${node} answers worse than before`, hint);
   }
   return { ...state, status: 'running', promoted: true, waits: '' };
+}
+
+function accepted(before: RolloutState, state: RolloutState): RolloutState {
+  if (canAccept(before)) return { ...state, policy: { ...state.policy, isAccepted: true, watchMs: 0 } };
+  throw refuse(
+    before,
+    'rollout-nothing-to-accept',
+    'no version was refused for its answers after its task had run',
+    `Show it: shoal rollout show --revision ${before.revision}`,
+  );
 }
 
 function retry(before: RolloutState, state: RolloutState, observation: Observation): Advance {

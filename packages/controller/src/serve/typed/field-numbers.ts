@@ -443,7 +443,7 @@ export const fieldNumbers: FieldNumbers = {
   'RolloutsPauseRequest': 'revision',
   'RolloutsPromoteRequest': 'revision',
   'RolloutsResumeRequest': 'revision',
-  'RolloutsRetryRequest': 'revision',
+  'RolloutsRetryRequest': 'revision accept',
   'RolloutsWatchRequest': 'revision',
   'RoutesTestRequest': 'url method headers client service node spec file',
   'RoutesTestResponse': 'revision balancers',

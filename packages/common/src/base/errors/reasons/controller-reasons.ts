@@ -339,6 +339,7 @@ export const controllerReasons = {
   'rollout-not-awaiting-promotion': 'failed_precondition',
   /** its traffic is worse than before the change */
   'rollout-canary-bad': 'failed_precondition',
+  'rollout-nothing-to-accept': 'failed_precondition',
   'rollout-nothing-to-retry': 'failed_precondition',
   /** it succeeded or was superseded */
   'rollout-nothing-to-abort': 'failed_precondition',

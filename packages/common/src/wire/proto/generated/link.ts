@@ -64,6 +64,7 @@ import type { PopularPath as _shoal_v1_PopularPath, PopularPath__Output as _shoa
 import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from './shoal/v1/ProbeRequest.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from './shoal/v1/ProbeResult.js';
 import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output as _shoal_v1_ProgramsResult__Output } from './shoal/v1/ProgramsResult.js';
+import type { RefusedChange as _shoal_v1_RefusedChange, RefusedChange__Output as _shoal_v1_RefusedChange__Output } from './shoal/v1/RefusedChange.js';
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from './shoal/v1/Rehearsal.js';
 import type { RehearsedPath as _shoal_v1_RehearsedPath, RehearsedPath__Output as _shoal_v1_RehearsedPath__Output } from './shoal/v1/RehearsedPath.js';
 import type { RenewRequest as _shoal_v1_RenewRequest, RenewRequest__Output as _shoal_v1_RenewRequest__Output } from './shoal/v1/RenewRequest.js';
@@ -185,6 +186,7 @@ export interface ProtoGrpcType {
       ProbeRequest: MessageTypeDefinition<_shoal_v1_ProbeRequest, _shoal_v1_ProbeRequest__Output>
       ProbeResult: MessageTypeDefinition<_shoal_v1_ProbeResult, _shoal_v1_ProbeResult__Output>
       ProgramsResult: MessageTypeDefinition<_shoal_v1_ProgramsResult, _shoal_v1_ProgramsResult__Output>
+      RefusedChange: MessageTypeDefinition<_shoal_v1_RefusedChange, _shoal_v1_RefusedChange__Output>
       Rehearsal: MessageTypeDefinition<_shoal_v1_Rehearsal, _shoal_v1_Rehearsal__Output>
       RehearsedPath: MessageTypeDefinition<_shoal_v1_RehearsedPath, _shoal_v1_RehearsedPath__Output>
       RenewRequest: MessageTypeDefinition<_shoal_v1_RenewRequest, _shoal_v1_RenewRequest__Output>

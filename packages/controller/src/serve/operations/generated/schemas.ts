@@ -7813,6 +7813,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
         },
+        accept: {
+          type: 'boolean',
+          description:
+            'Accept a version that was refused after its task had run. The rest of the rollout only checks health.',
+        },
       },
       additionalProperties: false,
     },

@@ -2,6 +2,7 @@
 
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from '../../shoal/v1/Rehearsal.js';
 import type { IntendedAnswers as _shoal_v1_IntendedAnswers, IntendedAnswers__Output as _shoal_v1_IntendedAnswers__Output } from '../../shoal/v1/IntendedAnswers.js';
+import type { RefusedChange as _shoal_v1_RefusedChange, RefusedChange__Output as _shoal_v1_RefusedChange__Output } from '../../shoal/v1/RefusedChange.js';
 
 /**
  * What the traffic of a changed service may look like, compared with that before the change.
@@ -49,13 +50,18 @@ export interface GatePolicy {
    */
   'keepsAvailable'?: (boolean);
   /**
-   * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
+   * For a rollback: services whose task has run. They keep their new version. Agents of version 0.2 stop them.
    */
   'keepOut'?: (string)[];
+  /**
+   * With `keep_out`: why the node failed.
+   */
+  'refusal'?: (_shoal_v1_RefusedChange | null);
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
+  '_refusal'?: "refusal";
 }
 
 /**
@@ -104,11 +110,16 @@ export interface GatePolicy__Output {
    */
   'keepsAvailable': (boolean);
   /**
-   * For a rollback: services whose task has run. They stay stopped instead of returning to another version.
+   * For a rollback: services whose task has run. They keep their new version. Agents of version 0.2 stop them.
    */
   'keepOut': (string)[];
+  /**
+   * With `keep_out`: why the node failed.
+   */
+  'refusal'?: (_shoal_v1_RefusedChange__Output | null);
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
+  '_refusal'?: "refusal";
 }

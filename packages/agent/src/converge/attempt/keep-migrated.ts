@@ -1,0 +1,91 @@
+import type { Failure } from '../model/state.js';
+import type { HostRendering } from '../render/host-rendering.js';
+import { decideAction, wantedOf } from '../steps/service-action.js';
+import { withWritten } from '../written/written-files.js';
+import type { AttemptContext } from './attempt-context.js';
+import { forgetSteps } from './clean-up.js';
+import { mixManifests, runningMix, union, withKept } from './kept-version.js';
+import { serviceInForce } from './new-state.js';
+import { retireTasks } from './retire-tasks.js';
+import { retireUnits } from './retire-units.js';
+
+/** Call it before a rollback. Puts in force what must not be undone, and takes it out of the journal. */
+export async function keepMigrated(
+  failure: Failure,
+  attempt: AttemptContext,
+  rendering: HostRendering,
+): Promise<void> {
+  const { journal, host, drains, watcher, followers } = attempt;
+  const saved = () => {
+    const { by } = host.state.current.kept ?? {};
+    return by?.attempt === journal.begin.id ? by.services : undefined;
+  };
+  if (saved() === undefined) await putInForce(failure, attempt, rendering);
+  const names = saved() ?? [];
+  await forgetSteps(journal.release(names)).catch(() => {});
+  drains.distrust();
+  for (const service of host.state.current.services.filter(({ name }) => names.includes(name))) {
+    await watcher.replace(service);
+    await followers?.enter(service.name, 'restored');
+  }
+}
+
+async function putInForce(
+  failure: Failure,
+  attempt: AttemptContext,
+  rendering: HostRendering,
+): Promise<void> {
+  const { journal, host, followers } = attempt;
+  const { id, manifest, hash, revision, attempt: number = 0 } = journal.begin;
+  const migrated: string[] = [];
+  for (const { service } of journal.migrated())
+    if (await isSwitched(service, attempt)) migrated.push(service);
+  if (migrated.length === 0) return;
+  // The next agent must continue the rollback, not the change.
+  if (journal.failure() === undefined) await journal.append({ kind: 'undoing', failure }).catch(() => {});
+  const order = manifest.services.map(({ name }) => name);
+  const last = failure.service || (order.findLast((name) => journal.hasBegun(name)) ?? '');
+  const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
+  const names = union(passed, migrated);
+  for (const name of names) await followers?.enter(name, 'locked');
+  const all = followers?.rendering ?? (await rendering.render(manifest));
+  const services = all.services.filter(({ name }) => names.includes(name));
+  for (const service of services.filter(({ name }) => name === last)) {
+    await retireTasks(service, attempt).catch(() => {});
+    await retireUnits(service, attempt).catch(() => {});
+  }
+  // A new rendering may differ from the files.
+  const inForce = services.map((one) => serviceInForce(followers?.rendering ? one : { ...one, digest: '' }));
+  await host.state.remember((before) => {
+    const stillRefused = before.kept?.refused.filter((name) => !names.includes(name));
+    const kept = {
+      migrated: union(before.kept?.migrated, migrated),
+      refused: union(stillRefused, migrated.includes(last) ? [last] : []),
+      answers: { ...before.kept?.answers, [last]: journal.oldAnswers(last) },
+      by: { attempt: id, services: names },
+    };
+    return {
+      ...runningMix(mixManifests(manifest, before.manifest, names)),
+      services: [...new Map([...before.services, ...inForce].map((one) => [one.name, one])).values()],
+      written: withWritten(before.written ?? {}, services, attempt.redactor()),
+      pools: { ...before.pools, ...all.pools },
+      evidence: [],
+      kept,
+      // Without it, the controller could take the new hash for a success.
+      ...(!failure.passing && {
+        failed: { hash, revision, attempt: number, failure: withKept(failure, kept) },
+      }),
+    };
+  });
+}
+
+/** False if the old process was never replaced. Then a rollback only restores its files. */
+async function isSwitched(name: string, { journal, host }: AttemptContext): Promise<boolean> {
+  const { state, supervisor } = host;
+  const old = state.current.services.find((one) => one.name === name);
+  if (old === undefined || !journal.hasBegunProcess(name)) return false;
+  const status = await supervisor.status(old.process).catch(() => undefined);
+  const isOld = status?.state === 'running' && (status.startedAt ?? 0) <= (journal.begin.at ?? 0);
+  const wanted = wantedOf(old.process, old.files, supervisor.kind);
+  return decideAction(isOld, state.current.applied[name], wanted).action !== 'none';
+}
