@@ -17,6 +17,7 @@ const parts: Part[] = [
   ['a broken commit shows its line, and a refused one can be retried', retry],
   ['a change by hand pauses following, and its patch applies to the repository', byHand],
   ['following is paused and resumed, but not by viewers', pause],
+  ['a failed rollout advises a push', failed],
 ];
 
 const skip = needs('git');
@@ -156,4 +157,15 @@ async function pause(t: Test, { page, cluster }: Story): Promise<void> {
   await confirm(page, 'Resume');
   await region(page, 'Running').getByText('Greet again').waitFor();
   t.equal(await cluster.ask(1), 'again');
+}
+
+async function failed(t: Test, { page, cluster }: Story): Promise<void> {
+  work.commit('Hurry', { [file]: spec('late', 'rollout: { deadline: 1s, gate: { observe: 1m } }\n') });
+  await button(page, 'Check now').click();
+  const text = await region(page, 'Waiting')
+    .getByText(/Revision \d+ failed/)
+    .textContent();
+  await page.goto(`${cluster.url}/rollouts/${/\d+/.exec(String(text))}`);
+  await page.getByText('Correct the spec and push it').waitFor();
+  await checkLooks(t, page, 'git-failed');
 }

@@ -45,6 +45,7 @@ export async function openCore(foundation: Foundation, leadership: Leadership, s
     operations,
     parts,
     idempotency: parts.idempotency,
+    advise: (operation, result) => parts.gitSource.advise(operation, result),
     observe: metrics.observeOperation,
     requested: (request) => given.timeline.requested(request),
   });

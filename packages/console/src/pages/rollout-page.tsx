@@ -161,6 +161,7 @@ function StatusNotice({
   mayApply: boolean;
 }): JSX.Element | null {
   const { status, notice, revision } = rollout;
+  const followsGit = useStore(cluster, (state) => state.status?.git?.paused === null);
   // The page already has buttons for these actions.
   const actions = notice?.actions.filter(({ code }) => !code.startsWith('rollout-')) ?? [];
   const text = notice === null ? null : <NoticeText notice={{ text: notice.text, actions }} />;
@@ -178,8 +179,9 @@ function StatusNotice({
         {text !== null && <p>{text}</p>}
         {status === 'failed' && mayApply && !actions.some(({ code }) => code === 'correct') && (
           <p>
-            Correct the spec and <Link to={`/apply?from=${revision}`}>apply it again</Link>. Retry only if the
-            cause was something else.
+            Correct the spec and{' '}
+            {followsGit ? 'push it' : <Link to={`/apply?from=${revision}`}>apply it again</Link>}. Retry only
+            if the cause was something else.
           </p>
         )}
       </Notice>

@@ -64,7 +64,7 @@ async function add(
     onProgress: (line) => context.progress(() => `${line}\n`),
   });
   context.show(added, () => lines('Added', added));
-  context.progress(() => 'To roll it out, use that name in your spec, and run: shoal apply FILE\n');
+  context.progress(() => 'To roll it out, use that name in your spec.\n');
   await noteOtherControllers(context, 'images');
 }
 

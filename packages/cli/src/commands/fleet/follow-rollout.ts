@@ -165,7 +165,7 @@ function failure(
   if (status === 'failed') {
     const text = `The rollout of revision ${revision} failed. ${message}\n${failuresText(rollout, context.paint)}`;
     return new ShoalError('rollout-failed', text.trimEnd(), {
-      hint: 'Nodes that it had not reached are unchanged. Fix the spec and apply it again.',
+      hint: 'Nodes that it had not reached are unchanged. Fix the spec and roll it out again.',
     });
   }
   if (status === 'aborted') {

@@ -19,9 +19,6 @@ function secretTable(secrets: readonly SecretView[]): string {
   ]);
 }
 
-/** The command that rolls out a new value. */
-const applyAgain = 'shoal revision show | shoal apply -';
-
 /** `shoal secret set|ls|rm|recipient`. */
 export function addSecretCommands(program: Command): void {
   const secret = program
@@ -44,6 +41,10 @@ export function addSecretCommands(program: Command): void {
         const note = flags.file === undefined ? undefined : lineEndNote(name, value, flags.file);
         if (!context.json && note !== undefined) context.note(note);
         if (!context.json && set.isPending) {
+          // Older controllers don't know the operation.
+          const git = await context.withClient((client) => client.call('git.get', {})).catch(() => undefined);
+          const applyAgain =
+            git?.source?.paused === null ? 'shoal git retry' : 'shoal revision show | shoal apply -';
           context.note(
             `The old value is still used by ${usersOf(set)}. To roll out the new one: ${applyAgain}`,
           );

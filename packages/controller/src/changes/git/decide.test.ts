@@ -112,7 +112,7 @@ t.test('removals wait if the service has data, and all do in the first commit', 
   t.equal(verdict(withPermit(running, 'next', 'removal'), next, { removals: database }), 'apply');
 });
 
-t.test('an approval is for one commit and one reason', async (t) => {
+t.test('an approval is for one commit and what was shown', async (t) => {
   const rewritten = { ...next, isRewritten: true };
   const approved = withPermit(running, 'next', 'force-push');
   t.equal(verdict(running, rewritten), 'force-push');
@@ -124,6 +124,31 @@ t.test('an approval is for one commit and one reason', async (t) => {
   t.equal(verdict(approved, rewritten, { removals: database }), 'removal');
   t.equal(verdict(approved, { ...bad, isRewritten: true }), 'force-push');
   t.equal(verdict(withPermit(running, 'next', 'failed'), next, { removals: database }), 'removal');
+});
+
+t.test("an approval isn't asked for twice", async (t) => {
+  const facts = {
+    role: 'viewer',
+    removals: [{ service: 'api', hasData: true }],
+    rollingOut: undefined,
+  } as const;
+  const removal = { ...commit('removal', { web: '2' }), isRewritten: true };
+  t.match(decide({ ...facts, progress: running, candidate: removal }), {
+    reason: 'removal',
+    text: /force push.*removes.*api/,
+  });
+  t.equal(verdict(withPermit(running, 'removal', 'removal'), removal, facts), 'apply');
+  t.equal(verdict(withPermit(running, 'next', 'busy'), next, { role: 'viewer', rollingOut: 2 }), 'apply');
+  t.equal(verdict({ ...running, isForced: true }, good, { role: 'viewer' }), 'apply', 'for a new secret');
+  const tried = after(running, removal, failed);
+  t.equal(verdict(withPermit(tried, 'removal', 'failed'), removal, facts), 'apply', 'for a retry');
+
+  const [fix, { removals }] = [commit('fix', { web: '3' }), facts];
+  t.equal(verdict(tried, fix, { removals }), 'apply', 'for the same removal in a fix');
+  t.equal(verdict(tried, fix, facts), 'review');
+  t.equal(verdict(tried, commit('other nodes', { web: '3', api: '2' }), { removals }), 'removal');
+  t.equal(verdict({ ...tried, isChanged: true }, fix, { removals }), 'removal');
+  t.equal(verdict(after(running, removal, { ...failed, isAborted: true }), fix, { removals }), 'removal');
 });
 
 t.test("a viewer's commits wait for one approval", async (t) => {

@@ -25,7 +25,7 @@ export interface Facts {
   readonly progress: Progress;
   readonly candidate: Candidate;
   readonly role: Role;
-  /** The revision that is being rolled out; undefined: none. */
+  /** The revision that is being rolled out; undefined: none, or it only retries. */
   readonly rollingOut: number | undefined;
   /** Undefined: the commit isn't planned yet. */
   readonly removals?: readonly Removal[];
@@ -33,6 +33,13 @@ export interface Facts {
 
 /** `note`: it changes nothing, so it counts as running. `plan`: decide again, with `removals`. */
 export type Decision = 'nothing' | 'note' | 'plan' | 'apply' | Obstacle;
+
+/** The text of a removal names a force push too, and whoever approves a commit has reviewed it. */
+const alsoApproves: Partial<Record<Obstacle['reason'], readonly Obstacle['reason'][]>> = {
+  removal: ['force-push', 'review'],
+  'force-push': ['review'],
+  busy: ['review'],
+};
 
 /** What to do with the newest commit of the branch. */
 export function decide(facts: Facts): Decision {
@@ -48,27 +55,29 @@ export function decide(facts: Facts): Decision {
   if (progress.paused !== null) return { reason: 'paused', text: 'Following is paused' };
   if ('reason' in content) return content;
   const despite = progress.permit?.commit === commit.id ? progress.permit.despite : [];
-  if (candidate.isRewritten && !isTaken && !despite.includes('force-push')) {
-    const text = `The branch was rewritten by a force push: it no longer contains ${progress.base?.slice(0, 7)}`;
-    return { reason: 'force-push', text };
-  }
-  if (isSame) return 'note';
-  // Whoever has approved the commit for another reason has reviewed it.
-  const waived =
-    despite.includes('removal') || despite.includes('force-push') ? [...despite, 'review'] : despite;
-  const obstacle = obstacles(facts, content).find(({ reason }) => !waived.includes(reason));
-  return obstacle ?? (facts.removals === undefined ? 'plan' : 'apply');
+  const waived = despite.flatMap((reason) => [reason, ...(alsoApproves[reason] ?? [])]);
+  const text = `The branch was rewritten by a force push: it no longer contains ${progress.base?.slice(0, 7)}`;
+  const isUnapproved = candidate.isRewritten && !isTaken && !waived.includes('force-push');
+  const forcePush = isUnapproved ? ({ reason: 'force-push', text } as const) : undefined;
+  if (isSame) return forcePush ?? 'note';
+  const found = [
+    ...obstacles(forcePush ? { ...facts, rollingOut: undefined } : facts, content),
+    ...approvals(facts, content, forcePush),
+  ];
+  return (
+    found.find(({ reason }) => !waived.includes(reason)) ?? (facts.removals === undefined ? 'plan' : 'apply')
+  );
 }
 
 /** The most lasting one is first. */
-function obstacles({ progress, candidate, role, rollingOut, removals }: Facts, content: Content): Obstacle[] {
+function obstacles({ progress, candidate, rollingOut }: Facts, content: Content): Obstacle[] {
   const found: Obstacle[] = [];
   const { commit: earlier, ...known } = progress.waiting ?? { commit: undefined };
   // A plan found these, and isn't repeated at each poll.
   if (
     'reason' in known &&
     earlier?.id === candidate.commit.id &&
-    ['refused', 'removal', 'review'].includes(known.reason)
+    ['refused', 'removal', 'force-push', 'review'].includes(known.reason)
   )
     found.push(known);
   const failed = failedAttempts(progress).findLast((attempt) => repeats(content, attempt));
@@ -80,14 +89,32 @@ function obstacles({ progress, candidate, role, rollingOut, removals }: Facts, c
   }
   if (rollingOut !== undefined)
     found.push({ reason: 'busy', text: `Revision ${rollingOut} is being rolled out` });
-  if (removals === undefined) return found;
+  return found;
+}
+
+/** What a person must approve. It is only asked after the plan, so that one question has everything. */
+function approvals(
+  { progress, role, removals }: Facts,
+  content: Content,
+  forcePush: Obstacle | undefined,
+): Obstacle[] {
+  // What the last attempt did was approved then, unless a person has intervened since.
+  const last = progress.isChanged || progress.base === null ? undefined : progress.attempts.at(-1);
+  const found = forcePush ? [forcePush] : [];
+  if (removals === undefined) return [];
+  if (last?.hash === content.hash) return found;
+  const approved =
+    last === undefined || last.outcome.status === 'succeeded' || 'isAborted' in last.outcome
+      ? {}
+      : last.changed;
   // At first, a wrong folder or environment could remove everything.
   const names = removals
     .filter(({ hasData }) => hasData || progress.base === null)
+    .filter(({ service }) => approved[service] !== (content.services[service] ?? ''))
     .map(({ service, hasData }) => (hasData ? `${service} (has data)` : service));
   const who = progress.base === null ? 'This first commit' : 'It';
-  if (names.length > 0)
-    found.push({ reason: 'removal', text: `${who} removes services from nodes: ${listed(names, 10)}` });
+  const text = `${forcePush ? `${forcePush.text}. ` : ''}${who} removes services from nodes: ${listed(names, 10)}`;
+  if (names.length > 0) found.unshift({ reason: 'removal', text });
   if (role === 'viewer')
     found.push({ reason: 'review', text: 'The source is a viewer, so each change needs approval' });
   return found;

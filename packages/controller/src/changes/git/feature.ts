@@ -7,7 +7,7 @@ import { withoutLogin } from './remote.js';
 import { gitConditions } from './view.js';
 
 export interface Used {
-  readonly gitSource: Pick<GitSource, Exclude<keyof GitSource, 'deliver'>>;
+  readonly gitSource: Pick<GitSource, Exclude<keyof GitSource, 'deliver' | 'advise'>>;
 }
 
 const audit = { input: (input: object) => input };

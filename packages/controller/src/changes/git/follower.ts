@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { type GitSourceView, messageOf, SerialQueue, ShoalError } from '@shoal/common';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import { onlyRetries } from '../../fleet/rollout/retrying.js';
 import { accessOf } from './access.js';
 import { errorText, type Head, readHead } from './read-head.js';
 import { Repository } from './repository.js';
@@ -48,6 +49,11 @@ export class Follower {
 
   get fetched(): Fetched {
     return this.#fetched;
+  }
+
+  /** False: there is no source. */
+  get isActive(): boolean {
+    return this.#timer !== undefined;
   }
 
   start(): void {
@@ -150,6 +156,6 @@ export class Follower {
 
   #rolloutsNow(): string {
     const { newest } = this.#parts.rollouts;
-    return `${newest?.revision} ${newest?.status}`;
+    return `${newest?.revision} ${newest?.status} ${newest && onlyRetries(newest)}`;
   }
 }

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { acceptWords } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -226,6 +227,60 @@ t.test('a commit waits for the rollout in progress, and then needs no fetch', { 
   agent.behavior = 'converge';
   await controller.parts.driver.request({ what: 'abort', keep: true }, admin);
   await until('the next commit', () => latest(controller) === 3);
+});
+
+t.test('a fix replaces a rollout as soon as that only retries', { skip }, async (t) => {
+  const { controller, agent, work } = await following(t, spec('one'));
+  const offers = agent.offers.length;
+  agent.behavior = 'hold';
+  work.commit('Wrong URL', spec('wrong'));
+  await call(controller, 'git.sync', {});
+  await until('the offer', () => agent.offers.length > offers);
+  const fix = work.commit('Fix', spec('right'));
+  t.match((await call(controller, 'git.sync', {})).notices, [{ actions: [{ code: 'git-approve' }] }]);
+  agent.behavior = 'converge';
+  agent.sendReport({
+    retry: { service: 'web', step: 'download', message: 'refused', attempt: 2, nextAtMs: Date.now() },
+  });
+  await until('the fix', () => latest(controller) === 3);
+  t.match(await settled(controller), { running: { commit: { id: fix } }, waiting: null, paused: null });
+  t.equal((await controller.parts.rollouts.get(2)).status, 'superseded');
+});
+
+t.test('answers, streams and errors advise a push, except during a pause', { skip }, async (t) => {
+  const { controller, agent, work } = await following(t, spec('one'));
+  const [operations, { signal }] = [controller.parts.operations(), new AbortController()];
+  const ask = async (name: string, input = {}) =>
+    JSON.stringify(await operations.call(name, input, admin, signal).catch((error: unknown) => error));
+  await ask('secret.set', { name: 'key', value: 'herring' });
+  work.commit('Secret', spec('{secret: key}'));
+  await settled(controller);
+  t.match(await ask('secret.remove', { name: 'key' }), 'Push a spec without it first');
+  const offers = agent.offers.length;
+  agent.behavior = 'hold';
+  work.commit('Remove a page', spec('two'));
+  await call(controller, 'git.sync', {});
+  await until('the offer', () => agent.offers.length > offers);
+  agent.sendReport({
+    ...{
+      state: 'FAILED',
+      failedHash: agent.report.convergingHash ?? '',
+      failedRevision: 3,
+      convergingHash: '',
+    },
+    failure: { service: 'web', step: 'conf', message: acceptWords(['/old']), undone: true, untouched: true },
+  });
+  agent.behavior = 'converge';
+  t.match((await settled(controller)).waiting?.text, 'shoal git retry --accept /old');
+  const events: unknown[] = [];
+  for await (const event of operations.watch('rollout.watch', { revision: 3 }, admin, signal))
+    events.push(event);
+  for (const text of [await ask('status.get'), await ask('rollout.get'), JSON.stringify(events)]) {
+    t.match(text, 'Correct the spec and push it: git push');
+    t.notMatch(text, /\bapply\b/);
+  }
+  await call(controller, 'git.pause', {});
+  t.match(await ask('rollout.get'), 'shoal apply cluster.yaml');
 });
 
 t.test(

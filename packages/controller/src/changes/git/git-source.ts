@@ -10,6 +10,7 @@ import {
   parseSpecInTurns,
   SerialQueue,
   ShoalError,
+  type ShoalErrorJson,
   type ValueEdit,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
@@ -22,6 +23,7 @@ import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { ConsoleAddress } from '../../people/access/console-address.js';
 import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
+import { givesAdvice, withGitAdvice } from './advice.js';
 import type { Follower, FollowerComponents } from './follower.js';
 import { confirmedKey, hostKeyView, scanHostKeys } from './host-keys.js';
 import { caughtUp } from './news.js';
@@ -68,6 +70,18 @@ export class GitSource {
   async view(isScoped = false): Promise<GitSourceView | undefined> {
     const source = await this.#current();
     return source && sourceView(source, this.#follower.fetched, isScoped);
+  }
+
+  /** The answer or error of an operation, with advice that fits a followed branch. Never rejects. */
+  async advise<T>(operation: string, result: T): Promise<T> {
+    const isError = ShoalError.is(result);
+    if (!this.#follower.isActive || !(isError || givesAdvice(operation))) return result;
+    const plain = isError ? result.toJSON() : result;
+    const advised = withGitAdvice(plain);
+    if (advised === plain) return result;
+    // During a pause, people work by hand.
+    if ((await this.#current().catch(() => undefined))?.progress.paused !== null) return result;
+    return (isError ? ShoalError.fromJson(advised as ShoalErrorJson) : advised) as T;
   }
 
   /** Creates or changes the source. @throws ShoalError like `changedSetup`, `scanHostKeys` and `confirmedKey` */

@@ -1,4 +1,4 @@
-import { isRolloutEnded, plainText } from '@shoal/common';
+import { isRolloutEnded, partly, plainText } from '@shoal/common';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
@@ -40,6 +40,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
   const failed = (what: string, why: string): Outcome => ({
     status: 'failed',
     text: `Revision ${revision} ${what}${why === '' ? '' : `: ${plainText(why, 300)}`}`,
+    ...(status === 'aborted' && { isAborted: true }),
   });
   if (watch?.status === 'restored') return failed('was undone', watch.text);
   if (!isRolloutEnded(status)) return { status: 'running' };
@@ -53,7 +54,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
       ? `${failure.service ? `${failure.service} on ` : ''}${node}: ${failure.message}`
       : cause;
     return failed(
-      `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ' and was undone' : ''}`,
+      `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ` and was ${partly({ nodes })}undone` : ''}`,
       why,
     );
   }

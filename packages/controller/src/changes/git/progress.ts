@@ -6,7 +6,7 @@ import type { Content } from './content.js';
 /** What became of a rollout. `failed` includes aborted and undone. */
 export type Outcome =
   | { readonly status: 'running' | 'succeeded' | 'superseded' }
-  | { readonly status: 'failed'; readonly text: string };
+  | { readonly status: 'failed'; readonly text: string; readonly isAborted?: true };
 
 /** Content from the branch that became a revision. */
 export interface Attempt extends Pick<Content, 'hash' | 'rest'> {

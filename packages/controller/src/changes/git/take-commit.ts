@@ -4,6 +4,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Transaction } from '../../base/store/store.js';
+import { onlyRetries } from '../../fleet/rollout/retrying.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { asWritten } from '../../records/manifests/manifests.js';
@@ -67,7 +68,10 @@ export async function takeCommit(
   const { settings, progress: old } = source.value;
   // Read first: if the rollout has ended, the progress then has its outcome.
   const { newest } = parts.rollouts;
-  const rollingOut = newest === undefined || isRolloutEnded(newest.status) ? undefined : newest.revision;
+  const rollingOut =
+    newest === undefined || isRolloutEnded(newest.status) || onlyRetries(newest)
+      ? undefined
+      : newest.revision;
   let progress = await caughtUp(parts, old);
   if (head !== undefined) {
     const next = await act(

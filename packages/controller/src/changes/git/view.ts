@@ -10,6 +10,7 @@ import {
   type WaitingCommit,
 } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
+import { withGitAdvice } from './advice.js';
 import type { Fetched } from './follower.js';
 import { hostKeyView } from './host-keys.js';
 import type { Attempt } from './progress.js';
@@ -44,7 +45,7 @@ export function sourceView(
     last?.outcome.status === 'failed'
       ? ({ commit: last.commit, reason: 'failed', text: last.outcome.text } as const)
       : null;
-  const waiting = progress.waiting ?? failed;
+  const waiting = withGitAdvice(progress.waiting ?? failed);
   const view = {
     ...{
       url,
@@ -106,6 +107,7 @@ function waitingNotice({ commit, reason, text }: WaitingCommit) {
     removal: approve,
     'force-push': approve,
     review: approve,
+    busy: { ...approve, text: 'Wait, or let it replace a rollout in progress', link: null },
     failed: retry,
     refused: retry,
   };

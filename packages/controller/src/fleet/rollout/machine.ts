@@ -8,7 +8,7 @@ import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, NodeVerdict, Observation, RolloutNode, RolloutState } from './state.js';
-import { deadlineFailure, failureAt, isWaiting, runs, withoutTurn } from './state.js';
+import { deadlineFailure, failureAt, isInProgress, isWaiting, runs, withoutTurn } from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 
 /**
@@ -30,10 +30,6 @@ export function supersede(
       : Object.fromEntries(state.nodes.filter(isCarried).map(({ node, previous }) => [node, previous]));
   const nodes = withoutTurn(state.nodes);
   return { state: { ...state, status: 'superseded', endedAt: at, waits: '', nodes }, carried };
-}
-
-function isInProgress({ status, deadlineAt }: RolloutNode): boolean {
-  return status === 'offered' || (status === 'undoing' && deadlineAt !== null);
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { RetryView } from '@shoal/common';
 import type { ObservedNode } from '../nodes/observed-node.js';
-import type { RolloutNode } from './state.js';
+import { isInProgress, type RolloutNode, type RolloutState } from './state.js';
 
 /** How long a node can retry a temporary problem before it has failed, ms. */
 const maxRetryingMs = 30 * 60_000;
@@ -24,6 +24,13 @@ export function keepRetrying(
   if (!isDue && isSame(node.retry, retry)) return node;
   const deadlineAt = isDue ? Math.min(at + nodeDeadlineMs, until) : node.deadlineAt;
   return { ...node, deadlineAt, retry: { ...retry, until } };
+}
+
+/** Whether all that the rollout does now is to retry temporary problems. */
+export function onlyRetries({ status, nodes }: RolloutState): boolean {
+  if (status !== 'running' && status !== 'undoing') return false;
+  const busy = nodes.filter(isInProgress);
+  return busy.length > 0 && busy.every(({ retry }) => retry !== undefined);
 }
 
 function isSame(known: RetryView | undefined, retry: RetryView): boolean {

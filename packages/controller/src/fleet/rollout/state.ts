@@ -158,6 +158,11 @@ export function withMigrated(state: RolloutState, migrated: readonly string[]): 
   return migrated.join() === (state.migrated ?? []).join() ? state : { ...state, migrated };
 }
 
+/** Whether the node is being changed or undone. */
+export function isInProgress({ status, deadlineAt }: RolloutNode): boolean {
+  return status === 'offered' || (status === 'undoing' && deadlineAt !== null);
+}
+
 /** Whether the node's turn hasn't come yet. */
 export function isWaiting({ status }: RolloutNode): boolean {
   return status === 'pending' || status === 'offline';

@@ -36,6 +36,8 @@ export interface DispatcherComponents<Parts> {
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
   readonly observe?: (observation: OperationObservation) => void;
+  /** Rewords the advice in each answer and error. Default: they stay as they are. */
+  readonly advise?: (operation: string, result: unknown) => Promise<unknown>;
   /** Called for each request to change something, before it runs, and again if it fails. */
   readonly requested?: (request: ChangeRequest) => void;
 }
@@ -100,7 +102,7 @@ function rowOf(operations: readonly AnyOperation[], name: string, stream: boolea
 }
 
 export function createDispatcher<Parts>(components: DispatcherComponents<Parts>): Dispatcher {
-  const { operations, parts, store, logger, observe } = components;
+  const { operations, parts, store, logger, observe, advise = (_, result) => result } = components;
   const audit = createAuditLog(store);
   const recording = { ...components, audit, refusedChanges: new RefusedChanges(components.now) };
 
@@ -151,10 +153,10 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
       try {
         const output = await callRow(row, input, contextOf(actor, signal), recording, idempotencyKey);
         done('ok');
-        return output;
+        return advise(name, output);
       } catch (thrown) {
         await recordRefusedRead(row, input, actor, thrown);
-        throw failed(row, thrown, done);
+        throw await advise(name, failed(row, thrown, done));
       }
     },
     async *watch(name, input, actor, signal) {
@@ -163,11 +165,13 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
       try {
         checkPermission(row, actor);
         validateInput(row, input);
-        if (row.stream) yield* row.watch(input as never, contextOf(actor, signal));
+        if (row.stream)
+          for await (const item of row.watch(input as never, contextOf(actor, signal)))
+            yield advise(name, item);
         done('ok');
       } catch (thrown) {
         await recordRefusedRead(row, input, actor, thrown);
-        throw failed(row, thrown, done);
+        throw await advise(name, failed(row, thrown, done));
       }
     },
   };
