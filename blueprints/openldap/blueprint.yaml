@@ -38,6 +38,13 @@ parameters:
     secret: true
     default: ""
     description: Password of cn=reader, an account for applications that has no entry. If empty, it doesn't exist
+  secondReaderPassword:
+    type: string
+    pattern: "^[^\\r\\n]*$"
+    expected: one line of text
+    secret: true
+    default: ""
+    description: Another password of cn=reader, while applications change to a new one
   replication:
     type: boolean
     default: true
@@ -222,7 +229,7 @@ steps:
   - { id: backups, type: directory, path: "{{ backups }}", mode: "0700", when: params.backupDirectory == '' }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program kit_password.py
+  #program kit_logins.py kit_password.py reader.py
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
   #program kit_http.py kit_monitor.py kit_peers.py ldif_text.py main.py monitor.py node.py server.py
@@ -259,7 +266,7 @@ steps:
   - id: reader
     type: file
     path: "{{ config }}/reader.json"
-    content: "{{ params.readerPassword | json }}"
+    content: "{% if params.readerPassword == '' %}false{% else %}true{% endif %}"
     owner: openldap
     mode: "0600"
     notify: restart
@@ -270,7 +277,7 @@ steps:
   - id: admin
     type: file
     path: "{{ config }}/admin.json"
-    content: '{ "digest": "{{ digest }}", "password": {{ params.adminPassword | json }} }'
+    content: '{ "digest": "{{ digest }}", "password": {{ params.adminPassword | json }}, "readers": [{{ params.readerPassword | json }}, {{ params.secondReaderPassword | json }}] }'
     owner: openldap
     mode: "0600"
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

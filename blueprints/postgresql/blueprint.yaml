@@ -37,6 +37,10 @@ parameters:
       type: object
       properties:
         password: { type: string, minLength: 1, description: Password of the user with the database's name }
+        secondPassword:
+          type: string
+          minLength: 1
+          description: Password of the user NAME-2, who acts as the first user. Alternate between them to rotate passwords
       required: [password]
       additionalProperties: false
     secret: true
@@ -210,7 +214,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program revocation.py
+  #program revocation.py ledger.py provision.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -430,6 +434,11 @@ steps:
     command: ["{{ command }}", prepare]
     undo: ["{{ command }}", leave]
     timeout: 24h
+  - id: provision
+    type: exec
+    check: [grep, -qsF, '"databases": "{{ files.databases.digest }}"', "{{ home }}/state.json"]
+    command: ["{{ command }}", request-databases]
+    undo: ["{{ command }}", cancel-databases]
   - { id: run, type: service, validate: ["{{ command }}", load] }
 
 process:

@@ -41,9 +41,12 @@ class Server(Node):
         more = {"home": str(self.home), "suffix": SUFFIX, "replication": True, "maxLag": "20s"}
         self.write("settings.json", names | ports | more | {"replicationPort": 8002})
         self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"})
-        self.write("admin.json", {"digest": "1", "password": "from the spec"})
-        self.write("reader.json", "for applications")
+        self.write("reader.json", True)
+        self.set_readers("for applications")
         self.define()
+
+    def set_readers(self, *passwords):
+        self.write("admin.json", {"digest": passwords[0], "password": "from the spec", "readers": passwords})
 
     def define(self, **changes):
         schemas = {"standardSchemas": ["cosine", "nis", "inetorgperson"], "schemas": {}}
@@ -113,6 +116,18 @@ class Imports(OnServers):
         deletion = server.as_user("ldapdelete", *reader, f"uid=ann,{SUFFIX}")
         self.assertIn("Insufficient access", deletion.stdout)
         self.assertFalse(server.admits("cn=reader", "from the spec"))
+
+    def test_all_servers_accept_a_new_password_of_the_reader_once_one_has_it(self):
+        first, second = servers = self.started("a", "b")
+        first.set_readers("new", "spare")
+        self.until(lambda: first.health("/provided/new").startswith("200"))
+        for password in ("new", "spare", "for applications"):
+            self.assertTrue(all(one.admits("cn=reader", password) for one in servers), password)
+        found = first.as_user("ldapsearch", "cn=reader", "new", "-b", "cn=reader")
+        self.assertNotIn("userPassword", found.stdout)
+        second.set_readers("new")
+        self.until(lambda: not any(one.admits("cn=reader", "for applications") for one in servers))
+        self.assertTrue(second.admits("cn=reader", "spare"))
 
     def test_passwords_that_the_server_cannot_check_are_refused_by_name(self):
         (server,) = self.started("a")

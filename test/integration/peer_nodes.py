@@ -108,11 +108,11 @@ class Node:
     def runs(self):
         return bool(self._units)
 
-    def health(self):
+    def health(self, path="/health"):
         """Status and text, such as "200 ok"."""
         connection = HTTPConnection(self.address, 8000, timeout=10)
         try:
-            connection.request("GET", "/health")
+            connection.request("GET", path)
             response = connection.getresponse()
             return f"{response.status} {response.read().decode().strip()}"
         except OSError as error:

@@ -20,6 +20,7 @@ from judge import (
     takeover_problem,
     version_warning,
 )
+from ledger import Ledger
 
 PRIMARY = Sample("a", "7", True, 2, 100, {"b": "sync"})
 REPLICA = Sample("b", "7", False, 0, 100)
@@ -111,6 +112,37 @@ class Judge(unittest.TestCase):
         made = [("full", 0.0), ("incr", 10.0)]
         self.assertEqual(due_backup(0, [], 10, 70), "full")
         self.assertEqual([due_backup(now, made, 10, 70) for now in (19, 20, 70)], [None, "incr", "full"])
+
+
+class Passwords(unittest.TestCase):
+    def test_the_first_node_decides_and_stale_ones_do_not(self) -> None:
+        # All start with version 1. A step is a node and its version, with ! in its own rollback.
+        cases = {
+            "a rollout": ("a2 b2 c2", "222"),
+            "a failover to a node with the old manifest": ("a2 c1", "22"),
+            "the first node fails and retries": ("a2 a1! a2", "212"),
+            "a later node fails alone": ("a2 b2 b1!", "222"),
+            "the rollout is undone": ("a2 b2 a1 b2 b1", "22111"),
+            "a node catches up during the next rollout": ("a2 b2 a3 c2", "2233"),
+            "a stale node comes first and fails": ("a2 b2 c3 c1!", "2232"),
+        }
+        for name, (steps, expected) in cases.items():
+            ledger, seen = Ledger(["1"], dict.fromkeys("abc", "1")), ""
+            for step in steps.split():
+                ledger = ledger.with_node(step[0], step[1], "abc", step.endswith("!"))
+                seen += ledger.in_force()
+            self.assertEqual(seen, expected, name)
+
+    def test_a_version_ends_with_its_last_node(self) -> None:
+        ledger = Ledger(["1", "2"], {"a": "2", "b": "1"})
+        self.assertEqual(ledger.with_node("b", "1", "b", False).in_force(), "1")
+
+    def test_the_history_is_bounded_but_knows_a_stale_node(self) -> None:
+        ledger = Ledger(["old"], {"b": "old"})
+        for version in range(300):
+            ledger = ledger.with_node("a", str(version), "ab", False)
+        self.assertEqual(len(ledger.history), 102)
+        self.assertEqual(ledger.with_node("b", "old", "ab", False).in_force(), "299")
 
 
 unittest.main()

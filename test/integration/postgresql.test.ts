@@ -38,6 +38,10 @@ t.test('mistakes in the spec are refused', async (t) => {
   await t.rejects(checked('[a]', 'hostname: other.example'), /other.example/);
   await t.rejects(checked('[a]', 'settings: { max_connections: 5 }'), /use the parameter maxConnections/);
   await t.rejects(checked('[a]', 'databases: { postgres: { password: x } }'), /reserves this name/);
+  await t.rejects(
+    checked('[a]', `databases: { ${'a'.repeat(62)}: { password: x, secondPassword: y } }`),
+    /up to 61 characters/,
+  );
   await t.rejects(checked('[a]', 'restore: { service: old }'), /needs service and repository/);
   await t.rejects(checked('[a]', 'majorVersion: 14'), /majorVersion/);
 });

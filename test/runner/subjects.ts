@@ -335,6 +335,8 @@ export const subjects: readonly Subject[] = [
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
     [lab('together/together-guards.')],
   ),
+  subject([blueprints('postgresql/')], [lab('together/together-password.')]),
+  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [

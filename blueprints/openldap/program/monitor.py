@@ -16,11 +16,13 @@ import compare
 import conflicts
 import judge
 import node
+import reader
 import server
 from contacts import GONE_AFTER, Contacts
 from directory import Directory, LastingConnection, text_of
 from judge import Arrivals, State, Vector, View
 from kit_host import Refused, disk_problem, read, seconds_of
+from kit_logins import Logins
 from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import CERTIFICATE
 from kit_probe import Probe
@@ -71,6 +73,7 @@ def figures_of(local: Directory) -> dict[str, float]:
 
 class Monitor:
     def __init__(self) -> None:
+        self.logins = Logins(node.NAME, node.memory, node.calls, reader.write_entry)
         self._contacts = Contacts()
         self._measuring, self._configuring = LastingConnection(5), LastingConnection(60)
         self._probes = [Probe((node.ADDRESS, node.SETTINGS[key]), has_tls=key == "tlsPort") for key in ("listenPort", "tlsPort")]
@@ -258,7 +261,7 @@ class Monitor:
             print(f"Replicating from: {', '.join(self._providers) or 'no server'}")
 
     def provided(self, digest: str) -> str | None:
-        return None if self._provided and self._provided[1] == digest else "the administrator's password isn't set yet"
+        return None if self._provided and self._provided[1] == self.logins.digest == digest else "the passwords aren't set yet"
 
     def clean(self) -> None:
         settings, view = read("jobs.json")["cleaner"], self._view
@@ -292,7 +295,8 @@ def run() -> None:
     answers = {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete, "leaving": server.note_leaving}
     answers |= {"peer-password": node.replicator_password.answer, "replicator-password": lambda _: node.replicator_password.used()}
     repeat(node.replicator_password.follow, 1)
-    node.calls.serve(node.ADDRESS, answers)
+    repeat(lambda: reader.follow(monitor.logins), 1)
+    node.calls.serve(node.ADDRESS, answers | {"logins": monitor.logins.accept})
     for job in (monitor.connect_anew, monitor.configure, monitor.clean, monitor.compare):
         repeat(job, 1)
     checks = {"provided": monitor.provided, "ready": lambda _: watch.latest().problem if node.SETTINGS["replication"] else IS_OFF}

@@ -15,6 +15,7 @@ from contextlib import contextmanager, suppress
 
 import first_data
 import node
+import reader
 import tools
 from directory import SOCKET, connect
 from judge import covers, is_handed_over
@@ -55,10 +56,10 @@ def configure() -> None:
     library = "GnuTLS" if "libgnutls" in run("ldd", shutil.which("slapd")) else "OpenSSL"
     policies = node.HOME / "policies"
     policies.mkdir(exist_ok=True)
-    reader = read("reader.json")
+    reader.write_entry()
     if definition.get("passwordPolicy"):
         write(policies / f"{POLICY}.ldif", policy_entry(definition["passwordPolicy"]))
-    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, reader_hash=reader and tools.hashed(reader), is_frozen=is_frozen, tls_library=library))
+    write(node.CONF, server_text(definition, node.DATA, server_id=identity["id"], config=CONFIG, policies=policies, uid=os.getuid(), gid=os.getgid(), hashes=hashes, reader_folder=reader.FOLDER if read("reader.json") else None, is_frozen=is_frozen, tls_library=library))
     # An index that is configured but not built hides entries from searches.
     built = node.DATA / "indexes.json"
     if json.loads(built.read_text()) != definition["indexes"]:

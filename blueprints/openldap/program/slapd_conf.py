@@ -118,7 +118,7 @@ def definition_lines(definition: dict[str, Any], folder: Path, database: tuple[s
     return lines + [(f"access[{index}]", f"access {' '.join(rule.splitlines())}") for index, rule in enumerate(definition["access"])]
 
 
-def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, policies: Path, uid: int, gid: int, hashes: tuple[str, str], reader_hash: str, is_frozen: bool, tls_library: str) -> str:
+def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, config: Path, policies: Path, uid: int, gid: int, hashes: tuple[str, str], reader_folder: Path | None, is_frozen: bool, tls_library: str) -> str:
     """`hashes`: of the passwords of the administrator and the replicator."""
     suffix = definition["suffix"]
     admin = quoted(f"cn=admin,{suffix}")
@@ -132,8 +132,8 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         f"access to dn.subtree={quoted(f'cn=shoal,{suffix}')} by * none",
     )
     policy = ("overlay ppolicy", f"ppolicy_default {POLICY}", "database ldif", f"suffix {POLICY}", f"directory {quoted(policies)}", "access to * by * none")
-    # An empty database gives it a password without an entry in the users' data.
-    reader = ("database ldif", "suffix cn=reader", f"directory {quoted(policies)}", "rootdn cn=reader", f"rootpw {reader_hash}", "readonly on")
+    # A database of its own gives it passwords without an entry in the users' data.
+    reader = ("database ldif", "suffix cn=reader", f"directory {quoted(reader_folder)}", "access to * by anonymous auth by * none", "readonly on")
     lines = [
         f"serverID {int(server_id, 16)}",
         "loglevel none",
@@ -152,7 +152,7 @@ def server_text(definition: dict[str, Any], folder: Path, *, server_id: str, con
         "syncprov-checkpoint 100 1",
         *(MEMBER_OF if definition.get("memberOf") else ()),
         *(policy if definition.get("passwordPolicy") else ()),
-        *(reader if reader_hash else ()),
+        *(reader if reader_folder else ()),
         "database frontend",
         "password-hash {ARGON2}",
         # Only on the local socket: the administrator's password must not give control of the process.

@@ -80,14 +80,23 @@ class Server:
         hashed = extensions.encrypt_password(password, role, self._connect(), "scram-sha-256")
         self.query(sql.SQL("alter role {} login password {}").format(sql.Identifier(role), sql.Literal(hashed)))
 
-    def provide(self, name: str, password: str) -> None:
-        """Creates a database and its owner of the same name, unless they exist, and sets the password."""
+    def provide(self, name: str, password: str, second_password: str | None) -> None:
+        """Creates a database and its owner of the same name, unless they exist, and sets the passwords."""
         identifier = sql.Identifier(name)
         if not self.query("select 1 from pg_roles where rolname = %s", name):
             self.query(sql.SQL("create role {}").format(identifier))
         self.set_password(name, password)
         if not self.query("select 1 from pg_database where datname = %s", name):
             self.query(sql.SQL("create database {0} owner {0}").format(identifier))
+        # A role has only one password. No database has a hyphen in its name.
+        second = f"{name}-2"
+        exists = self.query("select 1 from pg_roles where rolname::text = %s", second)
+        if second_password:
+            if not exists:
+                self.query(sql.SQL("create role {0} in role {1}; alter role {0} set role {1}").format(sql.Identifier(second), identifier))
+            self.set_password(second, second_password)
+        elif exists:
+            self.query(sql.SQL("alter role {} nologin password null").format(sql.Identifier(second)))
 
     def close(self) -> None:
         if self._connection is not None:

@@ -40,7 +40,8 @@ def state() -> dict[str, Any]:
 
     membership: "first", "joined" or "left"; password: the superuser's; hosts: where to find the others;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
-    version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run.
+    version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run;
+    databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.
     """
     try:
         return json.loads((HOME / "state.json").read_text())

@@ -7,6 +7,7 @@ from argparse import ArgumentParser
 import commands
 import host
 import membership
+import provision
 import reverts
 import serve
 import start
@@ -29,6 +30,8 @@ INTERNAL = {
     "may-rewind": lambda: int(reverts.is_ahead()),
     "prepare": membership.prepare,
     "tidy": membership.tidy,
+    "request-databases": provision.request,
+    "cancel-databases": provision.cancel,
     "leave": membership.leave,
     "hand-over": hand_over,
     "run-etcd": start.etcd,

@@ -9,6 +9,7 @@ import backups
 import host
 import membership
 import postmaster
+import provision
 import reverts
 import switchover
 from api import Etcd, patroni, versions
@@ -41,15 +42,15 @@ class Monitor:
         # Why no replica replaces the lost primary.
         self.stuck: str | None = None
         self.members: dict[str, str] = {}
-        # The digest of the databases that this node has set up as the primary.
-        self.provided = ""
+        # The digest of the databases that this node has given to the primary.
+        self.provided = self._provided_on = ""
         self.problems: dict[str, str] = {}
         self.warnings: list[str] = []
         self.figures: dict[str, float] = {}
-        self._local, self._admin, self._inspector = Server(), Server(patience=60), Server()
+        self._local, self._admin, self._inspector = Server(), Server(), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
-        self._confirmed_at = self._sampled_at = self._standby_at = 0.0
+        self._confirmed_at = self._sampled_at = self._standby_at = self._provided_at = 0.0
         self._published_drain: bool | None = None
         self._lasting = Lasting()
         self._logged = ""
@@ -207,15 +208,21 @@ class Monitor:
             switchover.switch()
 
     def _provide(self) -> None:
-        if not self.is_primary():
-            self.provided = ""
+        wanted, state = host.read("databases.json"), host.state()
+        is_recent = wanted["digest"] == self.provided and time.monotonic() - self._provided_at < 5
+        primary = host.NAME if self.is_primary() else self._primary
+        if is_recent or wanted["digest"] != state.get("databases") or primary not in self.members:
             return
-        wanted = host.read("databases.json")
-        if wanted["digest"] != self.provided:
-            for name, database in wanted["databases"].items():
-                self._admin.provide(name, database["password"])
+        address = None if primary == host.NAME else self.members[primary]
+        if address != self._admin.address:
             self._admin.close()
-            self.provided = wanted["digest"]
+            self._admin = Server(primary, address)
+        is_promoted = primary == host.NAME != self._provided_on
+        # A node that is reverted to a snapshot has a value that it has provided before.
+        is_rollback = state["isRollback"] or state.get("provided") == wanted["digest"]
+        provision.follow(self._admin, wanted["databases"], is_rollback, is_forced=is_promoted)
+        host.remember(provided=wanted["digest"])
+        self.provided, self._provided_on, self._provided_at = wanted["digest"], primary, time.monotonic()
 
     def _inspect(self) -> None:
         """Restarts and switchovers cause the `passing` findings too, so those only count when they last."""

@@ -42,7 +42,7 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/metrics":
         return True, metrics(monitor)
     if path.startswith("/provided/"):
-        is_done = not monitor.is_primary() or monitor.provided == path.removeprefix("/provided/")
+        is_done = monitor.provided == path.removeprefix("/provided/")
         return is_done, "done" if is_done else f"the databases aren't set up: {monitor.problems.get('databases', 'in progress')}"
     return None
 

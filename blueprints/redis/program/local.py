@@ -10,6 +10,7 @@ from typing import Any
 from redis import Redis, RedisError
 
 from kit_host import Memory, Refused, read
+from kit_logins import remembered
 from kit_password import PeerPassword
 from kit_peers import Calls
 
@@ -49,9 +50,13 @@ def sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
+def own_hashes() -> list[str]:
+    return [sha256(password) for password in read("passwords.json")["passwords"] if password]
+
+
 def password_rules() -> list[str]:
     """For the applications' user."""
-    return ["resetpass", *(f"#{sha256(password)}" for password in read("passwords.json")["passwords"] if password)]
+    return ["resetpass", *(f"#{one}" for one in sorted({*own_hashes(), *remembered(MEMORY)}))]
 
 
 class Server:

@@ -12,10 +12,11 @@ import sentinel
 import start
 import switchover
 from kit_host import Refused, disk_problem, read, seconds_of
+from kit_logins import Logins
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
-from local import ADDRESS, CALLS, HOME, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, password_rules, sha256
+from local import ADDRESS, CALLS, HOME, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, own_hashes, password_rules, sha256
 from node import FAILOVER_AFTER, Node
 
 # Metrics by their names in INFO.
@@ -47,10 +48,15 @@ def tunnel_problem() -> str | None:
     return None if listening in Path("/proc/net/tcp").read_text() else "the tunnel to the primary is closed"
 
 
+def set_passwords() -> None:
+    for server in (REDIS, SENTINEL):
+        server("ACL SETUSER", "default", *password_rules())
+
+
 class Monitor:
     def __init__(self) -> None:
         self._node = Node()
-        self._provided: str | None = None
+        self._logins = Logins(NODE, MEMORY, CALLS, set_passwords)
         self._certificate: str | None = None
         self._backup_problem: str | None = None
         self._backed_up_at: float | None = None
@@ -60,10 +66,7 @@ class Monitor:
     def _provide(self) -> None:
         """Applies new passwords and certificates. Connections stay open."""
         digest, certificate = read("passwords.json")["digest"], sha256(CERTIFICATE.read_text())
-        if digest != self._provided:
-            for server in (REDIS, SENTINEL):
-                server("ACL SETUSER", "default", *password_rules())
-            self._provided = digest
+        self._logins.follow(digest, own_hashes())
         if certificate != self._certificate:
             # Redis only reads the files again if a value changes, so the same path is written in another way.
             is_plain = REDIS("CONFIG GET", "tls-cert-file")["tls-cert-file"] == str(CERTIFICATE)
@@ -151,6 +154,7 @@ class Monitor:
             ADDRESS,
             {
                 "invitation": lambda _: start.invitation(),
+                "logins": self._logins.accept,
                 "peer-password": PEER_PASSWORD.answer,
                 "state": lambda _: asdict(node.state()),
                 "survey": lambda _: node.steer() or [asdict(state) for state in [node.state(), *node.states[1:]]],
@@ -170,6 +174,6 @@ class Monitor:
         repeat(self._back_up, 10)
         checks = {
             "primary": lambda _: None if time.monotonic() < node.primary_until else "not the primary",
-            "provided": lambda digest: None if digest == self._provided else "the password isn't set yet",
+            "provided": lambda digest: None if digest == self._logins.digest else "the password isn't set yet",
         }
         serve(ADDRESS, SETTINGS["healthPort"], "redis", Watch(self._measure), checks)

@@ -64,6 +64,7 @@ export type NeedName =
   | 'ruby'
   | 'serf'
   | 'skopeo'
+  | 'redis-server'
   | 'slapd'
   | 'ssh'
   | 'sshd'
@@ -185,6 +186,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   ruby: debian('ruby', 'ruby'),
   serf: debian('serf', 'serf'),
   skopeo: debian('skopeo', 'skopeo'),
+  'redis-server': debian('redis-server python3-redis', '/usr/bin/redis-server', pythonModule('redis')),
   slapd: debian('slapd ldap-utils python3-ldap', '/usr/sbin/slapd', 'ldapsearch', pythonModule('ldap')),
   ssh: debian('openssh-client', 'ssh', 'ssh-keygen'),
   sshd: debian('openssh-server openssh-client', '/usr/sbin/sshd', 'ssh'),

@@ -1,4 +1,10 @@
-import { type BlueprintSet, type PlanSecret, type Spec, secretWarnings } from '@shoal/common';
+import {
+  type BlueprintSet,
+  type PlanSecret,
+  type Spec,
+  secretReferences,
+  secretWarnings,
+} from '@shoal/common';
 import { servicesBySecret } from '../records/manifests/changed-secrets.js';
 import { secretsOf } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
@@ -29,5 +35,20 @@ export async function planSecrets(
     services: users.get(name) ?? [],
     ...(before[name] === undefined && { isNew: true }),
   }));
-  return { secrets, warnings: await secretWarnings(spec, blueprints) };
+  const inUse = secrets.flatMap((secret) => passwordWarning(secret, spec) ?? []);
+  return { secrets, warnings: [...(await secretWarnings(spec, blueprints)), ...inUse] };
+}
+
+/** PostgreSQL can't accept a user's old and new password at once. */
+function passwordWarning({ name, services, isNew }: PlanSecret, spec: Spec): string | undefined {
+  const database = services.find((service) => {
+    const { blueprint = '', params } = spec.services[service] ?? {};
+    const passwords = /^postgresql(@|$)/.test(blueprint)
+      ? [...secretReferences([params?.['databases']])]
+      : [];
+    return passwords.some((one) => one.name === name);
+  });
+  const users = services.filter((service) => service !== database);
+  if (isNew || database === undefined || users.length === 0) return undefined;
+  return `The password ${name} is in use, so new connections from ${users.join(', ')} to ${database} will fail during the rollout. To avoid that, rotate it with the database's secondPassword.`;
 }

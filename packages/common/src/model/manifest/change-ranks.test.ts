@@ -34,6 +34,6 @@ t.test('a host with a database and a balancer is ordered by the one that changes
     Object.fromEntries(changeRanks(withApp('app'), withApp(app), places, () => new Set(changed)));
   t.strictSame(ranks('app', 'app', 'lb'), { edge: 1, web1: 0, web2: 0 }, 'the balancer');
   t.strictSame(ranks('app', 'db', 'app'), { edge: 0, web1: 1, web2: 1 }, 'the database');
-  t.strictSame(ranks('app', 'db', 'app', 'lb'), { edge: 0, web1: 0, web2: 0 }, 'both');
+  t.strictSame(ranks('app', 'db', 'app', 'lb'), { edge: 0, web1: 0.25, web2: 0.25 }, 'both');
   t.strictSame(ranks('feeds', 'app', 'feeds', 'lb'), { edge: 1, web1: 0, web2: 0 }, 'a renamed application');
 });

@@ -68,15 +68,37 @@ function ranksByChange(
   const ranks = new Map<string, number>();
   let first = 0;
   for (const level of [...new Set(coarse.values())].sort((a, b) => a - b)) {
-    const fine = nodeRanks(
-      { services },
-      nodes.filter(({ name }) => coarse.get(name) === level),
-      only,
-    );
-    for (const [name, rank] of fine) ranks.set(name, first + rank);
+    const equals = nodes.filter(({ name }) => coarse.get(name) === level);
+    const fine = nodeRanks({ services }, equals, only);
+    const later = usersInCycles(services, equals, only, fine);
+    for (const [name, rank] of fine) ranks.set(name, first + rank + (later.has(name) ? 0.25 : 0));
     first += Math.max(...new Set(fine.values())) + 1;
   }
   return ranks;
+}
+
+/** Where nodes still need each other, a changed service that needs no other, such as a database, precedes its users. */
+function usersInCycles(
+  services: Services,
+  nodes: readonly NodePlace[],
+  changed: ReadonlySet<string>,
+  ranks: ReadonlyMap<string, number>,
+): ReadonlySet<string> {
+  const needsOf = (name: string) => (services[name]?.needs ?? []).filter((one) => changed.has(one));
+  const bases = [...new Set([...changed].flatMap(needsOf))].filter((name) => needsOf(name).length === 0);
+  const later = bases.flatMap((base) => {
+    const users = [...changed].filter((name) => needsOf(name).includes(base));
+    const own = new Set(
+      nodes.filter((node) => isOn(services[base], node)).map(({ name }) => ranks.get(name)),
+    );
+    return nodes.filter(
+      (node) =>
+        own.has(ranks.get(node.name)) &&
+        !isOn(services[base], node) &&
+        users.some((user) => isOn(services[user], node)),
+    );
+  });
+  return new Set(later.map(({ name }) => name));
 }
 
 /** Among nodes of equal rank, so that a new instance already serves when the old ones restart. */

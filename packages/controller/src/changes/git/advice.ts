@@ -35,6 +35,8 @@ export function withGitAdvice<T>(value: T): T {
     return items.some((item, index) => item !== value[index]) ? (items as T) : value;
   }
   if (typeof value !== 'object' || value === null) return value;
+  // Other events of steps quote files and programs.
+  if ('step' in value && 'kind' in value && value.kind !== 'failed') return value;
   let result = value as Record<string, unknown>;
   for (const field of fields) {
     const next = withGitAdvice(result[field]);

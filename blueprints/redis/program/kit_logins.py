@@ -1,0 +1,1 @@
+../../../blueprint-kit/3/kit_logins.py

@@ -1,0 +1,12 @@
+import { needs } from '@shoal/common/testing/needs';
+import t from 'tap';
+import { nodesNeed, pythonOnNodes } from './python.js';
+
+t.test(
+  "Redis's password changes wherever the primary is",
+  { skip: needs('redis-server', ...nodesNeed) },
+  async (t) => {
+    const { status, stderr } = pythonOnNodes('together-redis.py', 'redis');
+    t.equal(status, 0, stderr);
+  },
+);
