@@ -18,8 +18,12 @@ export interface AnswerPeriod {
 const mostEntries = 2 ** 17;
 /** Second; backend and route; flag, status and latency bucket. */
 const entryWords = 3;
-/** A backend failed, and the request went to another one. */
+/** One backend's part of a request that went to several. The whole request has another entry. */
 const retried = 1 << 30;
+
+function answerWord({ status, seconds }: Pick<LoggedRequest, 'status' | 'seconds'>): number {
+  return (status << 16) | (seconds === undefined ? bucketCount : bucketOf(seconds));
+}
 
 /** A service's latest requests, one by one, so that any period of any backend can be added up. */
 export class AnswerLog {
@@ -43,14 +47,14 @@ export class AnswerLog {
     const plain = path === undefined ? undefined : routeOfPath(path);
     const isServed = outcomeOf(status) === 'served';
     const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
+    const calls = backendsOfRequest(request);
     let backend = 0;
-    for (const call of backendsOfRequest(request)) {
+    for (const call of calls) {
       const number = this.#backends.number(call.backend, second, true);
-      if (call.isLast) backend = number;
-      else this.#put(second, (number << 16) | route, retried | (call.status << 16) | bucketCount);
+      if (calls.length === 1 && call.seconds === seconds) backend = number;
+      else this.#put(second, (number << 16) | route, retried | answerWord(call));
     }
-    const bucket = seconds === undefined ? bucketCount : bucketOf(seconds);
-    this.#put(second, (backend << 16) | route, (status << 16) | bucket);
+    this.#put(second, (backend << 16) | route, answerWord(request));
   }
 
   /** Counts these routes even if they are never served. `at`: milliseconds since the epoch. */

@@ -1,4 +1,4 @@
-import type { LoggedRequest } from './request-of-line.js';
+import { type LoggedRequest, numberOf } from './request-of-line.js';
 
 /** A request that was passed on to a backend. */
 export interface BackendCall {
@@ -6,8 +6,8 @@ export interface BackendCall {
   readonly backend: string;
   /** The backend's answer; 500 or more if there was none. */
   readonly status: number;
-  /** Earlier ones failed, so another backend was tried. */
-  readonly isLast: boolean;
+  /** The part of the client's wait that this backend caused; undefined if unknown. */
+  readonly seconds: number | undefined;
 }
 
 /** nginx separates backends that it tried by `, `, and by ` : ` after an internal redirect. */
@@ -19,22 +19,26 @@ const mostCalls = 20;
 export function backendsOfRequest({
   backend = '',
   backendStatus = '',
+  backendSeconds = '',
+  isRedispatched,
   status,
-}: Pick<LoggedRequest, 'backend' | 'backendStatus' | 'status'>): readonly BackendCall[] {
+  seconds,
+}: Omit<LoggedRequest, 'isRefused'>): readonly BackendCall[] {
   if (!separator.test(backend)) {
     const address = addressOf(backend);
     if (address === undefined) return [];
     const answered = statusOf(backendStatus) ?? status;
-    return [{ backend: address, status: answered, isLast: true }];
+    return [{ backend: address, status: answered, seconds: isRedispatched ? undefined : seconds }];
   }
   const found = backend.split(separator, mostCalls);
   const statuses = backendStatus.split(separator, mostCalls);
+  const waits = backendSeconds.split(separator, mostCalls);
   return found.flatMap((text, index) => {
     const address = addressOf(text);
     if (address === undefined) return [];
     const isLast = index === found.length - 1;
     const answered = statusOf(statuses[index]) ?? (isLast ? status : 502);
-    return [{ backend: address, status: answered, isLast }];
+    return [{ backend: address, status: answered, seconds: numberOf(waits[index]) }];
   });
 }
 

@@ -33,8 +33,8 @@ export class RequestGroups {
     const network = client === undefined ? undefined : clientNetwork(client);
     if (network !== undefined) slot.add('client', this.#clients.count(network), outcome);
     for (const call of backendsOfRequest(request)) {
-      // Only the time until the last one answered is known.
-      const part = { status: call.status, isRefused: false, bucket: call.isLast ? bucket : undefined };
+      const own = call.seconds === undefined ? undefined : bucketOf(call.seconds);
+      const part = { status: call.status, isRefused: false, bucket: own };
       slot.add('backend', this.#backends.count(call.backend), part);
     }
   }

@@ -17,6 +17,10 @@ export interface LoggedRequest {
   readonly backend?: string | undefined;
   /** Status of the backend, or a list. */
   readonly backendStatus?: string | undefined;
+  /** Seconds that each backend took, as nginx lists them. */
+  readonly backendSeconds?: string | undefined;
+  /** HAProxy tried other backends first, which it doesn't log. */
+  readonly isRedispatched?: boolean;
   readonly client?: string | undefined;
 }
 
@@ -77,11 +81,14 @@ function request(
     path: textOf(member(fields.path ?? 'path')),
     backend: textOf(member(fields.backend ?? 'upstream')),
     backendStatus: textOf(member(fields.backendStatus ?? 'upstreamStatus')),
+    backendSeconds: textOf(member('upstreamDuration')),
+    isRedispatched: textOf(member('retries'))?.startsWith('+') === true,
     client: textOf(member(fields.client ?? 'client')),
   };
 }
 
-function numberOf(value: unknown): number | undefined {
+/** A number, or a text that is one; otherwise undefined. */
+export function numberOf(value: unknown): number | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
   if (typeof value !== 'string' || !/^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value)) return undefined;
   return Number(value);
