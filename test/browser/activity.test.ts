@@ -41,7 +41,7 @@ test('the first page names the problem, its beginning and the last change', opti
   await heading(page, 'Everything is fine').waitFor();
   controller.answer(madeUpCluster('backend'));
   await heading(page, 'shop on gw-3 answers 20% of its requests with an error.').waitFor();
-  await page.getByText(/revision 12 by anna.*, 3 min before this problem/).waitFor();
+  await page.getByText(/revision 12 by anna/).waitFor();
   await page.getByText('Node gw-10 is down').waitFor();
   t.match(await page.title(), /^2 problems/);
   await region(page, 'Traffic').getByRole('button', { name: 'Backends' }).click();
@@ -80,3 +80,14 @@ test('an empty cluster and one without services say what to do', options, async 
 const never = (): never => {
   throw new Error('not reached');
 };
+
+test('the headline agrees with the table of services, even if the status is older', options, async (t) => {
+  const services = madeUpCluster('backend')['service.list'];
+  const { page } = await visit(t, {
+    ...madeUpCluster('none'),
+    ...(services && { 'service.list': services }),
+  });
+  await table(page, /^Services/).waitFor();
+  t.match(await page.getByRole('heading', { level: 1 }).textContent(), /shop/);
+  await checkLooks(t, page, 'activity-older-status');
+});

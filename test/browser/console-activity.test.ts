@@ -19,8 +19,10 @@ interface Logic {
   latencies(points: readonly TrafficPoint[], steps: object, percentile: string): Points;
   lineColors(view: object, before: ReadonlyMap<string, number>): ReadonlyMap<string, number>;
   chartRows(group: object, from: number, to: number): readonly { at: number; values: readonly unknown[] }[];
-  verdictOf(status: object): { tone: string; first?: Notice; others: readonly Notice[]; problems: number };
-  changedBefore(problem: object | undefined, change: object): number | undefined;
+  verdictOf(
+    status: object,
+    services?: object[],
+  ): { tone: string; first?: Notice; others: readonly Notice[]; problems: number };
   noticeParts(notice: object): object;
   localText(notice: object, now: number): string;
   serviceState(service: object): string;
@@ -121,10 +123,11 @@ test('the verdict begins with the most severe problem', async (t) => {
   });
   t.match(verdict([], [notice('warning')]), { tone: 'good' }, 'the license has its own banner');
   t.match(verdict([], [notice('critical')]), { tone: 'bad' });
-  t.equal(logic.changedBefore({ at: 100_000 }, { createdAt: 40_000 }), 60_000);
-  for (const at of [null, 30_000, 9_999_999]) {
-    t.equal(logic.changedBefore({ at }, { createdAt: 40_000 }), undefined, `${at}`);
-  }
+  const above = (notices: object[], errorRate: number) =>
+    logic.verdictOf({ notices: [], license: { warnings: [] } }, [
+      { notices, traffic: { requests: 100, errorRate } },
+    ]).tone;
+  t.same([above([], 0), above([notice('warning')], 0), above([], 0.2)], ['good', 'warn', 'warn']);
 });
 
 test('the beginning of a problem is shown in the time zone of the user', async (t) => {

@@ -122,12 +122,13 @@ test("a blueprint's charts have units, and replicas their lag", options, async (
   t.same(problems, []);
 });
 
-test('an alert that names a revision offers to undo it', options, async (t) => {
+test('an alert that only names a revision does not offer to undo it', options, async (t) => {
   const cluster = madeUpCluster('backend');
   const change = { code: 'revision-diff', text: 'See the change', command: 'shoal', link: '/revisions/12' };
   const status = cluster['status.get']?.(new URLSearchParams());
   if (status === undefined) throw new Error('the made-up cluster has no status');
   const notices = status.notices.slice(1).map((notice) => ({ ...notice, actions: [change] }));
   const { page } = await visit(t, { ...cluster, 'status.get': () => ({ ...status, notices }) });
-  t.equal(await section(page, 'Undo it').getAttribute('href'), '/revisions/12?do=undo');
+  await section(page, 'See the change').waitFor();
+  t.equal(await section(page, 'Undo it').count(), 0);
 });

@@ -118,7 +118,9 @@ async function drain(t: Test, { page, cluster }: Story): Promise<void> {
   t.equal(await dialog.getByText('No other node serves').count(), 0, 'two others do');
   await checkLooks(t, page, 'node-drain');
   await dialog.getByRole('button', { name: 'Drain' }).click();
-  await page.getByText('The node is drained: load balancers send no new requests there').waitFor();
+  await page
+    .getByText('The node is drained: load balancers are asked to send no new requests there')
+    .waitFor();
   await page.getByText('hasn’t confirmed').waitFor({ state: 'detached' });
   await page.getByRole('figure').filter({ hasText: 'Requests, web' }).getByText(/\d\/s/).waitFor();
   await page

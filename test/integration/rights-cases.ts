@@ -96,6 +96,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('log.watch event.follow', { ...reporting, ...byBoth, input: { backlog: 1000 } }),
   'traffic.query': { ...reporting, ...byBoth, input: { by: 'route' } },
   'node.get': { aim: ({ node }) => ({ name: node }), names: 'node' },
+  'node.balancers': { aim: ({ node }) => ({ name: node }), names: 'node' },
   'service.get': { aim: ({ service }) => ({ name: service }), names: 'service' },
   'service.report': { aim: ({ node, service }) => ({ name: service, node }), fails: /^report-unknown$/ },
   'revision.diff': { input: { from: 0, to: 1 } },

@@ -337,6 +337,14 @@ export const subjects: readonly Subject[] = [
   ),
   subject([blueprints('postgresql/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
+  subject(
+    [
+      controller('observe/watch/ serve/status/host-'),
+      agent('cluster/host-state. cluster/link/answers.'),
+      ['packages/cli/src/commands/fleet/drain.'],
+    ],
+    [lab('together/together-reports.')],
+  ),
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [

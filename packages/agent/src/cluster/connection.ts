@@ -12,6 +12,7 @@ import { EnrollAgain } from './enroll-again.js';
 import { findController } from './find-controller.js';
 import { HostMaintenance } from './host-maintenance.js';
 import { hostState } from './host-state.js';
+import { answerPool } from './link/answers.js';
 import type { ControllerAddresses } from './link/controller-addresses.js';
 import { createShippers } from './link/create-shippers.js';
 import { ControllerLink, type LinkOptions } from './link/link.js';
@@ -155,6 +156,7 @@ export class Connection {
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
       answers: (request) => telemetry.traffic.answers(request),
+      pool: (request) => answerPool(request, converger),
       task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),
       checkUpdates: (request) => void this.#maintenance.updates?.check(request),
       seeds: (seeds) => {

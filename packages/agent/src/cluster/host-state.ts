@@ -1,9 +1,10 @@
-import { diskSpace, type NodeReport } from '@shoal/common';
+import { diskSpace, isReadOnly, type NodeReport } from '@shoal/common';
+import { dataFile } from '../host/data-files.js';
 import type { ClusterOptions } from './options.js';
 
 /** Measures clock, disk and UDP for a report to the controller. */
 export function hostState({
-  config: { dataDir },
+  config: { dataDir, supervisor },
   membership,
   identity,
   hostNames,
@@ -13,6 +14,8 @@ export function hostState({
     clockMs: Date.now(),
     dataDir,
     ...diskSpace(dataDir),
+    ...(supervisor === 'systemd' && isReadOnly('/etc') && { readOnly: '/etc' }),
+    ...(isReadOnly(dataFile(dataDir, 'identity')) && { readOnly: dataDir }),
     tcpOnly: [...(membership.stats()?.tcpOnly ?? [])],
     naming: { chosenAddress: identity.current?.chosenAddress ?? '', ...hostNames.report() },
     nodeList: membership.pool.nodeList.digest,

@@ -39,7 +39,7 @@ import type { SystemUpdateOperations } from './operations/system-update-operatio
 import type { TakeoverOperations } from './operations/takeover-operations.js';
 import type { TaskOperations } from './operations/task-operations.js';
 import type { TelemetryOperations } from './operations/telemetry-operations.js';
-import type { TrafficOperations } from './operations/traffic-operations.js';
+import type { PoolOperations, TrafficOperations } from './operations/traffic-operations.js';
 import type { UnderAttackOperations } from './operations/under-attack-operations.js';
 import type { UpgradeOperations } from './operations/upgrade-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
@@ -73,6 +73,7 @@ export type {
   NameOperations,
   NewFactor,
   PackageOperations,
+  PoolOperations,
   RecoveryOperations,
   RolloutOperations,
   RouteOperations,
@@ -113,6 +114,7 @@ export interface OperationTypes
     CliLoginOperations,
     ChangeOperations,
     BanOperations,
+    PoolOperations,
     RouteOperations,
     SecretOperations,
     CertificateOperations,

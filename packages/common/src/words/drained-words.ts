@@ -1,3 +1,4 @@
+import type { BalancerUsage } from '../api/views/traffic-views.js';
 import type { DrainedNode } from '../api/views.js';
 import { listed } from '../base/text/listed.js';
 
@@ -9,4 +10,9 @@ export function drainedWords(drained: readonly Pick<DrainedNode, 'node' | 'servi
   );
   const [who, stay] = drained.length === 1 ? ['it is', 'stays'] : ['they are', 'stay'];
   return `drained by an operator: ${listed(names, 8)}; ${who} changed like any other node, and ${stay} drained`;
+}
+
+/** `edge on lb1` */
+export function balancerName({ balancer, node }: Pick<BalancerUsage, 'balancer' | 'node'>): string {
+  return balancer === '' ? 'a load balancer' : `${balancer} on ${node}`;
 }

@@ -166,12 +166,13 @@ export function watchWords(
 ): string | undefined {
   if (watch === undefined) return undefined;
   const left = Math.ceil(Math.max(1, watch.until - now) / 1000) * 1000;
+  const what = watch.isCauseUnclear ? 'A service' : 'It';
   return {
     watching: `The changed services are watched for another ${duration(left)}${watch.text === '' ? '' : `. ${watch.text}`}`,
     passed: `The watch after the rollout found nothing wrong${watch.text === '' ? '' : `, but ${watch.text}`}`,
     restored: `It went bad afterwards, so revision ${from} was restored. ${watch.text}`,
-    alerted: `It went bad afterwards. ${watch.text}`,
-    recovered: `It went bad afterwards, and has recovered. ${watch.text}`,
+    alerted: `${what} went bad afterwards. ${watch.text}`,
+    recovered: `${what} went bad afterwards, and has recovered. ${watch.text}`,
     interrupted: `The watch after the rollout ended early, because ${watch.text}`,
   }[watch.status];
 }

@@ -29,7 +29,10 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
   const nodes = useStore(cluster, (state) => state.nodes.size);
   const disconnected = useDisconnected();
   const { data: services, error } = useServices();
-  const verdict = useMemo(() => (status === null ? undefined : verdictOf(status)), [status]);
+  const verdict = useMemo(
+    () => (status === null ? undefined : verdictOf(status, services)),
+    [status, services],
+  );
   if (verdict === undefined || !loaded) {
     return (
       <Page title="Activity">

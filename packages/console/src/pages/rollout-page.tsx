@@ -135,7 +135,7 @@ function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null 
   return (
     <Notice tone="bad" title="Services went bad after this rollout.">
       <p>{words}.</p>
-      {status === 'alerted' && (
+      {status === 'alerted' && !rollout.watch?.isCauseUnclear && (
         <p>
           To undo it, restore <Link to={`/revisions/${rollout.from}`}>revision {rollout.from}</Link>.
         </p>

@@ -19,7 +19,7 @@ export function NoticeText({ notice, plain = false }: NoticeTextProps): JSX.Elem
   return (
     <>
       {text !== '' && withFullStop(localText(notice, Date.now()))}
-      {(offersUndo ? actions.flatMap(withUndo) : actions).map((action) => (
+      {(offersUndo ? actions.map(withDialog) : actions).map((action) => (
         <span key={`${action.code} ${action.command}`}>
           {' '}
           <ActionText action={action} plain={plain} />
@@ -29,12 +29,9 @@ export function NoticeText({ notice, plain = false }: NoticeTextProps): JSX.Elem
   );
 }
 
-/** Where a notice names a revision, one click opens the dialog that undoes or restores it. */
-function withUndo(action: NoticeAction): NoticeAction[] {
-  const { code, link } = action;
-  if (code === 'revision-restore') return [{ ...action, link: `${link}?do=restore` }];
-  if (code !== 'revision-diff') return [action];
-  return [action, { ...action, code: 'revision-undo', text: 'Undo it', link: `${link}?do=undo` }];
+/** One click opens the dialog that restores a revision. */
+function withDialog(action: NoticeAction): NoticeAction {
+  return action.code === 'revision-restore' ? { ...action, link: `${action.link}?do=restore` } : action;
 }
 
 /** A link to the page for an action. If there is none, or the user's role doesn't allow it: the command. */

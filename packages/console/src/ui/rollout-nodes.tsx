@@ -117,7 +117,7 @@ function OneNode({ node, revision, events, heading: Heading }: OneNodeProps): JS
         <Heading>
           <Link to={nodePath(node.node)}>{node.node}</Link>
         </Heading>
-        <RolloutNodeBadge status={status} />
+        <RolloutNodeBadge node={node} />
         {evidence.some(({ verified }) => !verified) && <Badge shown={unverified} />}
         {isRollback && previous > 0 && <span class="muted">to revision {previous}</span>}
         {startedAt !== null && end !== null && end >= startedAt && (

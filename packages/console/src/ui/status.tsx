@@ -168,8 +168,10 @@ export function RolloutBadge({
   return <Badge shown={{ ...shown, word: `${shown.word}, ${partly(rollout)}rolled back`, meaning }} />;
 }
 
-export function RolloutNodeBadge({ status }: { status: RolloutNodeStatus }): JSX.Element {
-  return <Badge shown={rolloutNodeLooks[status] ?? unknown(status)} />;
+export function RolloutNodeBadge({ node }: { node: RolloutView['nodes'][number] }): JSX.Element {
+  const shown = rolloutNodeLooks[node.status] ?? unknown(node.status);
+  const prefix = node.status === 'undone' ? partly({ nodes: [node] }) : '';
+  return <Badge shown={{ ...shown, word: prefix + shown.word }} />;
 }
 
 const serviceTones: Readonly<Record<string, readonly [Tone, IconName]>> = {

@@ -19,8 +19,7 @@ t.test('an unhealthy service is one notice with details, and reaches a webhook',
   const service = { service: 'web', process: 'running', health: 'unhealthy', detail: 'HTTP 502' };
   a.sendReport({ services: [service] });
   await until('a message', () => server.requests.length > 1);
-  const text =
-    /^Node a: web is unhealthy \(HTTP 502\), since .* UTC\. Revision 1 was rolled out there \d+ s before$/;
+  const text = /^Node a: web is unhealthy \(HTTP 502\), since .* UTC$/;
   const alert = { code: 'node-unhealthy', severity: 'critical', subject: { kind: 'node', name: 'a' }, text };
   t.match(server.requests[1], { body: { cluster: 'shoal', alerts: [{ ...alert, status: 'active' }] } });
   const { notices } = await status.view();

@@ -48,6 +48,7 @@ class Journey {
       'stat.query': this.period,
       'traffic.query': this.period,
       'node.get': { name: 'node-2' },
+      'node.balancers': { name: 'node-2' },
       'node.check-removal': { name: 'node-2' },
       'service.get': { name: 'web' },
       'service.report': { name: 'web' },

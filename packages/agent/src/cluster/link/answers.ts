@@ -4,6 +4,8 @@ import {
   type LeftoversRequest__Output,
   type LeftoversResult,
   messageOf,
+  type PoolRequest__Output,
+  type PoolResult,
   type ProbeView,
   type ProgramsResult,
   probeHost,
@@ -45,6 +47,17 @@ export async function answerProbe(request: {
   address: string;
 }): Promise<ProbeView & { id: string }> {
   return { id: request.id, ...(await probeHost(request.address)) };
+}
+
+/** Which of the hosts are in the pool in force. */
+export function answerPool(
+  { id, service, hosts }: PoolRequest__Output,
+  converger: Pick<Converger, 'inForce'>,
+): PoolResult {
+  const { pools = {} } = converger.inForce();
+  if (!Object.hasOwn(pools, service)) return { id };
+  const used = new Set(pools[service]?.map(({ host }) => host));
+  return { id, exists: true, hosts: hosts.filter((host) => used.has(host)) };
 }
 
 /** Repairs drifted steps. An error is part of the answer. */

@@ -14,6 +14,8 @@ import {
   type MemberView,
   type NodeList__Output,
   type NodeReport,
+  type PoolRequest__Output,
+  type PoolResult,
   ShoalError,
   type SignedDocument__Output,
   type StepEvent,
@@ -86,6 +88,8 @@ export interface LinkOptions {
   liveTraffic?(request: LiveTraffic__Output): void;
   /** How a service has answered lately. Default: unknown. */
   answers?(request: AnswersRequest__Output): AnswersResult;
+  /** Which backends its load balancers use. Default: no answer. */
+  pool?(request: PoolRequest__Output): PoolResult;
   /** The maintenance that this node should do; null: none. Default: ignored. */
   task?(task: SignedDocument__Output | null): void;
   /** The controller asks to look for system updates. Default: ignored. */
@@ -274,6 +278,7 @@ export class ControllerLink {
         adopts: true,
         makesReports: true,
         givesEvidence: true,
+        reportsPools: true,
         takesCertificates: true,
         takesSigningKeys: true,
         runsContainers: true,
@@ -333,6 +338,7 @@ export class ControllerLink {
     if (message.checkUpdates > 0) this.#options.checkUpdates?.(message.checkUpdates);
     this.#serveSupply(message, identity);
     if (message.offer !== null) this.#offers.receive(message.offer, identity);
+    if (message.pool) void this.#answer('poolResult', Promise.resolve(this.#options.pool?.(message.pool)));
     this.#serveRequests(message, identity);
   }
 

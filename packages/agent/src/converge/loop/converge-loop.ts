@@ -35,8 +35,8 @@ export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
 
 /** How often to check a service that is waiting for its turn to restart, in milliseconds. */
 const turnIntervalMs = 1000;
-/** How Shoal and other programs report a full disk. */
-const fullDisk = /no space left|quota exceeded/i;
+/** How Shoal and other programs report a full or read-only disk. */
+const fullDisk = /no space left|quota exceeded|read-only file system/i;
 const fullDiskRetryMs = 10_000;
 /** How long to collect changed certificates, in milliseconds. */
 const supplyDelayMs = 100;

@@ -1,6 +1,6 @@
-import type { NodeView } from '@shoal/common';
+import type { BalancerUsage, NodeView } from '@shoal/common';
 import { test } from 'tap';
-import { drainWords, waitsFor, waitsForOuterBalancers } from './drain.js';
+import { checkBalancers, drainWords, waitsFor, waitsForOuterBalancers } from './drain.js';
 
 const node = {
   name: 'node-3',
@@ -50,4 +50,22 @@ test('an idle node is drained only when outer load balancers have had time to no
   );
   t.equal(waitsForOuterBalancers(checked, undefined, 30_000), '');
   t.equal(waitsForOuterBalancers(checked, 'gw', 0), '', 'they check another service');
+});
+
+test('load balancers confirm a drain and its end, or it is not verified', async (t) => {
+  const check = (what: 'drain' | 'undrain', state: BalancerUsage['state']) =>
+    checkBalancers(
+      what,
+      [{ service: 'web', balancer: 'lb', node: 'edge', state, reason: 'is offline' }],
+      ['web'],
+    );
+  const confirmed = { pending: '', notVerified: [] };
+  t.same([check('drain', 'unused'), check('undrain', 'used')], [confirmed, confirmed]);
+  t.equal(check('drain', 'used').pending, 'lb on edge still uses it for web');
+  t.equal(check('undrain', 'unused').pending, "lb on edge doesn't use it for web");
+  t.equal(check('drain', 'changing').pending, 'lb on edge is applying a change');
+  t.same(check('drain', 'unknown'), { pending: '', notVerified: ['lb on edge is offline'] });
+  t.match(check('drain', 'last-resort').notVerified, [/no other node serves web/]);
+  t.match(checkBalancers('drain', [], ['web']).notVerified, [/neither an access log nor a load balancer/]);
+  t.same(checkBalancers('drain', [], []), confirmed);
 });

@@ -1,6 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  type BalancerUsage,
+  balancerName,
   formatDuration,
+  listed,
   type NodeView,
   type OperationOutput,
   ShoalError,
@@ -10,6 +13,7 @@ import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { waitingTime } from '../../terminal/output/arguments.js';
+import { printable } from '../../terminal/output/text.js';
 
 /** Polling interval of `--wait`, in ms. */
 const pollMs = 1000;
@@ -81,43 +85,139 @@ export function waitsForOuterBalancers(
   return drainedMs < waitMs ? `outer load balancers need ${formatDuration(waitMs)} to notice the drain` : '';
 }
 
+/** How far a drain or its end has got. */
+export interface DrainCheck {
+  /** What is still missing; empty: nothing. */
+  readonly pending: string;
+  /** What waiting can't confirm. */
+  readonly notVerified: readonly string[];
+}
+
+/** What load balancers confirm. `unlogged`: the services for which they are the only evidence. */
+export function checkBalancers(
+  what: 'drain' | 'undrain',
+  usages: readonly BalancerUsage[],
+  unlogged: readonly string[],
+): DrainCheck {
+  const describe = (...states: BalancerUsage['state'][]): string[] => [
+    ...new Set(usages.filter(({ state }) => states.includes(state)).map(usageWords)),
+  ];
+  const unseen = unlogged
+    .filter((name) => !usages.some(({ service }) => service === name))
+    .map((name) => `neither an access log nor a load balancer reports on ${name}`);
+  return {
+    pending: listed(describe(what === 'drain' ? 'used' : 'unused', 'changing'), 3, '; '),
+    notVerified: what === 'drain' ? [...describe('last-resort', 'unknown'), ...unseen] : describe('unknown'),
+  };
+}
+
+function usageWords(usage: BalancerUsage): string {
+  const { service, state, reason } = usage;
+  const words = {
+    used: `still uses it for ${service}`,
+    unused: `doesn't use it for ${service}`,
+    'last-resort': `keeps using it, because no other node serves ${service}`,
+    changing: 'is applying a change',
+    unknown: reason,
+  };
+  return `${balancerName(usage)} ${words[state]}`;
+}
+
+async function askBalancers(
+  client: ControllerClient,
+  what: 'drain' | 'undrain',
+  { name, services, figures }: { name: string; services: readonly string[]; figures?: Figures },
+): Promise<DrainCheck> {
+  try {
+    const { balancers } = await client.call('node.balancers', { name });
+    const usages = balancers.filter(({ service }) => services.includes(service));
+    const unlogged = services.filter(
+      (one) => figures?.values[serviceMetric(one, 'requests_per_s')] === undefined,
+    );
+    return checkBalancers(what, usages, unlogged);
+  } catch (error) {
+    if (ShoalError.from(error).code !== 'not_found') throw error;
+    return { pending: '', notVerified: ['the controller is too old to ask the load balancers'] };
+  }
+}
+
 interface Wait {
   readonly name: string;
   readonly service: string | undefined;
   readonly timeoutMs: number;
 }
 
+/** Checks until nothing is pending, and returns what isn't verified. `failure` gets the time and what is pending. */
+async function poll(
+  { interrupted }: CommandContext,
+  timeoutMs: number,
+  check: () => Promise<DrainCheck>,
+  failure: (why: string) => ShoalError,
+): Promise<readonly string[]> {
+  const end = performance.now() + timeoutMs;
+  for (;;) {
+    const { pending, notVerified } = await check();
+    if (pending === '') return notVerified;
+    if (interrupted.aborted) throw failure(`yet: ${pending}`);
+    if (performance.now() >= end) throw failure(`after ${formatDuration(timeoutMs)}: ${pending}`);
+    await delay(pollMs, undefined, { signal: interrupted }).catch(() => undefined);
+  }
+}
+
 /**
- * Waits until a drained node gets no more requests.
+ * Waits until a drained node gets no more requests. Returns what couldn't be verified.
  * @throws ShoalError `unavailable` on timeout or interruption
  */
-export async function waitUntilQuiet(
+export function waitUntilQuiet(
   context: CommandContext,
   client: ControllerClient,
   { name, service, timeoutMs }: Wait,
-): Promise<void> {
-  const end = performance.now() + timeoutMs;
+): Promise<readonly string[]> {
   let seenAt: number | undefined;
   let drainedAt: number | undefined;
-  for (;;) {
+  const check = async (): Promise<DrainCheck> => {
     const node = await client.call('node.get', { name });
     const [figures] = (await client.call('stat.latest', { node: name })).nodes;
-    if (drainedAt === undefined && waitsFor(node, service, undefined, undefined) === '') {
-      drainedAt = performance.now();
-      seenAt = figures?.at;
-    }
-    const drainedMs = drainedAt === undefined ? 0 : performance.now() - drainedAt;
-    const why = waitsFor(node, service, figures, seenAt) || waitsForOuterBalancers(node, service, drainedMs);
-    if (why === '') return;
-    const isInterrupted = context.interrupted.aborted;
-    if (performance.now() >= end || isInterrupted) {
-      const time = isInterrupted ? 'yet' : `after ${formatDuration(timeoutMs)}`;
-      throw new ShoalError('drain-incomplete', `${name} isn't drained ${time}: ${why}`, {
-        hint: `The drain request stays in effect. To cancel it: shoal node undrain ${name}`,
-      });
-    }
-    await delay(pollMs, undefined, { signal: context.interrupted }).catch(() => undefined);
-  }
+    const unconfirmed = waitsFor(node, service, undefined, undefined);
+    if (unconfirmed !== '') return { pending: unconfirmed, notVerified: [] };
+    if (drainedAt === undefined) [drainedAt, seenAt] = [performance.now(), figures?.at];
+    const found = await askBalancers(client, 'drain', { name, services: servicesOf(node, service), figures });
+    const outer = waitsForOuterBalancers(node, service, performance.now() - drainedAt);
+    return { ...found, pending: found.pending || waitsFor(node, service, figures, seenAt) || outer };
+  };
+  const hint = `The drain request stays in effect. To cancel it: shoal node undrain ${name}`;
+  const failure = (why: string) =>
+    new ShoalError('drain-incomplete', `${name} isn't drained ${why}`, { hint });
+  return poll(context, timeoutMs, check, failure);
+}
+
+/** Like `waitUntilQuiet`, until load balancers use the node again. */
+function waitUntilUsed(
+  context: CommandContext,
+  client: ControllerClient,
+  { name, service, timeoutMs }: Wait,
+): Promise<readonly string[]> {
+  const check = async (): Promise<DrainCheck> => {
+    const node = await client.call('node.get', { name });
+    const services = servicesOf({ ...node, services: node.services.filter((one) => !one.stopped) }, service);
+    if (!node.connected) return { pending: 'it is offline', notVerified: [] };
+    const drained = services.filter((one) => has(node.draining, one));
+    if (drained.length > 0) return { pending: `it still drains ${named(drained)}`, notVerified: [] };
+    return askBalancers(client, 'undrain', { name, services });
+  };
+  const hint = `Check its services: shoal node show ${name}`;
+  const failure = (why: string) =>
+    new ShoalError('drain-incomplete', `${name} isn't back in use ${why}`, { hint });
+  return poll(context, timeoutMs, check, failure);
+}
+
+/** The result of a wait that couldn't confirm everything. */
+export function notVerifiedWords(
+  what: 'drain' | 'undrain',
+  name: string,
+  reasons: readonly string[],
+): string {
+  return printable(`The ${what} of ${name} is not verified: ${listed(reasons, 5, '; ')}`);
 }
 
 interface Flags {
@@ -141,9 +241,18 @@ async function request(
       context.note(`${name} is offline. It will receive the change when it reconnects.`);
     if (!wait) return;
     if (!context.json) context.print(words);
-    await waitUntilQuiet(context, client, { name, service, timeoutMs: timeout });
+    const waitUntilDone = what === 'drain' ? waitUntilQuiet : waitUntilUsed;
+    const notVerified = await waitUntilDone(context, client, { name, service, timeoutMs: timeout });
     const end = await client.call('node.get', { name });
-    context.show(end, (n) => `${n.name} is drained and gets no requests: ${named(servicesOf(n, service))}\n`);
+    const done =
+      what === 'drain'
+        ? `is drained and gets no requests: ${named(servicesOf(end, service))}`
+        : 'is back in use';
+    const text =
+      notVerified.length === 0
+        ? `${end.name} ${done}`
+        : context.paint.warn(notVerifiedWords(what, end.name, notVerified));
+    context.show({ ...end, notVerified }, () => `${text}\n`);
   });
 }
 
@@ -164,6 +273,8 @@ export function addDrainCommands(node: Command): void {
     .command('undrain <name>')
     .description('Let load balancers send requests to a node again')
     .option('--service <service>', 'Only for this service (default: all)')
+    .option('--wait', 'Wait until load balancers use the node; exits with 6 on timeout')
+    .option('--timeout <duration>', 'With --wait: give up after this time (default: 2m)', waitingTime)
     .action(
       action((context: CommandContext, name: string, flags: Flags) =>
         request(context, 'undrain', name, flags),

@@ -157,9 +157,11 @@ function failure(
   const hint = `For details: shoal rollout show --revision ${revision}`;
   if (rollout.watch?.status === 'restored' || rollout.watch?.status === 'alerted') {
     const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
-    const undo = `To undo it: shoal revision restore ${rollout.from}`;
+    const next = rollout.watch.isCauseUnclear
+      ? 'To find the cause: shoal status'
+      : `To undo it: shoal revision restore ${rollout.from}`;
     return new ShoalError('rollout-went-bad', `Revision ${revision} was rolled out. ${words}`, {
-      hint: rollout.watch.status === 'alerted' ? undo : 'To follow the restore: shoal rollout watch',
+      hint: rollout.watch.status === 'alerted' ? next : 'To follow the restore: shoal rollout watch',
     });
   }
   if (status === 'failed') {

@@ -9,7 +9,7 @@ import { type HostOptions, targetsOf, withHostOptions } from '../../tasks/hosts/
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { type Palette, printable, warningText } from '../../terminal/output/text.js';
-import { waitUntilQuiet } from '../fleet/drain.js';
+import { notVerifiedWords, waitUntilQuiet } from '../fleet/drain.js';
 
 interface Flags extends HostOptions {
   readonly stopServices?: boolean;
@@ -95,14 +95,20 @@ async function clusterOf(
     nodes,
     async drain(name) {
       await client.call('node.drain', { name });
-      await waitUntilQuiet(context, client, { name, service: undefined, timeoutMs: patienceMs }).catch(
+      const warning = await waitUntilQuiet(context, client, {
+        name,
+        service: undefined,
+        timeoutMs: patienceMs,
+      }).then(
+        (reasons) => (reasons.length === 0 ? '' : notVerifiedWords('drain', name, reasons)),
         (thrown) => {
           const error = ShoalError.from(thrown);
           if (error.reason !== 'drain-incomplete') throw error;
           // Clients that connect directly, as to a load balancer, never stop.
-          context.progress((paint) => `${warningText(error.message, paint)}\n`);
+          return error.message;
         },
       );
+      if (warning !== '') context.progress((paint) => `${warningText(warning, paint)}\n`);
     },
     async undrain(name) {
       // An operator's own drain must stay.

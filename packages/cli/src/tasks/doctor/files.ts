@@ -1,11 +1,15 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { diskSpace, listed } from '@shoal/common';
+import { diskSpace, isReadOnly, listed } from '@shoal/common';
 import { type Check, failed, ok, problem, skipped } from './check.js';
 import { judgeDisk } from './judge.js';
 
 /** Checks space, mode and owner of a data directory. */
 export async function checkDataDirectory(directory: string): Promise<Check[]> {
+  if (isReadOnly(directory))
+    return [
+      problem('disk', `${directory} is on a read-only file system`, 'Look for disk errors: journalctl -k'),
+    ];
   try {
     return [judgeDisk(directory, diskSpace(directory)), await checkOwnership(directory)];
   } catch (thrown) {

@@ -86,8 +86,10 @@ export function watchText(rollout: RolloutView, paint: Palette): string {
   const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
   if (watch?.status === 'watching')
     return `${words}. To wait: shoal rollout watch --wait --revision ${revision}\n`;
-  if (watch?.status === 'alerted') return `${paint.bad(words)}. To undo it: shoal revision restore ${from}\n`;
-  return words === '' ? '' : `${watch?.status === 'restored' ? paint.bad(words) : words}.\n`;
+  if (watch?.status === 'alerted' && !watch.isCauseUnclear)
+    return `${paint.bad(words)}. To undo it: shoal revision restore ${from}\n`;
+  const isBad = watch?.status === 'restored' || watch?.status === 'alerted';
+  return words === '' ? '' : `${isBad ? paint.bad(words) : words}.\n`;
 }
 
 /** A table of rollouts. */

@@ -1,6 +1,12 @@
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ReportView } from '../../model/blueprint/report-views.js';
-import type { ServiceSummary, ServiceView, TrafficGrouping, TrafficView } from '../views/traffic-views.js';
+import type {
+  BalancerUsage,
+  ServiceSummary,
+  ServiceView,
+  TrafficGrouping,
+  TrafficView,
+} from '../views/traffic-views.js';
 import type { Name, NoInput } from './inputs.js';
 
 /** Services and their traffic. */
@@ -39,4 +45,10 @@ export interface TrafficOperations {
     };
     output: ReportView;
   };
+}
+
+/** The pools of load balancers. */
+export interface PoolOperations {
+  /** Asks the agents of the load balancers, and responds within three seconds. */
+  'node.balancers': { input: { name: Name }; output: { balancers: readonly BalancerUsage[] } };
 }

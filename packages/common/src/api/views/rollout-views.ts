@@ -78,6 +78,8 @@ export interface WatchView {
   readonly service: string;
   /** What was seen of it, or why the watch was interrupted; may be empty. */
   readonly text: string;
+  /** Something else may be the cause, or most changed nodes are fine. Undoing the revision isn't advised then. */
+  readonly isCauseUnclear?: boolean;
 }
 
 /**

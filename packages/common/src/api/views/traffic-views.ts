@@ -141,3 +141,19 @@ export interface ServiceView extends ServiceSummary {
   /** Absent: its blueprint chooses none. */
   readonly charts?: readonly ChartDefinition[];
 }
+
+/** Whether a load balancer on one node sends requests to a service on a given node. */
+export interface BalancerUsage {
+  readonly service: string;
+  /** The load balancer's service; empty: it is outside the caller's scope. */
+  readonly balancer: string;
+  /** The load balancer's node; empty like `balancer`. */
+  readonly node: string;
+  /**
+   * `last-resort`: used, because all nodes of the service are drained or unhealthy. `changing`: the load balancer's
+   * node is applying a change; ask again.
+   */
+  readonly state: 'used' | 'unused' | 'last-resort' | 'changing' | 'unknown';
+  /** Why it is `unknown`, such as `is offline`; otherwise empty. */
+  readonly reason: string;
+}

@@ -1,4 +1,4 @@
-import { statfsSync } from 'node:fs';
+import { accessSync, closeSync, constants, openSync, statfsSync } from 'node:fs';
 
 /** The space of a file system, in bytes. */
 export interface DiskSpace {
@@ -29,6 +29,20 @@ export function diskSpace(path: string): DiskSpace | undefined {
   if (found === undefined) return undefined;
   const { blocks, bavail, bsize, files, ffree } = found;
   return { totalBytes: blocks * bsize, freeBytes: files > 0 && ffree === 0 ? 0 : bavail * bsize };
+}
+
+/**
+ * Whether the file system of `path` is read-only. Nothing is written. Prefer a file to a directory: after an error,
+ * ext4 may refuse to open files for writing, although it is still mounted as writable.
+ */
+export function isReadOnly(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    closeSync(openSync(path, 'r+'));
+    return false;
+  } catch (thrown) {
+    return (thrown as NodeJS.ErrnoException).code === 'EROFS';
+  }
 }
 
 /** Judges a disk. `low`: less than a tenth and less than 1 GiB are free. */

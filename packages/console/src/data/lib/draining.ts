@@ -32,7 +32,7 @@ export function drainState(
     return {
       isRequested: false,
       title,
-      detail: 'Load balancers send no new requests there until the change is complete.',
+      detail: 'Load balancers are asked to send no new requests there until the change is complete.',
     };
   }
   const isAll = drainAsked.includes('*');
@@ -40,7 +40,7 @@ export function drainState(
   const what = isAll
     ? 'The node is drained'
     : `${drainAsked.join(', ')} ${drainAsked.length === 1 ? 'is' : 'are'} drained`;
-  const title = `${what}: load balancers send no new requests there.`;
+  const title = `${what}: load balancers are asked to send no new requests there.`;
   const unconfirmed = requested.filter((service) => !draining.includes(service));
   if (!connected)
     return {

@@ -2,7 +2,7 @@ import type { Notice, ServiceSummary } from '@shoal/common';
 import type { JSX } from 'preact';
 import { count, withFullStop } from '../../data/lib/format.js';
 import { noticeParts } from '../../data/lib/notices.js';
-import { duration, hourAndMinute, relativeTime } from '../../data/lib/time.js';
+import { hourAndMinute, relativeTime } from '../../data/lib/time.js';
 import { clock } from '../../data/state/clock.js';
 import { cluster } from '../../data/state/cluster.js';
 import { useStore } from '../../data/state/store.js';
@@ -12,7 +12,7 @@ import { Link } from '../../ui/link.js';
 import { NoticeList, NoticeOrigin } from '../../ui/notice-list.js';
 import { NoticeText } from '../../ui/notice-text.js';
 import { Time } from '../../ui/text.js';
-import { changedBefore, type Verdict } from './verdict.js';
+import type { Verdict } from './verdict.js';
 
 /** One sentence: all is well, or the most severe problem. */
 export function VerdictTitle({ verdict: { tone, first } }: { verdict: Verdict }): JSX.Element {
@@ -92,7 +92,7 @@ function FailedChange({ problem: { code, subject } }: { problem: Notice }): JSX.
   return <FailureDetails failure={failure} revision={revision} previous={node.running?.revision ?? 0} />;
 }
 
-/** The newest revision, and how long before the problem it was made: it may be the reason. */
+/** The newest revision. */
 function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element | null {
   const newest = useStore(cluster, (state) => state.newest);
   if (newest === null) return null;
@@ -100,7 +100,6 @@ function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element |
   // The title already names the change that may be the reason. A later one would only mislead.
   if (cause !== undefined && cause.link !== `/revisions/${newest.number}`) return null;
   const about = newest.reason || newest.summary?.text;
-  const before = cause !== undefined ? undefined : changedBefore(problem, newest);
   return (
     <p>
       {'Last change: '}
@@ -108,11 +107,6 @@ function LastChange({ problem }: { problem: Notice | undefined }): JSX.Element |
       {` by ${newest.author}, `}
       <Time at={newest.createdAt} />
       {newest.status === 'failed' && ' (failed)'}
-      {before !== undefined && (
-        <>
-          , <strong>{duration(before)} before this problem</strong>
-        </>
-      )}
       {about !== undefined && `: ${about}`}
     </p>
   );

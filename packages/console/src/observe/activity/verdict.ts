@@ -1,5 +1,6 @@
-import type { Notice, RevisionView, StatusView } from '@shoal/common';
+import type { Notice, ServiceSummary, StatusView } from '@shoal/common';
 import { sortNotices } from '../../data/lib/notices.js';
+import { isFailing } from '../traffic/failing.js';
 
 /** Whether all is well, or what is wrong. */
 export interface Verdict {
@@ -11,24 +12,40 @@ export interface Verdict {
   readonly problems: number;
 }
 
-/** Judges the cluster by its notices. Warnings about the license have their own banner. */
-export function verdictOf({ notices, license }: Pick<StatusView, 'notices' | 'license'>): Verdict {
+/**
+ * Judges the cluster by its notices. If those show no problem, the services decide, because their table is newer.
+ * Warnings about the license have their own banner.
+ */
+export function verdictOf(
+  { notices, license }: Pick<StatusView, 'notices' | 'license'>,
+  services: readonly ServiceSummary[] = [],
+): Verdict {
   const severe = license.warnings.filter(({ severity }) => severity === 'critical');
-  const all = sortNotices([...notices, ...severe]);
-  const problems = all.filter(({ severity }) => severity !== 'info').length;
+  const newer = notices.some(isProblem) ? [] : services.flatMap(serviceProblems);
+  const all = sortNotices([...notices, ...severe, ...newer]);
+  const problems = all.filter(isProblem).length;
   if (problems === 0) return { tone: 'good', first: undefined, others: all, problems };
   const [first, ...others] = all;
   return { tone: first?.severity === 'critical' ? 'bad' : 'warn', first, others, problems };
 }
 
-const hour = 3_600_000;
+/** What marks a service's row as a problem. */
+function serviceProblems({ name, notices, traffic }: ServiceSummary): readonly Notice[] {
+  if (notices.some(isProblem) || !isFailing(traffic)) return notices.filter(isProblem);
+  const text = `Service ${name}: ${traffic.errors} of ${traffic.requests} requests failed in the last minute`;
+  const see = { code: 'see', text: 'See', command: `shoal service show ${name}`, link: `/services/${name}` };
+  return [
+    {
+      code: 'errors-recent',
+      severity: 'warning',
+      subject: { kind: 'service', name },
+      text,
+      at: null,
+      actions: [see],
+    },
+  ];
+}
 
-/** How long before a problem the last change was made, ms. undefined: too long for a connection. */
-export function changedBefore(
-  problem: Pick<Notice, 'at'> | undefined,
-  change: Pick<RevisionView, 'createdAt'>,
-): number | undefined {
-  if (problem?.at == null) return undefined;
-  const distance = problem.at - change.createdAt;
-  return distance >= 0 && distance < hour ? distance : undefined;
+function isProblem({ severity }: Notice): boolean {
+  return severity !== 'info';
 }

@@ -9,6 +9,8 @@ export interface HostCondition {
   readonly aheadMs: number | undefined;
   readonly dataDir: string;
   readonly disk: DiskSpace | undefined;
+  /** A directory that it can't write to, because the file system is read-only. */
+  readonly readOnly?: string;
   /** Gossip members that answer it over TCP, but not over UDP. */
   readonly tcpOnly: readonly string[];
   /** Why /etc/hosts isn't up to date. Absent: it is. */
@@ -78,6 +80,7 @@ export class HostReports {
           dataDir,
           disk: totalBytes === 0 ? undefined : { totalBytes, freeBytes },
           tcpOnly,
+          ...(latest.state.readOnly && { readOnly: latest.state.readOnly }),
           ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
           ...(damagedFiles.length > 0 && { damagedFiles }),
           ...(nodeList === undefined && { noNodeList: 'too-old' as const }),

@@ -26,6 +26,7 @@ export type Request = Pick<
   | 'leftovers'
   | 'action'
   | 'answers'
+  | 'pool'
   | 'address'
   | 'hostNames'
   | 'nodeList'

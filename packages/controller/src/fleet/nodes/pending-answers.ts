@@ -9,6 +9,7 @@ const kinds = [
   'membersResult',
   'addressResult',
   'answersResult',
+  'poolResult',
   'stateCopy',
   'programsResult',
   'serviceReportResult',

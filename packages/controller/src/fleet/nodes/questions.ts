@@ -11,6 +11,7 @@ import {
   type LeftoverView,
   type MemberView,
   notProbed,
+  type PoolResult__Output,
   type ProbeView,
   parseRows,
   probeOutcome,
@@ -41,6 +42,8 @@ const filesTimeoutMs = 25_000;
 const [leftoversTimeoutMs, purgeTimeoutMs] = [60_000, 600_000];
 /** Time limit for a step in changing an address, ms. */
 const addressTimeoutMs = 10_000;
+/** Time limit for the backends in a pool, ms. */
+const poolTimeoutMs = 2500;
 /** Time limit for a repair, ms; packages may have to be installed. */
 const repairTimeoutMs = 600_000;
 
@@ -198,6 +201,11 @@ export class Questions {
     return this.#pending.request('addressResult', addressTimeoutMs, (id) => ({
       address: { ...request, id },
     }));
+  }
+
+  /** Returns which of these hosts the node's load balancers use for a service. */
+  pool(service: string, hosts: string[]): Promise<PoolResult__Output> {
+    return this.#pending.request('poolResult', poolTimeoutMs, (id) => ({ pool: { id, service, hosts } }));
   }
 
   /** Returns how a service has answered lately. */

@@ -230,11 +230,9 @@ export class Alerts {
       this.#parts.logger.warn({ err: thrown }, 'rollouts not read');
       return [];
     });
-    return after.map((alert) => {
-      if (known.has(idOf(alert))) return alert;
-      const nodes = [...alert.nodes, ...(alert.backendNodes ?? [])];
-      return { ...alert, revision: recentRevision(rollouts, nodes, alert.since) };
-    });
+    return after.map((alert) =>
+      known.has(idOf(alert)) ? alert : { ...alert, revision: recentRevision(rollouts, alert) },
+    );
   }
 
   /** Asked at each check, because requests fail before a failover is known. */

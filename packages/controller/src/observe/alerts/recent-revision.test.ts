@@ -1,7 +1,9 @@
 import type { RolloutView } from '@shoal/common';
 import t from 'tap';
 import { rollout } from '../../serve/operations/fake-views.test.support.js';
+import { alertNamed } from './facts.test.support.js';
 import { recentRevision } from './recent-revision.js';
+import type { Alert } from './track-alerts.js';
 
 const minute = 60_000;
 const since = 100 * minute;
@@ -33,6 +35,26 @@ t.test('the newest revision that reached the node shortly before is named', asyn
     ['two', [rolledOut(4, 'web2', 2, 1), rolledOut(3, 'web2', 5, 4)], 4],
   ];
   for (const [what, rollouts, expected] of table) {
-    t.equal(recentRevision(rollouts, ['web1', 'web2'], since)?.revision, expected, what);
+    t.equal(
+      recentRevision(rollouts, alertNamed('web', { nodes: ['web1', 'web2'], since }))?.revision,
+      expected,
+      what,
+    );
   }
+});
+
+t.test("a revision isn't named only because it came before a problem", async (t) => {
+  const nodes = ['web1', 'web2', 'web3'];
+  const evidence = [{ service: 'web', verified: true, text: '' }];
+  const changed = nodes
+    .flatMap((name) => rolledOut(3, name, 5, 4).nodes)
+    .map((one) => ({ ...one, evidence }));
+  const named = (service: string, more: Partial<Alert>) =>
+    recentRevision([{ ...rollout, nodes: changed }], alertNamed(service, { nodes, since, ...more }));
+  t.ok(named('web', {}));
+  t.ok(named('lb', { backendNodes: nodes }));
+  t.notOk(named('lb', { backendNodes: ['web2'] }), 'one backend of three');
+  t.notOk(named('db', {}), 'an unchanged service');
+  for (const code of ['node-down', 'node-unhealthy', 'backend-down', 'latency-high'] as const)
+    t.notOk(named('web', { code }), code);
 });

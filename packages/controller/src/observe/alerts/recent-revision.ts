@@ -1,29 +1,31 @@
 import type { RolloutView } from '@shoal/common';
-import type { RecentRevision } from './track-alerts.js';
+import type { Alert, RecentRevision } from './track-alerts.js';
 
 /** Rollouts that ended earlier are no likely cause, ms. */
 const shortlyMs = 10 * 60_000;
 
 /**
- * The newest revision that was rolled out to one of these nodes shortly before a time; null if there is none.
- * `rollouts`: newest first.
+ * The newest revision that may explain failing requests: shortly before, it changed the service, and most of the nodes
+ * that it changed are affected. Null if there is none. `rollouts`: newest first.
  */
 export function recentRevision(
   rollouts: readonly RolloutView[],
-  nodes: readonly string[],
-  since: number,
+  { code, subject, nodes, backendNodes, since }: Alert,
 ): RecentRevision | null {
-  const names = new Set(nodes);
-  for (const { revision, from, nodes: changed } of rollouts) {
-    const times = changed.flatMap(({ node, batch, startedAt, endedAt }) =>
-      names.has(node) && batch > 0 && startedAt !== null && startedAt <= since
-        ? [{ startedAt, endedAt: endedAt ?? since }]
-        : [],
-    );
-    const recent = times.filter(({ endedAt }) => since - endedAt <= shortlyMs);
-    if (recent.length > 0) {
-      return { revision, from, at: Math.max(...recent.map(({ startedAt }) => startedAt)) };
-    }
+  if (code !== 'errors-high' && code !== 'client-errors-high') return null;
+  const names = new Set(backendNodes ?? nodes);
+  for (const { revision, from, nodes: all } of rollouts) {
+    const changed = all
+      .filter(({ batch, startedAt }) => batch > 0 && startedAt !== null && startedAt <= since)
+      .filter(
+        ({ evidence }) => backendNodes || (evidence?.some(({ service }) => service === subject.name) ?? true),
+      );
+    const affected = changed.filter(({ node }) => names.has(node));
+    if (
+      affected.length > changed.length / 2 &&
+      affected.some(({ endedAt }) => since - (endedAt ?? since) <= shortlyMs)
+    )
+      return { revision, from, at: Math.max(...affected.map(({ startedAt }) => startedAt ?? 0)) };
   }
   return null;
 }

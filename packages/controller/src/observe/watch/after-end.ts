@@ -83,7 +83,10 @@ export function nextWatch(
     return { ...watch, status: 'passed', text };
   }
   const { node, service, finding } = worst;
-  const others = all.filter((one) => one.service === service && (one.isBusy || one.finding.state !== 'fine'));
+  // Idle nodes can't show a fault of requests, but they would show one that needs none.
+  const others = all.filter(
+    (one) => one.service === service && (one.isBusy || !worst.isBusy || one.finding.state !== 'fine'),
+  );
   const isMost = having('bad').filter((one) => one.service === service).length > others.length / 2;
   // The same fault reaches the other nodes a moment later.
   if (!isMost && isSuspected) return watch;
@@ -95,9 +98,13 @@ export function nextWatch(
       at >= watch.until + overtimeMs && 'the time of the watch is over',
     ].find((reason) => reason !== false) ?? obstacle();
   const text = `${service} on ${node}: ${finding.text}`;
-  if (why === undefined) return { ...watch, status: 'restored', service, text };
-  const isKnown = watch.status === 'alerted' && watch.service === service;
-  return isKnown ? watch : { ...watch, status: 'alerted', service, text: `${text}. Not restored: ${why}` };
+  if (why === undefined) return { until: watch.until, status: 'restored', service, text };
+  const isCauseUnclear = finding.state === 'doubt' || !isMost;
+  const isKnown =
+    watch.status === 'alerted' && watch.service === service && watch.isCauseUnclear === isCauseUnclear;
+  return isKnown
+    ? watch
+    : { ...watch, status: 'alerted', service, text: `${text}. Not restored: ${why}`, isCauseUnclear };
 }
 
 /** The change is judged afterwards. An alert is withdrawn, because requests fail before a failover is known. */

@@ -25,10 +25,11 @@ import type { NodeChange, Watched } from './after-end.js';
 import type { NodeQuestions } from './ask-nodes.js';
 import { type Instance, lookAt, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
+import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membership.js';
 import type { Topology } from './topology.js';
 
 export interface ChangeWatchComponents {
-  readonly nodes: Pick<Nodes, 'places' | 'place' | 'view' | 'measured' | 'connection' | 'primaries'>;
+  readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;
@@ -52,6 +53,7 @@ const mostNodes = 100;
 export class ChangeWatch {
   readonly revision: number;
   readonly #parts: ChangeWatchComponents;
+  readonly #joins = new PoolJoins();
   readonly #watched = new Map<
     string,
     { readonly attempt: number; readonly instances: readonly Instance[] }
@@ -124,6 +126,8 @@ export class ChangeWatch {
     const instances = (isWatched && this.#watch(state, node, now())) || this.#instancesOn(state, node, now());
     const isAsked = this.#watched.get(node.node)?.instances === instances;
     const unasked = { seenBy: '', gap: '', before: undefined, after: undefined, isStarving: false };
+    if (isWatched && isAsked && instances.some(({ poolWarning }) => poolWarning === undefined))
+      return 'watch';
     const evidence: EvidenceView[] = [];
     for (const one of instances) {
       const pooled = isAsked && topology.httpPools(one.service).length > 0 && (one.pooled ?? unasked);
@@ -153,7 +157,25 @@ export class ChangeWatch {
     const parts = { ...this.#parts, isUnchanged: (node: string) => !changed.has(node) };
     const services = [...new Set(all.map(({ service }) => service))];
     const instancesOf = (name: string): Instance[] => all.filter(({ service }) => service === name);
-    await Promise.all(services.map((service) => lookAt(service, instancesOf(service), parts)));
+    await Promise.all(
+      services.flatMap((service) => [
+        lookAt(service, instancesOf(service), parts),
+        this.#checkPools(service, instancesOf(service)),
+      ]),
+    );
+  }
+
+  /** Load balancers learn of a new backend by gossip, seconds after its node is done. */
+  async #checkPools(service: string, instances: readonly Instance[]): Promise<void> {
+    const { nodes, topology, now } = this.#parts;
+    const joining = instances.filter(({ poolWarning }) => poolWarning === undefined);
+    if (joining.length === 0) return;
+    const names = joining.map(({ node }) => node);
+    const pools = await askPools(nodes, [topology], service, names);
+    for (const one of joining)
+      one.poolWarning = isServing(nodes, one.node, service)
+        ? this.#joins.warning(one.node, pools, now() - one.changedAt)
+        : '';
   }
 
   /** For the decision after the end. */
@@ -205,8 +227,8 @@ export class ChangeWatch {
   }
 
   #instancesOn(state: RolloutState, rolloutNode: RolloutNode, changedAt: number): Instance[] {
-    const { node, batch, status, startedAt } = rolloutNode;
-    const { nodes, goodUntil, changed } = this.#parts;
+    const { node, batch, status, startedAt, previous } = rolloutNode;
+    const { nodes, goodUntil, changed, topology } = this.#parts;
     const reported = nodes.measured(node)?.evidence ?? [];
     const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
     const services = isReporting
@@ -214,6 +236,10 @@ export class ChangeWatch {
       : this.#servicesAt(node, state.revision).flatMap(({ name }) => (changed.has(name) ? [name] : []));
     return services.map((service) => {
       const own = reported.find((one) => one.service === service);
+      const isNewBackend =
+        status === 'offered' &&
+        topology.pools.some((pool) => pool.service === service) &&
+        (previous === 0 || !this.#servicesAt(node, state.from).some(({ name }) => name === service));
       return {
         node,
         service,
@@ -224,6 +250,7 @@ export class ChangeWatch {
         changedAt,
         restarts: restartsOf(node, service, this.#parts),
         isFresh: status === 'offered',
+        poolWarning: isNewBackend ? undefined : '',
         finding: { state: 'fine', since: changedAt, text: '' },
       };
     });

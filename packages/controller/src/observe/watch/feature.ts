@@ -1,22 +1,60 @@
+import type { BalancerUsage, PoolOperations } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Timeline } from '../timeline/timeline.js';
+import { balancerUsage, type PoolNodes } from './pool-membership.js';
+import { Topology } from './topology.js';
 import type { Watcher } from './watcher.js';
 
 export interface WatchDeps {
   readonly watcher: Watcher;
-  readonly nodes: Pick<Nodes, 'primaries'>;
+  readonly nodes: PoolNodes & Pick<Nodes, 'primaries' | 'view'>;
+  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly isPaused: () => boolean;
 }
 
+export interface Used {
+  readonly pools: { usage(node: string): Promise<readonly BalancerUsage[]> };
+}
+
+const operations: Rows<PoolOperations, Used> = {
+  'node.balancers': {
+    summary: "Ask the load balancers whether they send requests to a node's services",
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/nodes/:name/balancers' },
+    run: async ({ name }, { parts }) => ({ balancers: await parts.pools.usage(name) }),
+  },
+};
+
 /** Judges changes by what clients get. */
 export const watch = feature({
   name: 'watch of changes',
-  open({ watcher, nodes, timeline, isPaused }: WatchDeps) {
+  operations,
+  open({ watcher, nodes, revisionsInUse, timeline, isPaused }: WatchDeps) {
     nodes.primaries.on('switchover', (service, node, text) =>
       timeline.add({ kind: 'service-switchover', service, node, text, link: `/services/${service}` }),
     );
-    return { parts: {}, running: { start: () => watcher.start(isPaused), stop: () => watcher.stop() } };
+    const usage: Used['pools']['usage'] = async (node) => {
+      const topologies = (await revisionsInUse()).map((content) => new Topology(content));
+      return balancerUsage(nodes, topologies, nodes.view(node).name);
+    };
+    return {
+      parts: { pools: { usage } },
+      running: { start: () => watcher.start(isPaused), stop: () => watcher.stop() },
+    };
   },
+  scoped: ({ pools }, reach) => ({
+    pools: {
+      async usage(node: string) {
+        reach.check({ node });
+        return (await pools.usage(node))
+          .filter(({ service }) => reach.has(node, service))
+          .map((one) => (reach.has(one.node, one.balancer) ? one : { ...one, balancer: '', node: '' }));
+      },
+    },
+  }),
 });

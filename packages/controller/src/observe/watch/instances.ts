@@ -36,6 +36,8 @@ export interface Instance {
   readonly restarts: number;
   /** Its node is waiting for the result. */
   isFresh: boolean;
+  /** See `PoolJoins.warning`. Empty if it is no new backend. */
+  poolWarning?: string | undefined;
   finding: Finding;
   before?: TrafficWindow | undefined;
   after?: TrafficWindow | undefined;

@@ -15,6 +15,8 @@ export interface Known {
   readonly own: ServiceEvidence__Output | undefined;
   readonly rules: GateRules;
   readonly finding: Finding;
+  /** Names load balancers that may not use it. */
+  readonly poolWarning?: string | undefined;
   /** Since the node reported the change as done, ms. */
   readonly ms: number;
   /** What its load balancers see. Absent: it has none, or they aren't asked. */
@@ -37,7 +39,8 @@ export function evidenceOf(known: Known): EvidenceView | undefined {
   if (finding.state !== 'fine' || pooled === undefined) return undefined;
   const found = [...(own?.found ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
   const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
-  const warning = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
+  const aboutAnswers = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
+  const warning = [aboutAnswers, known.poolWarning].filter(Boolean).join('; ');
   // A rehearsal can show that a change is bad, but says nothing of other requests.
   const verified = pooled.found !== undefined || own?.traffic === 'enough' || own?.traffic === 'none';
   const text = (verified ? found : [...gaps.filter(Boolean), ...found]).join('; ');

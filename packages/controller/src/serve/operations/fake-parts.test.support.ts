@@ -425,6 +425,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       add: async () => ({ bans: [], enforcedBy: [] }),
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
+    pools: { usage: async () => [] },
     routes: { test: async () => ({ revision: 1, balancers: [] }) },
     authorities: { renew: async () => 2 },
     certificates: fakeCertificates,

@@ -31,6 +31,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'git.scan': { url: 'git@git.example:ops/cluster.git' },
   'git.approve': { commit: '1234567' },
   'node.get': { name: 'web1' },
+  'node.balancers': { name: 'web1' },
   'node.drain': { name: 'web1', service: 'web' },
   'node.approve-move': { name: 'web1', site: 'paris' },
   'node.readmit': { names: ['web1'] },

@@ -1,4 +1,4 @@
-import { diskSpace } from '@shoal/common';
+import { diskSpace, isReadOnly } from '@shoal/common';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Membership } from '../../records/cluster/membership.js';
@@ -14,8 +14,9 @@ interface Sources {
 /** The present conditions of the controller's host and of all connected nodes. */
 export function hostConditions({ config: { dataDir }, membership, nodes, now }: Sources): HostCondition[] {
   const tcpOnly = membership.stats()?.tcpOnly ?? [];
+  const readOnly = isReadOnly(dataDir) && { readOnly: dataDir };
   return [
-    { name: controllerName, aheadMs: 0, dataDir, disk: diskSpace(dataDir), tcpOnly },
+    { name: controllerName, aheadMs: 0, dataDir, disk: diskSpace(dataDir), tcpOnly, ...readOnly },
     ...nodes.hosts.conditions(now()),
   ];
 }

@@ -61,3 +61,10 @@ t.test("full disks are reported, and the controller's before it is full", async 
     'The disk of node b (/data) is full. Changes can fail, and logs are delayed',
   ]);
 });
+
+t.test('a read-only disk is reported', async (t) => {
+  t.match(textsOf({ controller: { readOnly: '/data' }, a: { readOnly: '/etc' } }), [
+    'The disk of the controller (/data) is read-only',
+    'The disk of node a (/etc) is read-only',
+  ]);
+});

@@ -13,7 +13,7 @@ import type { Member } from '../../base/roster/roster.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 
-/** Full disks, wrong clocks, damaged files, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
+/** Full or read-only disks, wrong clocks, damaged files, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
   return [
     ...hosts.flatMap(diskNotices),
@@ -78,12 +78,19 @@ function nodeListNotices(hosts: readonly HostCondition[]): Notice[] {
   );
 }
 
-function diskNotices({ name, dataDir, disk }: HostCondition): Notice[] {
+function diskNotices({ name, dataDir, disk, readOnly }: HostCondition): Notice[] {
   const level = disk === undefined ? 'ok' : diskLevel(disk);
   const isController = name === controllerName;
   // Nodes have an alert for disks that are nearly full.
-  if (level === 'ok' || (level === 'low' && !isController)) return [];
-  const what = `The disk of ${isController ? 'the controller' : `node ${name}`} (${plainText(dataDir, 200)})`;
+  if (readOnly === undefined && (level === 'ok' || (level === 'low' && !isController))) return [];
+  const what = `The disk of ${isController ? 'the controller' : `node ${name}`} (${plainText(readOnly ?? dataDir, 200)})`;
+  if (readOnly !== undefined) {
+    const text = `${what} is read-only. Changes fail${isController ? '' : ", and load balancers there can't update their backends"}`;
+    const actions = [check('Repair the file system, then check that host')];
+    return [
+      createNotice({ code: 'disk-read-only', severity: 'critical', subject: subjectOf(name), text, actions }),
+    ];
+  }
   const about = { subject: subjectOf(name), actions: [check('Free some space, then check that host')] };
   if (level === 'low')
     return [createNotice({ ...about, code: 'disk-nearly-full', text: `${what} is nearly full` })];

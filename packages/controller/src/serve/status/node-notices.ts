@@ -10,6 +10,7 @@ import {
   retryText,
   seeAction,
 } from '@shoal/common';
+import { memberState } from './service-members.js';
 
 type Draft = Omit<NoticeDraft, 'subject'>;
 
@@ -71,8 +72,8 @@ function rejectionDraft(node: NodeView): Draft[] {
 }
 
 function reachDraft(node: NodeView): Draft[] {
-  const { name, status, connected, address, lastSeenAt } = node;
-  if (status !== 'down' && status !== 'unreachable') return [];
+  const { name, status, connected, member, address, lastSeenAt } = node;
+  if (status !== 'down' && status !== 'unreachable' && !(connected && member === 'dead')) return [];
   if (!connected) {
     const text = `Node ${name} is ${status}`;
     return [{ code: `node-${status}`, text, at: lastSeenAt, actions: [show(node)] }];
@@ -95,8 +96,11 @@ function expiryDraft(
   return [{ code, at, text: `${expired}, so it can't connect`, actions }];
 }
 
+/** A node's status is one word, so a change in progress or a failed one hides its health. */
 function healthDraft(node: NodeView): Draft[] {
-  if (node.status !== 'unhealthy') return [];
+  const isUnhealthy =
+    node.connected && node.services.some(({ service }) => memberState(node, service).state === 'unhealthy');
+  if (node.status !== 'unhealthy' && !isUnhealthy) return [];
   return [
     { code: 'node-unhealthy', text: `Node ${node.name} runs an unhealthy service`, actions: [show(node)] },
   ];

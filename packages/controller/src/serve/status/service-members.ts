@@ -15,10 +15,8 @@ export function memberState(node: NodeView, service: string, unlisted?: string):
     return { state: 'offline', reason: `Other nodes can't reach ${name} at ${address}`, since: null };
   }
   if (status.stopped) return { state: 'stopped', reason: 'Stopped by an operator', since: null };
-  if (isIn(node.draining, service)) {
-    const isAsked = isIn(node.drainAsked, service);
-    return { state: 'draining', reason: isAsked ? 'Drained by an operator' : 'Being changed', since: null };
-  }
+  if (isIn(node.draining, service))
+    return { state: 'draining', reason: whyDrained(node, service), since: null };
   if (status.health === 'unhealthy' || status.process === 'failed') {
     const reason = status.detail === '' ? 'The health check fails' : status.detail;
     return { state: 'unhealthy', reason, since: null };
@@ -30,6 +28,12 @@ export function memberState(node: NodeView, service: string, unlisted?: string):
 /** `*` means all services. */
 function isIn(services: readonly string[], service: string): boolean {
   return services.includes(service) || services.includes('*');
+}
+
+function whyDrained({ drainAsked, status, failed }: NodeView, service: string): string {
+  if (isIn(drainAsked, service)) return 'Drained by an operator';
+  const isRefused = status === 'failed' && failed?.failure.service === service && !failed.failure.undone;
+  return isRefused ? 'Its version was refused' : 'Being changed';
 }
 
 function whyMissing({ status, retry, failed }: NodeView): string {

@@ -60,6 +60,8 @@ import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoa
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from './shoal/v1/PackagePart.js';
 import type { PackageQuery as _shoal_v1_PackageQuery, PackageQuery__Output as _shoal_v1_PackageQuery__Output } from './shoal/v1/PackageQuery.js';
 import type { PackageRequest as _shoal_v1_PackageRequest, PackageRequest__Output as _shoal_v1_PackageRequest__Output } from './shoal/v1/PackageRequest.js';
+import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from './shoal/v1/PoolRequest.js';
+import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v1_PoolResult__Output } from './shoal/v1/PoolResult.js';
 import type { PopularPath as _shoal_v1_PopularPath, PopularPath__Output as _shoal_v1_PopularPath__Output } from './shoal/v1/PopularPath.js';
 import type { ProbeRequest as _shoal_v1_ProbeRequest, ProbeRequest__Output as _shoal_v1_ProbeRequest__Output } from './shoal/v1/ProbeRequest.js';
 import type { ProbeResult as _shoal_v1_ProbeResult, ProbeResult__Output as _shoal_v1_ProbeResult__Output } from './shoal/v1/ProbeResult.js';
@@ -182,6 +184,8 @@ export interface ProtoGrpcType {
       PackagePart: MessageTypeDefinition<_shoal_v1_PackagePart, _shoal_v1_PackagePart__Output>
       PackageQuery: MessageTypeDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageQuery__Output>
       PackageRequest: MessageTypeDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackageRequest__Output>
+      PoolRequest: MessageTypeDefinition<_shoal_v1_PoolRequest, _shoal_v1_PoolRequest__Output>
+      PoolResult: MessageTypeDefinition<_shoal_v1_PoolResult, _shoal_v1_PoolResult__Output>
       PopularPath: MessageTypeDefinition<_shoal_v1_PopularPath, _shoal_v1_PopularPath__Output>
       ProbeRequest: MessageTypeDefinition<_shoal_v1_ProbeRequest, _shoal_v1_ProbeRequest__Output>
       ProbeResult: MessageTypeDefinition<_shoal_v1_ProbeResult, _shoal_v1_ProbeResult__Output>

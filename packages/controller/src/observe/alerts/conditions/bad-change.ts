@@ -10,10 +10,10 @@ export function badChange(rollout: RolloutState | undefined, now: number): Condi
     {
       code: 'change-bad',
       subject: { kind: 'service', name: watch.service },
-      text: `${watch.service} answers worse after revision ${revision}`,
+      text: `${watch.service} answers worse ${watch.isCauseUnclear ? 'than before' : `after revision ${revision}`}`,
       details: watch.text,
       nodes: [],
-      undo: from,
+      ...(!watch.isCauseUnclear && { undo: from }),
     },
   ];
 }

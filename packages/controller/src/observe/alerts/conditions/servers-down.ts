@@ -25,7 +25,8 @@ export function nodesDown(nodes: readonly NodeView[]): readonly Condition[] {
       if (node.drainAsked.includes('*')) return [];
       return [{ ...about, code: 'node-down', text: `Node ${name} is down` }];
     }
-    if (status !== 'unhealthy') return [];
+    // A change in progress has its own gate.
+    if (!node.connected || (status === 'converging' && node.retry === undefined)) return [];
     const unhealthy = services.filter((found) => isUnhealthy(found) && !isDrained(node, found.service));
     const [first] = unhealthy;
     if (first === undefined) return [];

@@ -893,6 +893,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: 'What was seen of it, or why the watch was interrupted; may be empty.',
       },
+      isCauseUnclear: {
+        type: 'boolean',
+        description:
+          "Something else may be the cause, or most changed nodes are fine. Undoing the revision isn't advised then.",
+      },
     },
     required: ['status', 'until', 'service', 'text'],
     additionalProperties: false,
@@ -2943,6 +2948,27 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       isAutomatic: { type: 'boolean', description: 'A program decided it, not a person.' },
     },
     required: ['network', 'decidedAt', 'until', 'by', 'reason', 'isAutomatic'],
+    additionalProperties: false,
+  },
+  BalancerUsage: {
+    description: 'Whether a load balancer on one node sends requests to a service on a given node.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      balancer: {
+        type: 'string',
+        description: "The load balancer's service; empty: it is outside the caller's scope.",
+      },
+      node: { type: 'string', description: "The load balancer's node; empty like `balancer`." },
+      state: {
+        type: 'string',
+        enum: ['used', 'unused', 'last-resort', 'changing', 'unknown'],
+        description:
+          "`last-resort`: used, because all nodes of the service are drained or unhealthy. `changing`: the load balancer's node is applying a change; ask again.",
+      },
+      reason: { type: 'string', description: 'Why it is `unknown`, such as `is offline`; otherwise empty.' },
+    },
+    required: ['service', 'balancer', 'node', 'state', 'reason'],
     additionalProperties: false,
   },
   TestedRoute: {
@@ -7022,6 +7048,21 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['removed', 'remaining'],
+      additionalProperties: false,
+    },
+  },
+  'node.balancers': {
+    description: 'Asks the agents of the load balancers, and responds within three seconds.',
+    input: {
+      type: 'object',
+      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      required: ['name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { balancers: { type: 'array', items: { $ref: '#/components/schemas/BalancerUsage' } } },
+      required: ['balancers'],
       additionalProperties: false,
     },
   },

@@ -16,6 +16,7 @@ import type { AnswersResult as _shoal_v1_AnswersResult, AnswersResult__Output as
 import type { ActionResult as _shoal_v1_ActionResult, ActionResult__Output as _shoal_v1_ActionResult__Output } from '../../shoal/v1/ActionResult.js';
 import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from '../../shoal/v1/ServiceFilesResult.js';
 import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from '../../shoal/v1/LeftoversResult.js';
+import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v1_PoolResult__Output } from '../../shoal/v1/PoolResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -82,6 +83,10 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.leftovers`.
    */
   'leftoversResult'?: (_shoal_v1_LeftoversResult | null);
+  /**
+   * The answer to `ControllerMessage.pool`.
+   */
+  'poolResult'?: (_shoal_v1_PoolResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -89,6 +94,7 @@ export interface AgentMessage {
   '_serviceFilesResult'?: "serviceFilesResult";
   '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
+  '_poolResult'?: "poolResult";
   '_addressResult'?: "addressResult";
 }
 
@@ -156,6 +162,10 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.leftovers`.
    */
   'leftoversResult'?: (_shoal_v1_LeftoversResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.pool`.
+   */
+  'poolResult'?: (_shoal_v1_PoolResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -163,5 +173,6 @@ export interface AgentMessage__Output {
   '_serviceFilesResult'?: "serviceFilesResult";
   '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
+  '_poolResult'?: "poolResult";
   '_addressResult'?: "addressResult";
 }

@@ -21,6 +21,7 @@ import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_Node
 import type { ActionRequest as _shoal_v1_ActionRequest, ActionRequest__Output as _shoal_v1_ActionRequest__Output } from '../../shoal/v1/ActionRequest.js';
 import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from '../../shoal/v1/ServiceFilesRequest.js';
 import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__Output as _shoal_v1_LeftoversRequest__Output } from '../../shoal/v1/LeftoversRequest.js';
+import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from '../../shoal/v1/PoolRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -117,6 +118,7 @@ export interface ControllerMessage {
   'action'?: (_shoal_v1_ActionRequest | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest | null);
+  'pool'?: (_shoal_v1_PoolRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -124,6 +126,7 @@ export interface ControllerMessage {
   '_serviceFiles'?: "serviceFiles";
   '_leftovers'?: "leftovers";
   '_answers'?: "answers";
+  '_pool'?: "pool";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
@@ -225,6 +228,7 @@ export interface ControllerMessage__Output {
   'action'?: (_shoal_v1_ActionRequest__Output | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest__Output | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest__Output | null);
+  'pool'?: (_shoal_v1_PoolRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -232,6 +236,7 @@ export interface ControllerMessage__Output {
   '_serviceFiles'?: "serviceFiles";
   '_leftovers'?: "leftovers";
   '_answers'?: "answers";
+  '_pool'?: "pool";
   '_claim'?: "claim";
   '_address'?: "address";
   '_hostNames'?: "hostNames";

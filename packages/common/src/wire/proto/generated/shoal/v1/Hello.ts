@@ -86,10 +86,15 @@ export interface Hello {
    * The agent understands `proxy` in the `addresses` of manifests.
    */
   'runsLocalProxies'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.pool`.
+   */
+  'reportsPools'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_givesEvidence'?: "givesEvidence";
+  '_reportsPools'?: "reportsPools";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
@@ -185,10 +190,15 @@ export interface Hello__Output {
    * The agent understands `proxy` in the `addresses` of manifests.
    */
   'runsLocalProxies'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.pool`.
+   */
+  'reportsPools'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_givesEvidence'?: "givesEvidence";
+  '_reportsPools'?: "reportsPools";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";

@@ -37,9 +37,14 @@ export interface HostState {
    * What was wrong with the agent's own files at its start, for people.
    */
   'damagedFiles'?: (string)[];
+  /**
+   * A directory that the agent must write to, but whose file system is read-only.
+   */
+  'readOnly'?: (string);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
+  '_readOnly'?: "readOnly";
 }
 
 /**
@@ -76,7 +81,12 @@ export interface HostState__Output {
    * What was wrong with the agent's own files at its start, for people.
    */
   'damagedFiles': (string)[];
+  /**
+   * A directory that the agent must write to, but whose file system is read-only.
+   */
+  'readOnly'?: (string);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
+  '_readOnly'?: "readOnly";
 }

@@ -1,0 +1,88 @@
+import t from 'tap';
+import { askPools, balancerUsage, PoolJoins, type PoolNodes } from './pool-membership.js';
+import type { Topology } from './topology.js';
+
+interface Balancer {
+  readonly agent?: 'offline' | 'old' | 'frozen';
+  /** Default: it has no pool. */
+  readonly hosts?: readonly string[];
+  readonly state?: string;
+  readonly stopped?: boolean;
+}
+
+const hosts = ['10.0.0.1'];
+
+/** The service `web` on `web1`, behind `lb` on these nodes. */
+function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
+  const asked: string[] = [];
+  const places = Object.keys(balancers).map((name) => ({ name }));
+  const nodes = {
+    places: () => [...places, { name: 'web1' }],
+    reportedAddress: () => '10.0.0.1:9896',
+    measured(name: string) {
+      const { state = 'idle', stopped } = balancers[name] ?? {};
+      return { state, draining, services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }] };
+    },
+    connection(name: string) {
+      const { agent, hosts } = balancers[name] ?? {};
+      const pool = async () => {
+        asked.push(name);
+        if (agent === 'frozen') throw new Error('timeout');
+        return { exists: hosts !== undefined, hosts: hosts ?? [] };
+      };
+      return agent === 'offline' ? null : { can: () => agent !== 'old', ask: { pool } };
+    },
+  } as unknown as PoolNodes;
+  const topologies = [
+    { pools: [{ balancer: 'lb', service: 'web' }], nodesOf: () => places } as unknown as Topology,
+  ];
+  return {
+    asked,
+    usage: (node = 'web1') => balancerUsage(nodes, topologies, node),
+    pools: () => askPools(nodes, topologies, 'web', ['web1']),
+  };
+}
+
+t.test("only a load balancer's own answer confirms its backends", async (t) => {
+  const table: [Balancer, string][] = [
+    [{ hosts }, 'used'],
+    [{ hosts: [] }, 'unused'],
+    [{ hosts: [], state: 'converging' }, 'changing'],
+    [{ state: 'gating' }, 'changing'],
+    [{ agent: 'offline' }, 'unknown'],
+    [{ agent: 'old' }, 'unknown'],
+    [{ agent: 'frozen' }, 'unknown'],
+    [{ hosts, stopped: true }, ''],
+    [{}, ''],
+  ];
+  for (const [edge, expected] of table)
+    t.equal(
+      (await cluster({ edge }).usage()).map(({ state }) => state).join(),
+      expected,
+      JSON.stringify(edge),
+    );
+  t.match(await cluster({ edge: { hosts } }, ['web']).usage(), [{ state: 'last-resort' }]);
+});
+
+t.test(
+  'nobody is asked about a service without a pool, and at most 200 of 5,000 nodes otherwise',
+  async (t) => {
+    const { asked, usage } = cluster(
+      Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`n${at}`, { hosts }])),
+    );
+    t.same([await usage('n1'), asked], [[], []]);
+    t.equal((await usage()).filter(({ state }) => state === 'unknown').length, 4800);
+    t.equal(asked.length, 200);
+  },
+);
+
+t.test('a new backend waits for reachable load balancers, and only once for one that is stuck', async (t) => {
+  const joins = new PoolJoins();
+  const warning = async (b: Balancer, ms: number) =>
+    joins.warning('web1', await cluster({ a: { hosts }, b }).pools(), ms);
+  t.equal(await warning({ hosts }, 0), '');
+  t.equal(await warning({ agent: 'offline' }, 0), 'not verified that it gets requests: lb on b is offline');
+  t.equal(await warning({ hosts: [] }, 14_000), undefined);
+  t.match(await warning({ hosts: [] }, 15_000), "lb on b hasn't added it yet");
+  t.match(await warning({ hosts: [] }, 0), "lb on b hasn't added it yet");
+});

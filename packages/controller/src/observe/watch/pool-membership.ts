@@ -1,0 +1,100 @@
+import { type BalancerUsage, balancerName, listed, parseAddress } from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { isSettled } from '../../fleet/nodes/report.js';
+import type { Topology } from './topology.js';
+
+export type PoolNodes = Pick<Nodes, 'places' | 'measured' | 'connection' | 'reportedAddress'>;
+
+/** A service's pool on one node of a load balancer. `reason`: why it is unknown; empty: it is known. */
+export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' | 'reason'> {
+  /** Those of the backends in question that it contains. */
+  readonly members: readonly string[];
+  /** The node is applying a change, so `members` may be outdated. */
+  readonly isChanging: boolean;
+}
+
+/** Most nodes of load balancers that are asked about a service. */
+const mostAsked = 200;
+/** How long a rollout waits for load balancers to use a new backend, ms. */
+const joinTimeoutMs = 15_000;
+
+/** Asks a service's load balancers which of these nodes are in their pools. */
+export async function askPools(
+  nodes: PoolNodes,
+  topologies: readonly Topology[],
+  service: string,
+  backends: readonly string[],
+): Promise<PoolMembership[]> {
+  const balancers = new Map<string, string>();
+  for (const topology of topologies)
+    for (const { balancer } of topology.pools.filter((pool) => pool.service === service))
+      for (const { name } of topology.nodesOf(balancer, nodes.places()))
+        if (isBalancing(nodes, name, balancer)) balancers.set(name, balancer);
+  const hosts = backends.map((name) => {
+    const address = nodes.reportedAddress(name);
+    return address ? parseAddress(address, 0).host : '';
+  });
+  const answers = [...balancers].map(async ([node, balancer], index): Promise<PoolMembership[]> => {
+    const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
+    const session = nodes.connection(node);
+    if (session === null) return unknown('is offline');
+    if (!session.can('reportsPools')) return unknown('has an agent that is too old to report its backends');
+    if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
+    const pool = await session.ask.pool(service, hosts).catch(() => undefined);
+    const measured = nodes.measured(node);
+    if (pool === undefined || measured === null) return unknown("didn't answer");
+    // A new pool only exists after its gate.
+    if (!pool.exists && measured.state !== 'gating') return [];
+    const members = backends.filter((_, at) => pool.hosts.includes(hosts[at] ?? ''));
+    return [{ balancer, node, reason: '', members, isChanging: !isSettled(measured) && !measured.retry }];
+  });
+  return (await Promise.all(answers)).flat();
+}
+
+function isBalancing(nodes: PoolNodes, node: string, balancer: string): boolean {
+  const { state, services = [] } = nodes.measured(node) ?? {};
+  return state === 'gating' || services.some(({ service, stopped }) => service === balancer && !stopped);
+}
+
+/** Whether load balancers should prefer a service on a node. */
+export function isServing(nodes: PoolNodes, node: string, name: string): boolean {
+  const { services = [], draining = [] } = nodes.measured(node) ?? {};
+  return (
+    !draining.includes(name) &&
+    services.some(({ service, health }) => service === name && health !== 'unhealthy')
+  );
+}
+
+/** Which load balancers use the services of a node. */
+export async function balancerUsage(
+  nodes: PoolNodes,
+  topologies: readonly Topology[],
+  backend: string,
+): Promise<BalancerUsage[]> {
+  const usages = (nodes.measured(backend)?.services ?? []).map(async ({ service }) => {
+    const isLastResort = !nodes.places().some(({ name }) => isServing(nodes, name, service));
+    const used = isLastResort ? 'last-resort' : 'used';
+    const pools = await askPools(nodes, topologies, service, [backend]);
+    return pools.map(({ members, isChanging, ...pool }): BalancerUsage => {
+      const known = isChanging ? 'changing' : members.length > 0 ? used : 'unused';
+      return { service, ...pool, state: pool.reason === '' ? known : 'unknown' };
+    });
+  });
+  return (await Promise.all(usages)).flat();
+}
+
+/** Decides how long the new backends of one rollout wait for their load balancers. */
+export class PoolJoins {
+  /** Nodes of load balancers that have timed out. Otherwise they would delay every batch. */
+  readonly #stuck = new Set<string>();
+
+  /** Names the load balancers that may not use a backend; empty: all do. Undefined: keep waiting. */
+  warning(backend: string, pools: readonly PoolMembership[], waitedMs: number): string | undefined {
+    const lacking = pools.filter(({ members }) => !members.includes(backend));
+    const awaited = lacking.filter(({ node, reason }) => reason === '' && !this.#stuck.has(node));
+    if (awaited.length > 0 && waitedMs < joinTimeoutMs) return undefined;
+    for (const { node } of awaited) this.#stuck.add(node);
+    const texts = lacking.map((pool) => `${balancerName(pool)} ${pool.reason || "hasn't added it yet"}`);
+    return texts.length === 0 ? '' : `not verified that it gets requests: ${listed(texts, 3, '; ')}`;
+  }
+}
