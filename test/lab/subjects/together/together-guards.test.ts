@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import type { RolloutView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
@@ -58,28 +59,36 @@ async function apply(version: number, rollout = {}, more = {}): Promise<string> 
 const until = <T>(what: string, probe: () => Promise<T>) => lab.waitFor(probe, { what, timeoutMs: 60_000 });
 const serves = (version: string, address = lb.address) =>
   until(`only ${version} at ${address}`, async () => {
-    const answers = await Promise.all([1, 2, 3, 4].map(() => lab.fetch(`http://${address}/en/`)));
-    return answers.every(({ body }) => body === version);
+    const { stdout } = await lb.exec(`curl -sm 5 'http://${address}/en/?[1-4]'`);
+    return stdout === version.repeat(4);
   });
 const members = () => lb.read('/etc/haproxy/shoal-members.cfg');
 const load = (path: string) =>
   startLabLoad(lab, {
     targets: [`http://${lb.address}`],
-    requestsPerSecond: 20,
+    requestsPerSecond: 40,
     mix: [{ path, expect: 'v' }],
   });
 
 t.test('a release without a page is refused after its task, and keeps running drained', bail, async (t) => {
   t.match(await apply(1, { gate: { observe: '0s' } }), /^0:/);
   await serves('v1');
-  for (let count = 0; count < 100; count += 1) await lab.fetch(`http://${lb.address}/sale/`);
   const clients = load('/sale/');
+  await until('enough requests to compare with', async () => {
+    const { stdout } = await lb.exec('grep -c sale /var/log/haproxy/access.log');
+    return Number(stdout) >= 400;
+  });
   const text = await apply(2).finally(() => clients.stop());
-  t.match(text, /^7:.*shoal rollout accept/s);
+  t.comment(text);
+  t.match(text, /^7:.*web1 failed.*shoal rollout accept/s);
   t.notMatch(text, 'were rolled back');
-  await until('its report', async () => (await cluster.node(web1)).status === 'failed');
+  await until('its report', async () => {
+    const node = await cluster.node(web1);
+    assert.equal(node.status, 'failed', JSON.stringify([node.status, node.running, node.failed]));
+    return true;
+  });
   const status = await said('status');
-  t.comment(text, status);
+  t.comment(status);
   t.match(status, /Revision 2 failed on node web1.*\/sale/);
   await serves('v2', `${web1.address}:8080`);
   await serves('v1');

@@ -98,3 +98,13 @@ t.test('an old process that was never replaced keeps running', async (t) => {
   await until('its answer', async () => (await fetchText(s.url)) === 'one');
   t.strictSame(host.converger.draining(), []);
 });
+
+t.test("the controller's refusal after a task drains the new version, and restarts nothing", async (t) => {
+  const s = await scene(t, 18_749);
+  await change(s, 12, [s.service('new')]);
+  const tasks = [{ version: 'old' }] as unknown as NonNullable<ManifestService['tasks']>;
+  const refusal = { revision: 12, service: 'toy', step: 'gate', message: '/sale is gone' };
+  const report = await change(s, 11, [{ ...s.service('old'), tasks }], { keepOut: ['toy'], refusal });
+  t.match(report, { state: 'FAILED', runningRevision: 12, failedRevision: 12, draining: ['toy'] });
+  t.strictSame(notesOf(s.directory), ['start']);
+});
