@@ -20,16 +20,24 @@ export function problemsOf({ nodes, notices, license }: StatusView): string[] {
 }
 
 /** Takes the decisions that the guides leave to an operator, after a restore or an interrupted operation. */
-export async function takeDecisions({ cluster }: Testbed, operator: Operator): Promise<void> {
+export async function takeDecisions(testbed: Testbed, operator: Operator): Promise<void> {
   const { drained, rollout, git, notices } = await operator.status();
   const commands = notices.flatMap(({ actions }) => actions.map(({ command }) => command));
   if (commands.some((command) => command.startsWith('shoal recovery'))) {
-    const { newer } = await cluster.ask<RecoveryView>('recovery', 'show');
+    const { newer } = await testbed.cluster.ask<RecoveryView>('recovery', 'show');
     await operator.shoal(`recovery ${newer === null ? 'apply' : 'adopt'} --yes`);
   }
   if (git !== undefined) await operator.unfollow();
   if (rollout?.status === 'paused') await operator.shoal('rollout resume');
+  // A bad run stays reported for five minutes, unless a person repeats it. The schedule must have recovered first.
+  if (notices.some(({ code }) => code.startsWith('task-')) && (await progressOf(testbed)).hasTaskRun)
+    await operator.shoal('task run shop report');
   for (const { node } of drained) await operator.shoal(`node undrain ${node}`);
+}
+
+async function progressOf(testbed: Testbed): Promise<Record<'isWorking' | 'hasTaskRun', boolean>> {
+  const { worker = 0, task = 0 } = await testbed.get<{ worker?: number; task?: number }>('/progress');
+  return { isWorking: worker > Date.now() - calmMs, hasTaskRun: task > Date.now() - 65_000 };
 }
 
 /** @throws Error that says what is still wrong */
@@ -39,7 +47,7 @@ export async function assertHealed(testbed: Testbed, operator: Operator): Promis
   const now = Date.now();
   const recent = testbed.requests.filter(({ ended }) => ended > now - calmMs);
   const instances = [...new Set(recent.flatMap(({ node }) => node ?? []))].sort().join();
-  const { worker = 0, task = 0 } = await testbed.get<{ worker?: number; task?: number }>('/progress');
+  const { isWorking, hasTaskRun } = await progressOf(testbed);
   const problems = [
     ...problemsOf(status),
     status.rollout !== null &&
@@ -51,8 +59,8 @@ export async function assertHealed(testbed: Testbed, operator: Operator): Promis
     new Set(recent.map(({ client }) => client)).size < 4 && 'a client gets no answer',
     recent.some((request) => request.release !== release.name) && `not all answers come from ${release.name}`,
     instances !== `${hasExtra ? 'extra,' : ''}n1,n2` && `the instances that serve are ${instances}`,
-    worker < now - calmMs && "the worker doesn't work",
-    task < now - 75_000 && "the scheduled task doesn't run",
+    !isWorking && "the worker doesn't work",
+    !hasTaskRun && "the scheduled task doesn't run",
   ].filter(Boolean);
   if (problems.length > 0) throw new Error(problems.join('; '));
 }
