@@ -20,7 +20,7 @@ export interface Context {
   readonly word: string;
 }
 
-/** An operation or a fault. If one fails, the operator repeats its `finish` once all faults have ended. */
+/** An operation or a fault. If it fails, the operator retries it once all faults have ended. */
 export interface Action {
   readonly targets?: readonly string[];
   /** Default: `none`. */
@@ -29,6 +29,8 @@ export interface Action {
   begin?(context: Context): Promise<unknown>;
   /** Ends that state, or does the whole operation. */
   finish(context: Context): Promise<unknown>;
+  /** Default: `finish` again. */
+  retry?(context: Context): Promise<unknown>;
 }
 
 const dataNodes = ['primary', 'replica1', 'replica2'];
@@ -45,7 +47,7 @@ const startController = 'systemctl reset-failed; systemctl restart shoal-control
 
 /** Everything that a soak draws from. */
 export const actions: Readonly<Record<string, Action>> = {
-  release: { finish: release },
+  release: { finish: release, retry: deploy },
   'bad-release': {
     targets: ['broken', 'without-sale'],
     async begin({ operator, word }) {
@@ -54,15 +56,19 @@ export const actions: Readonly<Record<string, Action>> = {
       operator.deploy().catch(() => undefined);
     },
     finish: release,
+    retry: deploy,
   },
   git: {
+    retry: deploy,
     async finish(context) {
       await context.operator.follow();
       await release(context).finally(() => context.operator.unfollow());
     },
   },
-  secret: { finish: ({ operator }) => operator.setSecret('api-key').then(() => operator.deploy()) },
+  secret: { retry: deploy, finish: ({ operator }) => operator.setSecret('api-key').then(() => operator.deploy()) },
+  password: { finish: rotatePassword },
   'database-setting': {
+    retry: deploy,
     finish({ operator }) {
       operator.desired.maxConnections += 1;
       return operator.deploy();
@@ -167,8 +173,24 @@ export const actions: Readonly<Record<string, Action>> = {
   },
 };
 
+function deploy({ operator }: Context): Promise<void> {
+  return operator.deploy();
+}
+
 async function release({ operator }: Context): Promise<void> {
   await operator.publish('good');
+  await operator.deploy();
+}
+
+/** As PostgreSQL's guide describes it: once all nodes use the other login, the former one gets a new password. */
+async function rotatePassword({ operator }: Context): Promise<void> {
+  const former = operator.desired.login;
+  await operator.deploy();
+  operator.desired.login = former === 'shop' ? 'shop-2' : 'shop';
+  await operator.deploy();
+  const { rollout } = await operator.status();
+  if (rollout?.nodes.some(({ status }) => status !== 'succeeded')) throw new Error('a node may still use the former login');
+  await operator.setSecret(former);
   await operator.deploy();
 }
 

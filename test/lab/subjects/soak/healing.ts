@@ -4,8 +4,8 @@ import type { Testbed } from './testbed.js';
 
 /** Clients must have been served without an error for this long, ms. */
 const calmMs = 8000;
-/** The soak's cluster makes no backups, and its hosts share one machine's package lists. */
-const expectedNotices = /backup|^updates-|^security-updates/;
+/** The soak's cluster makes no backups of its database, and keeps no key. */
+const expectedNotices = new Set(['data-not-backed-up', 'backup-key-not-saved']);
 
 /** Everything in a status that isn't as it should be. */
 export function problemsOf({ nodes, notices, license }: StatusView): string[] {
@@ -14,7 +14,7 @@ export function problemsOf({ nodes, notices, license }: StatusView): string[] {
       status === 'ok' || status === 'converging' ? [] : `${count} ${status}`,
     ),
     ...[...license.warnings, ...notices]
-      .filter(({ severity, code }) => severity !== 'info' && !expectedNotices.test(code))
+      .filter(({ severity, code }) => severity !== 'info' && !expectedNotices.has(code))
       .map(({ code, text }) => `${code}: ${text}`),
   ];
 }

@@ -11,19 +11,19 @@ const commandMs = 420_000;
 
 /** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
 export class Operator {
-  readonly desired: Desired = { release: { name: '', sha256: '' }, hasExtra: false, maxConnections: 100 };
+  readonly desired: Desired = { release: { name: '', sha256: '' }, hasExtra: false, login: 'shop', maxConnections: 100 };
   /** The output of commands that ended with an unexpected error. */
   readonly crashes: string[] = [];
   readonly #testbed: Testbed;
   readonly #log: (text: string) => void;
-  readonly #hasProxy: boolean;
+  readonly #isCurrent: boolean;
   readonly #pushes = new SerialQueue();
   #isFollowing = false;
   #serial = 0;
 
-  constructor(testbed: Testbed, hasProxy: boolean, log: (text: string) => void) {
+  constructor(testbed: Testbed, isCurrent: boolean, log: (text: string) => void) {
     this.#testbed = testbed;
-    this.#hasProxy = hasProxy;
+    this.#isCurrent = isCurrent;
     this.#log = log;
   }
 
@@ -37,11 +37,11 @@ export class Operator {
     this.#log(`$ shoal ${command}`);
     const options = { check: false, input, timeoutMs: commandMs };
     const { code, stdout, stderr } = await this.#testbed.cluster.controller.exec(
-      `SHOAL_VERBOSE= shoal ${command}`,
+      `env -u SHOAL_VERBOSE shoal ${command}`,
       options,
     );
     if (code === 0) return stdout;
-    const text = `shoal ${command}: exit ${code}: ${`${stdout}${stderr}`.replace(/\s+/g, ' ').slice(-700)}`;
+    const text = `shoal ${command}: exit ${code}: ${`${stderr}${stdout}`.replace(/\s+/g, ' ').slice(-400)}`;
     if (code === 1) this.crashes.push(text);
     throw new Error(text);
   }
@@ -104,6 +104,6 @@ export class Operator {
   }
 
   #spec(): string {
-    return specText(this.desired, this.#testbed.address, this.#hasProxy);
+    return specText(this.desired, this.#testbed.address, this.#isCurrent);
   }
 }

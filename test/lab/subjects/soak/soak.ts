@@ -6,7 +6,7 @@ import { checkRequests, checkStatus, checkWrites } from './checks.js';
 import { assertHealed, problemsOf, takeDecisions } from './healing.js';
 import type { Finding, History, Span, StatusSample, Stored } from './history.js';
 import { Operator } from './operator.js';
-import type { Round, Step } from './schedule.js';
+import { formatRound, type Round, type Step } from './schedule.js';
 import { Testbed } from './testbed.js';
 import { type Entry, timeline } from './timeline.js';
 
@@ -32,15 +32,15 @@ export class Soak {
   /** The number of requests in former rounds. */
   #judged = 0;
 
-  private constructor(testbed: Testbed, hasProxy: boolean, onEntry: (entry: Entry) => void) {
+  private constructor(testbed: Testbed, isCurrent: boolean, onEntry: (entry: Entry) => void) {
     this.testbed = testbed;
     this.#onEntry = onEntry;
-    this.#operator = new Operator(testbed, hasProxy, (text) => this.#log(text));
+    this.#operator = new Operator(testbed, isCurrent, (text) => this.#log(text));
   }
 
-  /** Returns once the application serves. `hasProxy`: see `specText`. */
-  static async start(hasProxy = true, onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
-    const soak = new Soak(await Testbed.create(), hasProxy, onEntry);
+  /** Returns once the application serves. `isCurrent`: see `specText`. */
+  static async start(isCurrent = true, onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
+    const soak = new Soak(await Testbed.create(), isCurrent, onEntry);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
     await operator.deploy();
@@ -83,7 +83,7 @@ export class Soak {
         host: roles[role] ?? testbed.cluster.controller,
       };
       const from = Date.now();
-      this.#log(`${step.action} ${step.target} begins on ${context.host.name}`);
+      this.#log(`${formatRound([{ ...step, wait: 0 }])} begins${roles[role] ? ` on ${context.host.name}` : ''}`);
       await actions[step.action]?.begin?.(context).catch((error) => this.#log(messageOf(error)));
       spans.push(this.#finish(step, context, from));
     }
@@ -95,7 +95,7 @@ export class Soak {
     await delay(seconds * 1000);
     await finish().catch((error) => {
       this.#log(messageOf(error));
-      this.#repeats.push(finish);
+      this.#repeats.push(() => actions[action]?.retry?.(context) ?? finish());
     });
     this.#log(`${action} ends`);
     return {

@@ -3,20 +3,22 @@ export interface Desired {
   release: { readonly name: string; readonly sha256: string };
   /** Whether the host `extra` runs the application too. */
   hasExtra: boolean;
+  /** The database's user, and the name of the secret with its password. */
+  login: 'shop' | 'shop-2';
   /** PostgreSQL needs a restart for a new number. */
   maxConnections: number;
 }
 
-/** The soak's spec. `hasProxy`: false for Shoal before 0.3.0. */
+/** The soak's spec. `isCurrent`: false for 0.2.0, which has no local proxy and no second password. */
 export function specText(
-  { release, hasExtra, maxConnections }: Desired,
+  { release, hasExtra, login, maxConnections }: Desired,
   address: string,
-  hasProxy: boolean,
+  isCurrent: boolean,
 ): string {
   const program = `url: http://forge:8000/${release.name}
       sha256: "${release.sha256}"
       environment:
-        DATABASE: { url: ["postgres://shop:", { secret: db }, "@", { address: db${hasProxy ? ', via: proxy' : ''} }, "/shop"] }
+        DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db${isCurrent ? ', via: proxy' : ''} }, "/shop"] }
         CACHE_PASSWORD: { secret: cache }
         API_KEY: { secret: api-key }`;
   const cacheClient = `cache-client:
@@ -26,7 +28,7 @@ export function specText(
   return `cluster: shoal
 rollout: { rehearsal: { paths: { shop: [/sale] } } }
 create:
-  secrets: [db, cache, api-key]
+  secrets: [shop, shop-2, cache, api-key]
   certificates:
     db: { hosts: [postgresql.internal] }
     cache: { hosts: [redis.internal] }
@@ -37,7 +39,7 @@ services:
     nodes: [n1, n2, n3]
     params:
       certificate: { certificate: db }
-      databases: { shop: { password: { secret: db } } }
+      databases: { shop: { password: { secret: shop }${isCurrent ? ', secondPassword: { secret: shop-2 }' : ''} } }
       maxConnections: ${maxConnections}
   cache:
     blueprint: redis
