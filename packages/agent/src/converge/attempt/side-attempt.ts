@@ -19,7 +19,7 @@ import { undoAttempt } from './undo.js';
 /** Puts a new rendering of one service in force, or rolls it back, while the loop does other work. */
 export async function runSideAttempt(
   service: RenderedService,
-  { pools, ports, proxies }: Rendering,
+  { services: rendered, pools, ports, proxies }: Rendering,
   attempt: AttemptContext,
   logger: Logger,
 ): Promise<Outcome> {
@@ -30,7 +30,11 @@ export async function runSideAttempt(
     await host.state.update(({ services, written }) => ({
       services: services.map((one) => (one.name === service.name ? serviceInForce(service) : one)),
       ...(written && { written: withWritten(written, [service], attempt.redactor()) }),
-      ...{ pools, ports, proxies },
+      ...{ ports, proxies },
+      // The controller asks which pools are in use, and another service may have failed to follow them.
+      ...(rendered.every(
+        (one) => one === service || services.some(({ digest }) => digest === one.digest),
+      ) && { pools }),
     }));
     await cleanUpAfter(journal, logger);
     return { kind: 'done' };
