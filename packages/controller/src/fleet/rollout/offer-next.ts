@@ -3,6 +3,7 @@ import type { TargetChange } from '../nodes/targets.js';
 import { nodeNames } from './node-names.js';
 import { PeerTurns } from './peer-turns.js';
 import { replacementAmong } from './replacements.js';
+import { waitsForSharedState } from './shared-state.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 
 /** The target that gives a node the rollout's revision. */
@@ -138,9 +139,14 @@ function choose(
   { nodes }: Observation,
 ): { readonly chosen: readonly Candidate[]; readonly waits: string } {
   const replacementOf = replacementAmong([...inBatch, ...offered], nodes);
+  const waitsForPeers = waitsForSharedState(state, [...inBatch, ...offered], nodes);
   const reachable = inBatch.flatMap((node): Candidate[] => {
     const seen = nodes.get(node.node);
-    return seen?.presence === 'connected' && replacementOf(node.node) === undefined ? [{ node, seen }] : [];
+    return seen?.presence === 'connected' &&
+      replacementOf(node.node) === undefined &&
+      !waitsForPeers(node.node)
+      ? [{ node, seen }]
+      : [];
   });
   // Nodes still busy with a superseded revision come first, because the change may fix them.
   const candidates = [
