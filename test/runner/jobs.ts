@@ -26,6 +26,8 @@ const alone = [
   'test/lab/subjects/directory/',
   'apps-miniflux',
   'outage-identity',
+  'outage-year-',
+  'test/lab/subjects/soak/',
 ];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */
 const groupSeconds = 20;

@@ -345,6 +345,11 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('together/together-reports.')],
   ),
+  subject(
+    [common('model/disruption/'), controller('upkeep/maintenance/'), agent('upkeep/maintenance/')],
+    [lab('together/together-policy.')],
+  ),
+  subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [

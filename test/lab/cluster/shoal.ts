@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { run } from '../machine/command.js';
 import type { Host } from '../machine/host.js';
 import { labKeysFile } from './license.js';
 
@@ -15,11 +15,11 @@ export function packagesDirectory(): string {
 }
 
 /** Creates the same packages with another version number, to test upgrades. Takes a few seconds. */
-export function makePackages(version: string, directory: string): void {
+export async function makePackages(version: string, directory: string): Promise<void> {
   const script = join(repository, 'scripts', 'package.mjs');
-  execFileSync(process.execPath, [script, '--no-build', '--no-rpm', '--out', directory], {
+  await run([process.execPath, script, '--no-build', '--no-rpm', '--out', directory], {
     env: { ...process.env, SHOAL_PACKAGE_VERSION: version, SHOAL_LICENSE_KEYS: labKeysFile() },
-    stdio: 'pipe',
+    timeoutMs: 600_000,
   });
 }
 

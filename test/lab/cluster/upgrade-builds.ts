@@ -17,11 +17,11 @@ export interface Fault {
 }
 
 /** Makes the build `good`, and one for each fault. Returns their directory, which the caller removes. */
-export function makeBuilds(faults: Readonly<Record<string, Fault>>): string {
+export async function makeBuilds(faults: Readonly<Record<string, Fault>>): Promise<string> {
   const directory = mkdtempSync(join(cacheDirectory(), 'packages-'));
   chmodSync(directory, 0o755);
   const good = join(directory, 'good');
-  makePackages(nextVersion, good);
+  await makePackages(nextVersion, good);
   for (const [build, fault] of Object.entries(faults)) {
     mkdirSync(join(directory, build));
     for (const file of packageFiles(good, 'shoal', 'shoal-agent', 'shoal-controller')) {

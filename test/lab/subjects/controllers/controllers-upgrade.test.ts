@@ -33,7 +33,7 @@ async function settled(): Promise<{ leader: Host; followers: Host[] }> {
 }
 
 t.before(async () => {
-  builds = makeBuilds({});
+  builds = await makeBuilds({});
   cluster = await createCluster({ nodes: ['node1'], spares: ['c2', 'c3'], binds: { [buildsMount]: builds } });
   await moveToEtcd(cluster, [cluster.lab.host('c2'), cluster.lab.host('c3')]);
 });

@@ -58,7 +58,7 @@ const request = (input: string) =>
   host.exec('runuser -u shoal -- socat -u - UNIX-CONNECT:/run/shoal-upgrade.socket', { input });
 
 t.before(async () => {
-  builds = makeBuilds({
+  builds = await makeBuilds({
     slow: { name: 'shoal-agent', file: 'DEBIAN/preinst', edit: (text) => text.replace('set -e', hold) },
     crashing: { name: 'shoal-controller', file: 'usr/lib/shoal/controller.cjs', edit: migrateAndCrash },
     // The packages of version 0.1.0 depend on exactly their own version.

@@ -22,7 +22,7 @@ let controller: Host;
 
 t.before(async () => {
   next = mkdtempSync(join(cacheDirectory(), 'packages-'));
-  makePackages(nextVersion, next);
+  await makePackages(nextVersion, next);
   const binds = { [packagesMount]: packagesDirectory(), [nextMount]: next };
   lab = await createLab({ hosts: ['node', 'controller'], binds });
   node = lab.host('node');

@@ -25,6 +25,8 @@ export interface Action {
   readonly targets?: readonly string[];
   /** Default: `none`. */
   readonly impact?: Impact;
+  /** Runs before the round, so that slow work doesn't count as an overlap. */
+  prepare?(context: Context): Promise<unknown>;
   /** Begins a state that lasts for the step's time. */
   begin?(context: Context): Promise<unknown>;
   /** Ends that state, or does the whole operation. */
@@ -65,7 +67,10 @@ export const actions: Readonly<Record<string, Action>> = {
       await release(context).finally(() => context.operator.unfollow());
     },
   },
-  secret: { retry: deploy, finish: ({ operator }) => operator.setSecret('api-key').then(() => operator.deploy()) },
+  secret: {
+    retry: deploy,
+    finish: ({ operator }) => operator.setSecret('api-key').then(() => operator.deploy()),
+  },
   password: { finish: rotatePassword },
   'database-setting': {
     retry: deploy,
@@ -96,7 +101,7 @@ export const actions: Readonly<Record<string, Action>> = {
     finish: ({ operator, host }) => operator.shoal(`system-update ${host.name} --reboot always --yes`),
   },
   'add-or-remove-host': { finish: addOrRemoveHost },
-  upgrade: { finish: upgrade },
+  upgrade: { prepare: buildUpgrade, finish: ({ operator }) => operator.shoal('upgrade /root/*.deb --yes') },
   restore: {
     begin: ({ operator }) =>
       operator.shoal('backup --output /root/backup.new && mv /root/backup.new /root/backup'),
@@ -189,7 +194,8 @@ async function rotatePassword({ operator }: Context): Promise<void> {
   operator.desired.login = former === 'shop' ? 'shop-2' : 'shop';
   await operator.deploy();
   const { rollout } = await operator.status();
-  if (rollout?.nodes.some(({ status }) => status !== 'succeeded')) throw new Error('a node may still use the former login');
+  if (rollout?.nodes.some(({ status }) => status !== 'succeeded'))
+    throw new Error('a node may still use the former login');
   await operator.setSecret(former);
   await operator.deploy();
 }
@@ -202,18 +208,17 @@ async function addOrRemoveHost({ operator }: Context): Promise<void> {
   if (isNode) await operator.shoal('host remove extra --yes');
 }
 
-/** To this checkout's build, under a higher version. */
-async function upgrade({ operator, host }: Context): Promise<void> {
+/** Packages of this checkout, under a higher version. */
+async function buildUpgrade({ operator, host }: Context): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'shoal-soak-'));
   try {
-    makePackages(`9.0.${operator.next()}`, directory);
+    await makePackages(`9.0.${operator.next()}`, directory);
     await host.exec('rm -f /root/*.deb');
     for (const file of readdirSync(directory).filter((name) => name.endsWith('.deb')))
       await host.copyIn(join(directory, file), `/root/${file}`);
   } finally {
     rmSync(directory, { recursive: true });
   }
-  await operator.shoal('upgrade /root/*.deb --yes');
 }
 
 /** Grants short leases to the nodes that can connect, and lets them end. */

@@ -11,7 +11,12 @@ const commandMs = 420_000;
 
 /** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
 export class Operator {
-  readonly desired: Desired = { release: { name: '', sha256: '' }, hasExtra: false, login: 'shop', maxConnections: 100 };
+  readonly desired: Desired = {
+    release: { name: '', sha256: '' },
+    hasExtra: false,
+    login: 'shop',
+    maxConnections: 100,
+  };
   /** The output of commands that ended with an unexpected error. */
   readonly crashes: string[] = [];
   readonly #testbed: Testbed;

@@ -73,17 +73,15 @@ export class Soak {
     const { testbed } = this;
     const roles = testbed.roles();
     const spans: Promise<Span>[] = [];
+    const contextOf = ({ target }: Step): Context => {
+      const [role = '', word = role] = target.split('/');
+      return { testbed, operator: this.#operator, word, host: roles[role] ?? testbed.cluster.controller };
+    };
+    for (const step of round) await actions[step.action]?.prepare?.(contextOf(step));
     for (const step of round) {
       await delay(step.wait * 1000);
-      const [role = '', word = role] = step.target.split('/');
-      const context = {
-        testbed,
-        operator: this.#operator,
-        word,
-        host: roles[role] ?? testbed.cluster.controller,
-      };
-      const from = Date.now();
-      this.#log(`${formatRound([{ ...step, wait: 0 }])} begins${roles[role] ? ` on ${context.host.name}` : ''}`);
+      const [context, from] = [contextOf(step), Date.now()];
+      this.#log(`${context.host.name}: ${formatRound([{ ...step, wait: 0 }])}`);
       await actions[step.action]?.begin?.(context).catch((error) => this.#log(messageOf(error)));
       spans.push(this.#finish(step, context, from));
     }

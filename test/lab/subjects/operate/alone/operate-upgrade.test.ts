@@ -73,7 +73,7 @@ async function allRun(t: Test, expected: string): Promise<void> {
 t.setTimeout(1_200_000);
 
 t.before(async () => {
-  builds = makeBuilds({
+  builds = await makeBuilds({
     broken: { name: 'shoal-agent', file: 'usr/lib/shoal/agent.cjs', edit: (text) => crash + text },
   });
   cluster = await createCluster({ nodes: ['lb', ...backends], binds: { [buildsMount]: builds } });
