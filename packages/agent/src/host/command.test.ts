@@ -25,3 +25,19 @@ test('what a timed-out command started is ended with it, even when it ignores SI
   while (runs(pid) && performance.now() < deadline) await new Promise((resolve) => setImmediate(resolve));
   t.equal(runs(pid), false);
 });
+
+test('a flood of output leaves turns for other work, and arrives whole', async (t) => {
+  let [all, inTurn, most] = [0, 0, 0];
+  const onLine = () => {
+    if (inTurn === 0)
+      setImmediate(() => {
+        inTurn = 0;
+      });
+    all += 1;
+    inTurn += 1;
+    most = Math.max(most, inTurn);
+  };
+  await runCommand(['sh', '-c', 'yes 123456789 | head -n 400000'], { timeoutMs: 60_000, onLine });
+  t.equal(all, 400_000);
+  t.ok(most < 100_000, `${most} lines in one turn`);
+});

@@ -66,6 +66,10 @@ export const runCommand: RunCommand = (command, options) =>
       const splitter = new LineSplitter({ splitBetween: options.redactor ?? (() => noRedactor) });
       stream.on('data', (chunk: Buffer) => {
         for (const { text } of splitter.push(chunk)) onLine(text);
+        if (child.exitCode !== null) return;
+        // Node reads up to 2 MB at a time. As short lines, that would hold up the gossip and the link for seconds.
+        stream.pause();
+        setImmediate(() => stream.resume());
       });
       return splitter;
     });
