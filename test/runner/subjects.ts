@@ -335,7 +335,7 @@ export const subjects: readonly Subject[] = [
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
     [lab('together/together-guards.')],
   ),
-  subject([blueprints('postgresql/')], [lab('together/together-password.')]),
+  subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
     [

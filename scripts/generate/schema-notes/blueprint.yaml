@@ -177,8 +177,13 @@ process.stopTimeout: { description: Then SIGKILL., default: 30s }
 peers: The service's nodes share state. The spec must name them, and rollouts change them one at a time.
 peers.counts: { description: "The numbers of nodes that are allowed. Default: any.", examples: [[1, 3, 5]] }
 peers.quorum: "How many nodes must keep running: more than half, or at least half. Default: majority with health.primary, otherwise none."
-peers.immutable: { description: "Parameters that can't be changed while the service runs.", examples: [[peerPort]] }
-peers.certificate: { description: "The parameter with the certificate by which the nodes recognize each other.", examples: [certificate] }
+peers.immutable:
+  { description: "Parameters that can't be changed while the service runs.", examples: [[peerPort]] }
+peers.certificate:
+  {
+    description: "The parameter with the certificate by which the nodes recognize each other.",
+    examples: [certificate],
+  }
 ports: Ports that the service needs for itself. Before a change, Shoal checks that nothing else uses them.
 ports[].name: { description: "What it is for, in a word.", examples: [http] }
 ports[].port:

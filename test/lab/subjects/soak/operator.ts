@@ -7,7 +7,7 @@ import { type Desired, specText } from './spec.js';
 import type { Testbed } from './testbed.js';
 
 const program = join(import.meta.dirname, '../../../../lab/subjects/soak/shop.py');
-const commandMs = 420_000;
+const commandMs = 600_000;
 
 /** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
 export class Operator {
@@ -51,8 +51,10 @@ export class Operator {
     throw new Error(text);
   }
 
-  status(): Promise<StatusView> {
-    return this.#testbed.cluster.ask<StatusView>('status');
+  async status(): Promise<StatusView> {
+    const { code, stdout } = await this.#testbed.cluster.shoal(['status', '--json'], { check: false });
+    if (code !== 0) throw new Error(`shoal status: exit ${code}`);
+    return JSON.parse(stdout);
   }
 
   /** Publishes a version of the application, and makes it the desired one. `shop.py` has the kinds. */

@@ -6,14 +6,19 @@ import { formatRound, parseSchedule } from './schedule.js';
 import { Soak } from './soak.js';
 
 t.setTimeout(1_800_000);
-const schedule = readFileSync(join(import.meta.dirname, '../../../../lab/subjects/soak/ci-schedule.txt'), 'utf8');
+const schedule = readFileSync(
+  join(import.meta.dirname, '../../../../lab/subjects/soak/ci-schedule.txt'),
+  'utf8',
+);
 const soak = await Soak.start();
 t.teardown(() => soak.testbed.destroy());
 
 for (const round of parseSchedule(schedule, actions)) {
   t.test(formatRound(round), { bail: true }, async (t) => {
     const { findings, timeline, requests } = await soak.play(round);
-    t.comment(`${formatRound(round)}: ${requests.filter(({ error }) => error).length} of ${requests.length} requests failed`);
+    t.comment(
+      `${formatRound(round)}: ${requests.filter(({ error }) => error).length} of ${requests.length} requests failed`,
+    );
     t.same(findings, [], 'no check fails', { timeline });
   });
 }
