@@ -185,7 +185,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const measured = 'logs logs/histogram stats stats/latest traffic services services/web';
     for (const path of ['users', 'sessions', 'account', 'additions'])
       await api.request('GET', `${base}/${path}`);
-    const operated = 'controller controllers recovery maintenance under-attack upgrade nodes/node-1/removal';
+    const operated =
+      'controller controllers recovery maintenance under-attack upgrade nodes/node-1/removal nodes/node-1/balancers';
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
     await api.request('GET', `${base}/nodes/node-1`);
