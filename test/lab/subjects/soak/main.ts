@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { readTextFile } from '@shoal/common';
 import { seededRandom } from '@shoal/gossip/sim';
 import { releasedPackages } from '../../cluster/released-packages.js';
 import { cacheDirectory } from '../../machine/base.js';
@@ -122,7 +123,7 @@ async function report({ testbed }: Soak, began: number, schedule: string, timeli
 async function main(flags: Flags): Promise<number> {
   mkdirSync(directory, { recursive: true });
   const file = flags.replay ?? flags.shrink;
-  const given = file === undefined ? undefined : parseSchedule(readFileSync(file, 'utf8'), actions);
+  const given = file === undefined ? undefined : parseSchedule(await readTextFile(file), actions);
   if (given?.length === 0) throw new Error(`${file} has no rounds`);
   if (flags.released) process.env['SHOAL_LAB_PACKAGES'] = await releasedPackages();
   const findings = await play(given ?? drawRounds(flags), flags);

@@ -341,3 +341,17 @@ t.test('peers change one at a time, also when they roll back', async (t) => {
   world.settle(state);
   t.ok(returning().includes('n1'));
 });
+
+t.test("a database's users wait for its first node, also within a batch", async (t) => {
+  const world = worldOf(3);
+  world.change('n0', { rank: 1 });
+  for (const name of ['n1', 'n2']) world.change(name, { peerServices: ['db'] });
+  t.match(waves(world, { strategy: 'all-at-once' }), [/^n1$/, /^(n0 n2|n2 n0)$/, 'succeeded']);
+});
+
+t.test("nodes that don't serve go first, so that the last one that does can restart", async (t) => {
+  const world = worldOf(3);
+  world.change('n1', { drainsItself: true });
+  world.change('n2', { healthy: false });
+  t.same(waves(world, {}), ['n1', 'n2', 'n0', 'succeeded']);
+});

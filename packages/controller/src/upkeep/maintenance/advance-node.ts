@@ -49,7 +49,9 @@ function enter({ run, node, sight }: Turn, status: RunNode['status'], message = 
 function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
   const { run, node, seen } = turn;
   const output = reportOf(run, node, seen.tasks)?.output ?? node.output;
-  const text = node.undo === undefined ? message : `not rolled back: ${message}`;
+  // Only rollouts have that flag.
+  const reason = message.replace(/apply it with --accept \S+, or /g, '');
+  const text = node.undo === undefined ? reason : `not rolled back: ${reason}`;
   return { ...end(turn, 'failed', text), output, staysDrained: run.drains && isChanging(node) && !isSafe };
 }
 

@@ -1,5 +1,6 @@
-import type { NodeView } from '@shoal/common';
+import { acceptWords, type NodeView } from '@shoal/common';
 import { t } from 'tap';
+import { unhealthyService } from './conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type Run, type SeenNode, type Sight, stageOf, taskId } from './run.js';
@@ -187,4 +188,29 @@ t.test("waiting for other nodes doesn't use up a node's time", async (t) => {
     .answer('b')
     .wait(2);
   t.equal(scene.set('c', {}, { presence: 'away' }).states, 'running: done checking preparing');
+});
+
+t.test("a failed gate doesn't advise the flag of a rollout", async (t) => {
+  const { run } = new Scene('ab')
+    .answer('a')
+    .answer('a')
+    .answer('a', 'failed', acceptWords(['/sale']));
+  t.equal(run.cause, 'a: If that is intended, add "/sale" to rollout.gate.accept in the spec');
+});
+
+t.test('a restart begins with the unhealthy nodes', async (t) => {
+  const { nodes } = new Scene('ab').set('b', unhealthy);
+  const kind: MaintenanceKind = {
+    name: 'service',
+    drains: false,
+    ignoresHealth: true,
+    verify: unhealthyService,
+  };
+  const sight = { at: 0, elapsed: 0, nodes, kind, definitions: () => [], trafficProblem: () => '' };
+  const run = beginRun(
+    { id: 1, by: 'ann', kind: kind.name, title: 'Test', params: {}, timeoutMs },
+    sight,
+    () => 0,
+  );
+  t.match(run.nodes, [{ node: 'b' }, { node: 'a' }]);
 });
