@@ -80,7 +80,11 @@ class Shop(BaseHTTPRequestHandler):
 
 
 def record(job):
-    sql("insert into progress values (%s, %s) on conflict (job) do update set at = excluded.at", job, time.time() * 1000)
+    sql(
+        "insert into progress values (%s, %s) on conflict (job) do update set at = excluded.at",
+        job,
+        time.time() * 1000,
+    )
 
 
 match sys.argv[1]:
@@ -91,7 +95,8 @@ match sys.argv[1]:
             signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=server.shutdown).start())
             server.serve_forever()
     case "migrate":
-        sql("create table if not exists orders (id bigint); create table if not exists progress (job text primary key, at float)")
+        sql("create table if not exists orders (id bigint)")
+        sql("create table if not exists progress (job text primary key, at float)")
     case "report":
         record("task")
     case "work":
