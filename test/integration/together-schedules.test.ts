@@ -1,7 +1,7 @@
 import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
 import { actions } from '../lab/subjects/soak/actions.js';
-import { checkRequests, checkStatus, checkWrites } from '../lab/subjects/soak/checks.js';
+import { checkBlame, checkRequests, checkStatus, checkWrites } from '../lab/subjects/soak/checks.js';
 import type { Finding, History, Request, Span } from '../lab/subjects/soak/history.js';
 import {
   drawRound,
@@ -24,7 +24,7 @@ const write = (second: number, more: Partial<Request> = {}): Request => ({
 const failed = (second: number): Request => write(second, { error: '500 psycopg2' });
 const fault = (host: string, from: number, to: number, impact: Span['impact'] = 'failover'): Span => ({
   action: host,
-  host,
+  hosts: host.split('/'),
   impact,
   from: from * 1000,
   to: to * 1000,
@@ -55,6 +55,37 @@ t.test('service must resume during a fault, unless two hosts of one kind are los
   t.equal(failingAt(70, fault('lb1', 11, 100)), 'not-resumed');
   t.equal(failingAt(70, fault('n2', 11, 100)), '');
   t.equal(failingAt(230, fault('n2', 11, 100)), 'not-resumed');
+});
+
+t.test('a cut link affects the hosts at both ends', async (t) => {
+  const failingWith = (...more: Span[]) =>
+    checks(checkRequests(history([failed(70)], fault('lb1/n1', 10, 100), ...more)));
+  t.same(
+    [failingWith(), failingWith(fault('n1', 11, 100)), failingWith(fault('n2', 11, 100))],
+    ['not-resumed', 'not-resumed', ''],
+  );
+  t.equal(checks(checkRequests(history([failed(70)], fault('n1/n2', 10, 100)))), 'not-resumed');
+});
+
+t.test('a fault of the stores excuses no failed read', async (t) => {
+  const read: Request = { client: 'r', sent: 20_000, ended: 20_000, error: '503' };
+  for (const impact of ['write-failover', 'write-outage'] as const) {
+    const faults = [fault('n1', 10, 100, impact), fault('n2', 11, 100, impact)];
+    t.equal(checks(checkRequests(history([failed(20)], ...faults))), '');
+    t.equal(checks(checkRequests(history([read], ...faults))), 'not-resumed');
+  }
+  t.equal(checks(checkRequests(history([read], fault('n1', 10, 100)))), '');
+});
+
+t.test('only a bad release may be blamed', async (t) => {
+  const blamedAfter = (action: string) =>
+    checks(
+      checkBlame({
+        ...history([], fault(action, 0, 9, 'none')),
+        statuses: [{ at: 5000, problems: [], blame: 'slow' }],
+      }),
+    );
+  t.same(['switchover', 'bad-release'].map(blamedAfter), ['false-blame', '']);
 });
 
 t.test('the status must show an outage within half a minute', async (t) => {

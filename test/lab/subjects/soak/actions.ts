@@ -6,7 +6,7 @@ import type { NodeView } from '@shoal/common';
 import { makePackages } from '../../cluster/shoal.js';
 import type { Host } from '../../machine/host.js';
 import { waitFor } from '../../machine/wait-for.js';
-import type { Impact } from './history.js';
+import { type Impact, isBalancer } from './history.js';
 import type { Operator } from './operator.js';
 import type { Testbed } from './testbed.js';
 
@@ -16,6 +16,8 @@ export interface Context {
   readonly operator: Operator;
   /** The host of a target such as `primary` or `primary/db`; otherwise the controller's. */
   readonly host: Host;
+  /** The second host of a target such as `primary/lb1`; otherwise the first. */
+  readonly other: Host;
   /** The target's last word. */
   readonly word: string;
 }
@@ -24,7 +26,7 @@ export interface Context {
 export interface Action {
   readonly targets?: readonly string[];
   /** Default: `none`. */
-  readonly impact?: Impact;
+  impact?(context: Context): Impact;
   /** Runs before the round, so that slow work doesn't count as an overlap. */
   prepare?(context: Context): Promise<unknown>;
   /** Begins a state that lasts for the step's time. */
@@ -44,6 +46,13 @@ const units: Readonly<Record<string, string>> = {
   edge: 'haproxy*',
   agent: 'shoal-agent*',
 };
+/** What a frozen unit may cost. */
+const frozen: Readonly<Record<string, Impact>> = {
+  db: 'write-failover',
+  cache: 'write-failover',
+  agent: 'none',
+};
+const postmaster = '$(head -1 /var/lib/postgresql/shoal-db/data/postmaster.pid)';
 const stopController = 'systemctl kill --signal KILL shoal-controller; systemctl stop shoal-controller';
 const startController = 'systemctl reset-failed; systemctl restart shoal-controller';
 
@@ -89,7 +98,7 @@ export const actions: Readonly<Record<string, Action>> = {
   },
   drain: {
     targets: nodes,
-    begin: ({ operator, host }) => operator.shoal(`node drain ${host.name}`),
+    begin: drain,
     finish: ({ operator, host }) => operator.shoal(`node undrain ${host.name}`),
   },
   switchover: {
@@ -110,15 +119,28 @@ export const actions: Readonly<Record<string, Action>> = {
 
   power: {
     targets: nodes,
-    impact: 'failover',
+    impact: () => 'failover',
     begin: ({ testbed, host }) => testbed.exec(host, 'true').then(() => host.powerCut()),
     finish: ({ testbed, host }) => testbed.boot(host),
   },
   isolate: {
     targets: nodes,
-    impact: 'failover',
+    impact: () => 'failover',
     begin: ({ host }) => host.isolate(true),
     finish: ({ host }) => host.isolate(false),
+  },
+  cut: {
+    targets: [
+      'primary/replica1',
+      'primary/replica2',
+      'replica1/replica2',
+      'lb1/lb2',
+      'lb1/primary',
+      'lb2/replica1',
+    ],
+    impact: ({ host }) => (isBalancer(host.name) ? 'failover' : 'write-failover'),
+    begin: ({ testbed, host, other }) => testbed.cluster.lab.cut(host, other),
+    finish: ({ testbed, host, other }) => testbed.cluster.lab.heal(host, other),
   },
   'cut-from-controller': {
     targets: nodes,
@@ -137,28 +159,35 @@ export const actions: Readonly<Record<string, Action>> = {
       'primary/agent',
       'lb1/agent',
     ],
-    impact: 'failover',
+    impact: ({ word }) => frozen[word] ?? 'failover',
     begin: ({ testbed, host, word }) =>
       testbed.exec(host, `systemctl kill --signal STOP '${units[word]}.service'`),
     finish: ({ testbed, host, word }) =>
       testbed.exec(host, `systemctl kill --signal CONT '${units[word]}.service'`),
   },
+  // PostgreSQL serves the connections that it has, but accepts no others.
+  'hang-database': {
+    targets: ['primary', 'replica1'],
+    impact: () => 'write-failover',
+    begin: ({ host }) => host.exec(`kill -STOP ${postmaster}`),
+    // It may have been replaced.
+    finish: ({ testbed, host }) => testbed.exec(host, `kill -CONT ${postmaster} || true`),
+  },
   'full-disk': {
     targets: nodes,
-    impact: 'outage',
+    impact: stopsWrites,
     begin: ({ host }) => host.fillDisk(true),
     finish: ({ host }) => host.fillDisk(false),
   },
   'read-only-disk': {
     targets: nodes,
-    impact: 'failover',
     begin: ({ testbed, host }) =>
       testbed.exec(host, 'for path in /var/lib/shoal /etc; do mount --bind -o ro $path $path; done'),
     finish: ({ testbed, host }) => testbed.exec(host, 'umount --lazy /var/lib/shoal /etc; test -w /etc'),
   },
   'small-mtu': {
     targets: nodes,
-    impact: 'outage',
+    impact: stopsWrites,
     begin: ({ testbed, host }) => testbed.cluster.lab.fabric.limitMtu(host, true),
     finish: ({ testbed, host }) => testbed.cluster.lab.fabric.limitMtu(host, false),
   },
@@ -177,6 +206,21 @@ export const actions: Readonly<Record<string, Action>> = {
       testbed.exec(host, `sed -i /^leaseTtl/d /etc/shoal/controller.yaml; ${startController}`),
   },
 };
+
+function stopsWrites({ host }: Context): Impact {
+  return isBalancer(host.name) ? 'none' : 'write-outage';
+}
+
+/** Clients check what the command reports, before the next step can change it. */
+async function drain({ operator, testbed, host }: Context): Promise<void> {
+  if (!(await operator.shoal(`node drain ${host.name} --wait --timeout 20s`)).includes('gets no requests'))
+    return;
+  const since = Date.now();
+  await delay(2000);
+  const { length } = testbed.requests.filter(({ node, sent }) => node === host.name && sent > since);
+  const text = `${host.name} "gets no requests", but answered ${length} in the next 2 s`;
+  if (length > 0) operator.findings.push({ check: 'false-drain', text });
+}
 
 function deploy({ operator }: Context): Promise<void> {
   return operator.deploy();

@@ -1,4 +1,13 @@
-import { type Finding, type History, type Request, type Span, type Stored, timeOfDay } from './history.js';
+import {
+  type Finding,
+  type History,
+  isBalancer,
+  type Request,
+  type Span,
+  type StatusSample,
+  type Stored,
+  timeOfDay,
+} from './history.js';
 
 /** Time for a failover, after a fault has begun or ended, ms. */
 const failoverMs = 45_000;
@@ -18,23 +27,29 @@ const isWrite = ({ order }: Request): boolean => order !== undefined;
 const isDuring = ({ sent, ended }: Request, intervals: readonly Interval[]): boolean =>
   intervals.some(({ from, to }) => ended >= from && sent <= to);
 const faultsOf = ({ spans }: History): Span[] => spans.filter(({ impact }) => impact !== 'none');
-const isBalancer = ({ host }: Span): boolean => host.startsWith('lb');
+const hitTwoOfAKind = (one: Span, other: Span): boolean =>
+  one !== other && one.hosts.some((a) => other.hosts.some((b) => a !== b && isBalancer(a) === isBalancer(b)));
 
 /** The times for which no service is promised. The layout tolerates the loss of one data node and one load balancer. */
-function outages(history: History): Interval[] {
-  const faults = faultsOf(history);
+function outages(faults: readonly Span[], statuses: readonly StatusSample[]): Interval[] {
   const doubleFaults = faults.flatMap((one) =>
     faults
-      .filter((other) => other.host !== one.host && isBalancer(other) === isBalancer(one))
+      .filter((other) => hitTwoOfAKind(one, other))
       .filter((other) => other.from >= one.from && other.from <= one.to + failoverMs)
       .map((other) => ({ from: other.from, to: Math.max(one.to, other.to) })),
   );
   const hasNoSuccessor = ({ from, to }: Span): boolean =>
-    history.statuses.some(
-      ({ at, problems }) => at >= from && at <= to && withoutSuccessor.test(problems.join()),
-    );
-  const others = faults.filter((fault) => fault.impact === 'outage' || hasNoSuccessor(fault));
+    statuses.some(({ at, problems }) => at >= from && at <= to && withoutSuccessor.test(problems.join()));
+  const others = faults.filter((fault) => fault.impact === 'write-outage' || hasNoSuccessor(fault));
   return [...doubleFaults, ...others].map(({ from, to }) => ({ from, to: to + recoveryMs }));
+}
+
+/** The times in which these faults may fail requests. */
+function excuses(faults: readonly Span[], statuses: readonly StatusSample[] = []): Interval[] {
+  const failovers = faults
+    .flatMap(({ from, to }) => [from, to])
+    .map((from) => ({ from, to: from + failoverMs }));
+  return [...failovers, ...outages(faults, statuses)];
 }
 
 /** A switchover ends PostgreSQL's open connections, so each writer can lose the one request between two primaries. */
@@ -49,12 +64,11 @@ function isAtSwitchover(request: Request, { requests }: History): boolean {
 /** Operations alone fail no request, and service resumes after faults. */
 export function checkRequests(history: History): Finding[] {
   const faults = faultsOf(history);
-  const failovers = faults
-    .flatMap(({ from, to }) => [from, to])
-    .map((from) => ({ from, to: from + failoverMs }));
-  const allowed = [...failovers, ...outages(history)];
+  const ofWrites = excuses(faults, history.statuses);
+  const ofReads = excuses(faults.filter(({ impact }) => impact === 'failover'));
   const failed = history.requests.filter(
-    (one) => hasFailed(one) && !isDuring(one, allowed) && !isAtSwitchover(one, history),
+    (one) =>
+      hasFailed(one) && !isDuring(one, isWrite(one) ? ofWrites : ofReads) && !isAtSwitchover(one, history),
   );
   const [first] = failed;
   if (first === undefined) return [];
@@ -77,11 +91,18 @@ export function checkStatus({ requests, statuses }: History): Finding[] {
   return [{ check: 'false-green', text: `the status was clean at ${timeOfDay(wrong.at)}, during an outage` }];
 }
 
+/** The status only offers to undo a revision that was bad. */
+export function checkBlame({ statuses, spans }: History): Finding[] {
+  const wrong = statuses.find(({ blame }) => blame !== undefined);
+  if (wrong === undefined || spans.some(({ action }) => action === 'bad-release')) return [];
+  return [{ check: 'false-blame', text: `an undo was offered at ${timeOfDay(wrong.at)}: ${wrong.blame}` }];
+}
+
 /** No confirmed write is lost, and nothing that was stored `before` the round. */
 export function checkWrites(history: History, before: Stored, after: Stored): Finding[] {
   const confirmed = history.requests.filter((request) => isWrite(request) && !hasFailed(request));
   const risky = faultsOf(history)
-    .filter((fault) => !isBalancer(fault))
+    .filter(({ hosts }) => !hosts.every(isBalancer))
     .map(({ from }) => ({ from: from - cacheLoss.beforeMs, to: from + cacheLoss.afterMs }));
   const expected = { database: confirmed, cache: confirmed.filter((request) => !isDuring(request, risky)) };
   return (['database', 'cache'] as const).flatMap((store): Finding[] => {

@@ -19,6 +19,14 @@ export function problemsOf({ nodes, notices, license }: StatusView): string[] {
   ];
 }
 
+/** The text of a service's notice that offers to undo a revision. */
+export function blameOf({ notices }: StatusView): string | undefined {
+  return notices.find(
+    ({ subject, actions }) =>
+      subject.kind === 'service' && actions.some(({ code }) => code === 'revision-restore'),
+  )?.text;
+}
+
 /** Takes the decisions that the guides leave to an operator, after a restore or an interrupted operation. */
 export async function takeDecisions(testbed: Testbed, operator: Operator): Promise<void> {
   const { drained, rollout, git, notices } = await operator.status();

@@ -21,18 +21,20 @@ export interface StatusSample {
   readonly at: number;
   /** Empty: the status is clean. */
   readonly problems: readonly string[];
+  /** The text of a service's notice that offers to undo a revision. */
+  readonly blame?: string | undefined;
 }
 
 /**
- * What an action may cost. `none`: no request fails. `failover`: service resumes on other hosts. `outage`: Shoal promises
- * no service while it lasts.
+ * What an action may cost. `none`: no request fails. `failover`: requests fail until other hosts have taken over.
+ * `write-failover`: only writes do. `write-outage`: Shoal promises no writes while it lasts.
  */
-export type Impact = 'none' | 'failover' | 'outage';
+export type Impact = 'none' | 'failover' | 'write-failover' | 'write-outage';
 
 /** The time in which an action was in effect. */
 export interface Span {
   readonly action: string;
-  readonly host: string;
+  readonly hosts: readonly string[];
   readonly impact: Impact;
   readonly from: number;
   readonly to: number;
@@ -51,9 +53,20 @@ export type Stored = Readonly<Record<'database' | 'cache', readonly number[]>>;
 
 /** A promise that was broken. */
 export interface Finding {
-  readonly check: 'lost-write' | 'failed-request' | 'not-resumed' | 'false-green' | 'not-healed' | 'crash';
+  readonly check:
+    | 'lost-write'
+    | 'failed-request'
+    | 'not-resumed'
+    | 'false-green'
+    | 'false-blame'
+    | 'false-drain'
+    | 'not-healed'
+    | 'crash';
   readonly text: string;
 }
+
+/** Whether the host of that name runs a load balancer. The others that faults hit are data nodes. */
+export const isBalancer = (host: string): boolean => host.startsWith('lb');
 
 /** `13:05:59.120`, in UTC like the hosts' journals. */
 export function timeOfDay(at: number): string {

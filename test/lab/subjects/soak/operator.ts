@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type GitSourceView, SerialQueue, type StatusView, sha256 } from '@shoal/common';
 import { fingerprintOf } from '../../machine/ssh.js';
+import type { Finding } from './history.js';
 import { type Desired, specText } from './spec.js';
 import type { Testbed } from './testbed.js';
 
@@ -17,8 +18,8 @@ export class Operator {
     login: 'shop',
     maxConnections: 100,
   };
-  /** The output of commands that ended with an unexpected error. */
-  readonly crashes: string[] = [];
+  /** Commands that ended with an unexpected error, or reported something untrue. */
+  readonly findings: Finding[] = [];
   readonly #testbed: Testbed;
   readonly #log: (text: string) => void;
   readonly #isCurrent: boolean;
@@ -47,7 +48,7 @@ export class Operator {
     );
     if (code === 0) return stdout;
     const text = `shoal ${command}: exit ${code}: ${`${stderr}${stdout}`.replace(/\s+/g, ' ').slice(-400)}`;
-    if (code === 1) this.crashes.push(text);
+    if (code === 1) this.findings.push({ check: 'crash', text });
     throw new Error(text);
   }
 

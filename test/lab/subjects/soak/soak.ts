@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@shoal/common';
 import { waitFor } from '../../machine/wait-for.js';
 import { actions, type Context } from './actions.js';
-import { checkRequests, checkStatus, checkWrites } from './checks.js';
-import { assertHealed, problemsOf, takeDecisions } from './healing.js';
+import { checkBlame, checkRequests, checkStatus, checkWrites } from './checks.js';
+import { assertHealed, blameOf, problemsOf, takeDecisions } from './healing.js';
 import type { Finding, History, Span, StatusSample, Stored } from './history.js';
 import { Operator } from './operator.js';
 import { formatRound, type Round, type Step } from './schedule.js';
@@ -64,8 +64,8 @@ export class Soak {
     ended.abort();
     const history = { statuses: await sampling, spans, requests: this.testbed.requests.slice(this.#judged) };
     this.#judged += history.requests.length;
-    findings.push(...checkRequests(history), ...checkStatus(history), ...(await this.#checkStores(history)));
-    findings.push(...this.#operator.crashes.splice(0).map((text): Finding => ({ check: 'crash', text })));
+    findings.push(...checkRequests(history), ...checkStatus(history), ...checkBlame(history));
+    findings.push(...(await this.#checkStores(history)), ...this.#operator.findings.splice(0));
     return { ...history, findings, timeline: timeline(history, this.#entries.splice(0)) };
   }
 
@@ -75,7 +75,8 @@ export class Soak {
     const spans: Promise<Span>[] = [];
     const contextOf = ({ target }: Step): Context => {
       const [role = '', word = role] = target.split('/');
-      return { testbed, operator: this.#operator, word, host: roles[role] ?? testbed.cluster.controller };
+      const host = roles[role] ?? testbed.cluster.controller;
+      return { testbed, operator: this.#operator, word, host, other: roles[word] ?? host };
     };
     for (const step of round) await actions[step.action]?.prepare?.(contextOf(step));
     for (const step of round) {
@@ -98,8 +99,8 @@ export class Soak {
     this.#log(`${action} ends`);
     return {
       action,
-      host: context.host.name,
-      impact: actions[action]?.impact ?? 'none',
+      hosts: [context.host.name, context.other.name],
+      impact: actions[action]?.impact?.(context) ?? 'none',
       from,
       to: Date.now(),
     };
@@ -133,7 +134,12 @@ export class Soak {
     const samples: StatusSample[] = [];
     while (!signal.aborted) {
       const at = Date.now();
-      samples.push({ at, problems: await this.#operator.status().then(problemsOf, () => ['no answer']) });
+      const status = await this.#operator.status().catch(() => undefined);
+      samples.push(
+        status
+          ? { at, problems: problemsOf(status), blame: blameOf(status) }
+          : { at, problems: ['no answer'] },
+      );
       await delay(sampleMs, undefined, { signal }).catch(() => undefined);
     }
     return samples;
