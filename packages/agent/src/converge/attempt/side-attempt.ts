@@ -6,6 +6,7 @@ import { Interrupted, Superseded } from '../context/signals.js';
 import type { Discretion } from '../model/discretion.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
+import { isInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { withWritten } from '../written/written-files.js';
@@ -27,14 +28,12 @@ export async function runSideAttempt(
   try {
     const rejection = await followService(service, attempt);
     if (rejection !== undefined) throw rejection;
-    await host.state.update(({ services, written }) => ({
-      services: services.map((one) => (one.name === service.name ? serviceInForce(service) : one)),
-      ...(written && { written: withWritten(written, [service], attempt.redactor()) }),
+    await host.state.update((state) => ({
+      services: state.services.map((one) => (one.name === service.name ? serviceInForce(service) : one)),
+      ...(state.written && { written: withWritten(state.written, [service], attempt.redactor()) }),
       ...{ ports, proxies },
       // The controller asks which pools are in use, and another service may have failed to follow them.
-      ...(rendered.every(
-        (one) => one === service || services.some(({ digest }) => digest === one.digest),
-      ) && { pools }),
+      ...(rendered.every((one) => one === service || isInForce(one, state)) && { pools }),
     }));
     await cleanUpAfter(journal, logger);
     return { kind: 'done' };

@@ -1,4 +1,4 @@
-import { type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/common';
+import { type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow } from '@shoal/common';
 import { handOverRefusal } from '../../converge/attempt/hand-over.js';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
@@ -62,8 +62,8 @@ export class ServiceChecks {
     });
   }
 
-  /** Lets each service hand over, as before its own restart. Returns the first refusal. */
-  async handOver(task: Waiting): Promise<string | undefined> {
+  /** Lets each service hand over, as before its own restart. Returns the first refusal that counts. */
+  async handOver(task: Waiting, allowsDowntime: boolean): Promise<string | undefined> {
     const { converger } = this.#parts;
     for (const { name, drain } of this.#concerned(task)) {
       if (drain?.handOver === undefined) continue;
@@ -76,9 +76,20 @@ export class ServiceChecks {
       const refusal = await handOverRefusal(drain.handOver, 'restart', (command, options) =>
         runCommand(command, { ...options, signal: task.signal }),
       );
-      if (refusal !== undefined) return `${name}: ${refusal.message}`;
+      if (refusal !== undefined && (!allowsDowntime || this.#hasQuorumToLose(name)))
+        return `${name}: ${refusal.message}`;
     }
     return undefined;
+  }
+
+  /** Such a service knows best whether it would keep it, and downtime never lifts a quorum. */
+  #hasQuorumToLose(service: string): boolean {
+    const definition = this.#parts.converger
+      .inForce()
+      .manifest?.services.find(({ name }) => name === service);
+    return (
+      definition !== undefined && quorumOf(definition) !== undefined && (definition.peers?.length ?? 0) > 2
+    );
   }
 
   /** Waits until all services are healthy. The controller limits the time. */

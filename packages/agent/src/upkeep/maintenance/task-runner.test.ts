@@ -2,6 +2,7 @@ import {
   createLogger,
   createSigningKey,
   type HostTask,
+  type Manifest,
   type SignedDocument__Output,
   signDocument,
 } from '@shoal/common';
@@ -29,7 +30,8 @@ const task: HostTask = {
 };
 
 /** An agent with one service, in virtual time. */
-function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[]) {
+function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[], peers = ['a']) {
+  const manifest = { services: [{ name: 'web', quorum: 'majority', peers }] } as unknown as Manifest;
   const drain = handOver && { handOver, on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };
   const web = { health: 'healthy', errors: 0, isBusy: false };
   let now = 0;
@@ -40,7 +42,7 @@ function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly s
   const checks = new ServiceChecks({
     clock: { now: () => now, elapsed: () => now, sleep },
     converger: {
-      inForce: () => ({ manifest: null, services: [{ name: 'web', health: {}, drain } as ServiceInForce] }),
+      inForce: () => ({ manifest, services: [{ name: 'web', health: {}, drain } as ServiceInForce] }),
       report: () => ({ services: [{ service: 'web', health: web.health }] }),
     },
     traffic: {
@@ -133,6 +135,13 @@ t.test('a host is skipped if one of its services refuses to hand over', async (t
     state: 'skipped',
     message: 'web: the restart was refused: no replica for a restart',
   });
+});
+
+t.test('allowing downtime overrides a refused hand-over, unless there is a quorum to lose', async (t) => {
+  const withPeers = (...peers: string[]) =>
+    agent(t.testdir(), async () => 'rebooted', ['false'], peers).finish({ silence: 'preferred' });
+  t.match(await withPeers('a', 'b'), { state: 'done' });
+  t.match(await withPeers('a', 'b', 'c'), { state: 'skipped' });
 });
 
 t.test('after a reboot, a page that was served before it and is now missing fails the gate', async (t) => {

@@ -138,8 +138,8 @@ export class TaskRunner {
         const message = `${busy.join(', ')} still got requests while drained; send them elsewhere, or allow downtime`;
         return { state: 'skipped', message };
       }
-      const refusal = await checks.handOver(context);
-      if (refusal !== undefined && silence === 'required') return { state: 'skipped', message: refusal };
+      const refusal = await checks.handOver(context, silence === 'preferred');
+      if (refusal !== undefined) return { state: 'skipped', message: refusal };
       context.signal.throwIfAborted();
       await record.save({ hasBegun: true });
     }

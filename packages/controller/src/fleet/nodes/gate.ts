@@ -5,6 +5,7 @@ import {
   parseDuration,
   type RolloutPolicy,
 } from '@shoal/common';
+import type { Target } from './targets.js';
 
 /** Longest time that an offer can contain, ms: 49.7 days. */
 const longestObservation = 2 ** 32 - 1;
@@ -30,6 +31,7 @@ export function gateOf(policy: RolloutPolicy, changedAnswers: 'stop' | 'warn', b
   const { accept = [], observe, maxErrorRateIncrease, maxLatencyIncrease, minRequests } = policy.gate ?? {};
   return {
     changedAnswers,
+    keepsAvailable: policy.strategy !== 'all-at-once',
     accepted: [...accept],
     observeMs: observationMs(policy, batch),
     ...(observe === undefined ? { adapts: true } : {}),
@@ -37,6 +39,16 @@ export function gateOf(policy: RolloutPolicy, changedAnswers: 'stop' | 'warn', b
     ...(maxLatencyIncrease === undefined ? {} : { maxLatencyIncrease }),
     ...(minRequests === undefined ? {} : { minRequests }),
   };
+}
+
+/**
+ * The gate of a node's offer. A rollback and an accepted revision aren't judged by their traffic, but only a rollback may
+ * restart the last healthy instance.
+ */
+export function offeredGate(target: Partial<Target>, usual: () => GatePolicy): GatePolicy {
+  const { undo, isAccepted, keepOut, refusal } = target;
+  if (undo) return { observeMs: 0, ...(keepOut && { keepOut: [...keepOut] }), ...(refusal && { refusal }) };
+  return isAccepted ? { observeMs: 0, keepsAvailable: usual().keepsAvailable ?? false } : usual();
 }
 
 /** `observe: 0s` turns off all that needs requests: the gate, rehearsals and the watch. */

@@ -8,7 +8,7 @@ import {
 } from '../../records/manifests/offered-document.js';
 import type { StoredValue, Vault } from '../../records/vault/vault.js';
 import { agentTooOld } from './agent-too-old.js';
-import { gateOf } from './gate.js';
+import { gateOf, offeredGate } from './gate.js';
 import type { Entry } from './node-entry.js';
 import { isOutstanding } from './presence.js';
 import { decideOffer } from './report.js';
@@ -112,12 +112,11 @@ export class Offers {
   }
 
   #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
-    const { undo, isAccepted, keepOut, refusal } = target ?? {};
-    if (undo || isAccepted)
-      return { observeMs: 0, ...(keepOut && { keepOut: [...keepOut] }), ...(refusal && { refusal }) };
-    const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
-    // Outside of its rollout, the paths that were accepted for a revision are no longer known.
-    return (target && this.#gate(target, manifest)) ?? gateOf(policy, 'warn', target?.batch);
+    return offeredGate(target ?? {}, () => {
+      const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
+      // Outside of its rollout, the paths that were accepted for a revision are no longer known.
+      return (target && this.#gate(target, manifest)) ?? gateOf(policy, 'warn', target?.batch);
+    });
   }
 
   /** The signed manifest, as a delta if that is smaller. */

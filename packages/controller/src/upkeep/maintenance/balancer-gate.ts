@@ -50,12 +50,18 @@ export class BalancerGate {
     }
   }
 
-  /** What has become worse on a node since its drain ended. Empty: nothing. Null: the load balancers are being asked. */
-  problem(run: Run, node: RunNode, gate: GatePolicy): string | null {
+  /** What has become worse on a node since its drain ended. Empty: nothing. Null: `check` has no answer yet. */
+  problem(run: Run, node: RunNode): string | null {
     const watched = this.#watched.get(keyOf(run, node));
-    if (watched?.undrainedAt === undefined || gate.observeMs === 0) return '';
-    if (watched.problem !== undefined) return watched.problem;
-    watched.problem = null;
+    return watched?.undrainedAt === undefined ? '' : (watched.problem ?? null);
+  }
+
+  /** Asks the load balancers about a node whose agent has finished its own checks, once. */
+  check(run: Run, node: RunNode, gate: GatePolicy): void {
+    const watched = this.#watched.get(keyOf(run, node));
+    if (watched?.undrainedAt === undefined || watched.problem !== undefined) return;
+    watched.problem = gate.observeMs === 0 ? '' : null;
+    if (gate.observeMs === 0) return;
     void Promise.all([watched.before, this.#windows(node.node, watched.services, watched.undrainedAt)]).then(
       ([before, after]) => {
         const problems = [...after].flatMap(([service, window]) => {
@@ -65,7 +71,6 @@ export class BalancerGate {
         watched.problem = problems.join('; ');
       },
     );
-    return null;
   }
 
   async #windows(node: string, services: readonly string[], since: number): Promise<Windows> {

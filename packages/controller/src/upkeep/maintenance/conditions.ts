@@ -51,10 +51,16 @@ export function hostObstacle(run: Run, { view }: SeenNode, sight: Sight): Obstac
   return undefined;
 }
 
+const runs = ({ view }: SeenNode, name: string): boolean =>
+  view.services.some(({ service }) => service === name);
+
 function nodesOf(service: string, { nodes }: Sight): string[] {
-  return [...nodes].flatMap(([name, { view }]) =>
-    view.services.some((one) => one.service === service) ? name : [],
-  );
+  return [...nodes].flatMap(([name, seen]) => (runs(seen, service) ? name : []));
+}
+
+function hasOtherNode(service: string, seen: SeenNode, { nodes }: Sight): boolean {
+  for (const other of nodes.values()) if (other !== seen && runs(other, service)) return true;
+  return false;
 }
 
 function instanceOf(service: string, node: string, { nodes }: Sight): Instance {
@@ -87,11 +93,7 @@ function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined 
     return run.kind === 'service'
       ? 'its agent is too old for this; upgrade it first: shoal upgrade'
       : "its agent wasn't installed from Shoal's packages";
-  const runs = ({ view }: SeenNode, name: string) => view.services.some(({ service }) => service === name);
-  const others =
-    run.drains && !run.allowDowntime
-      ? [...sight.nodes.values()].filter((other) => other !== seen)
-      : undefined;
-  const only = others && servedBy(seen.view).find((name) => !others.some((other) => runs(other, name)));
+  if (!run.drains || run.allowDowntime) return undefined;
+  const only = servedBy(seen.view).find((service) => !hasOtherNode(service, seen, sight));
   return only && `it is the only node of ${only}; allow downtime to include it`;
 }

@@ -25,7 +25,7 @@ import { type AskBalancers, BalancerGate } from './balancer-gate.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
-import { type Run, runView, type SeenNode, type Sight } from './run.js';
+import { type Run, reportOf, runView, type SeenNode, type Sight } from './run.js';
 import { readNewestRun, readRun, storeRun } from './runs.js';
 import { TaskSender, type TaskSenderComponents } from './task-sender.js';
 
@@ -241,7 +241,7 @@ export class Maintenance {
       kind,
       controllers,
       definitions: (name) => nodes.definitions(name),
-      trafficProblem: (run, node) => this.#balancers.problem(run, node, this.#gate(2)),
+      trafficProblem: (run, node) => this.#balancers.problem(run, node),
     };
   }
 
@@ -270,7 +270,14 @@ export class Maintenance {
     // The run may be an outdated one from a copy of the data directory.
     if (nodes.holds.isHeld) return abortNow(run, 'The controller was put on hold', now());
     const kind = this.#kinds.get(run.kind);
-    return kind === undefined ? run : advance(run, this.#look(kind));
+    if (kind === undefined) return run;
+    for (const node of run.nodes)
+      if (
+        node.status === 'checking' &&
+        reportOf(run, node, nodes.measured(node.node)?.tasks)?.state === 'done'
+      )
+        this.#balancers.check(run, node, this.#gate(2));
+    return advance(run, this.#look(kind));
   }
 
   #send(node: string): void {

@@ -90,7 +90,9 @@ t.test(
       const run = { id: 1, startedAt: 0, drains: true } as Run;
       for (const status of ['working', 'checking'] as const)
         gate.follow({ ...run, nodes: [{ ...node, status }] }, () => ['web']);
-      const ask = () => gate.problem(run, node, gateOf({ gate: { accept } }, 'stop'));
+      const ask = () => gate.problem(run, node);
+      t.equal(ask(), null);
+      gate.check(run, node, gateOf({ gate: { accept } }, 'stop'));
       await until('the verdict', () => ask() !== null);
       return ask();
     }
