@@ -57,6 +57,15 @@ t.test('service must resume during a fault, unless two hosts of one kind are los
   t.equal(failingAt(230, fault('n2', 11, 100)), 'not-resumed');
 });
 
+t.test('writes that hang until the fault ends have not resumed', async (t) => {
+  const hangingUntil = (second: number, ...more: Span[]) =>
+    checks(
+      checkRequests(history([write(9), write(10, { ended: second * 1000 })], fault('n1', 10, 70), ...more)),
+    );
+  t.same([hangingUntil(50), hangingUntil(70)], ['', 'not-resumed']);
+  t.equal(hangingUntil(70, fault('lb1', 30, 40)), '', 'a second failover follows the first');
+});
+
 t.test('a cut link affects the hosts at both ends', async (t) => {
   const failingWith = (...more: Span[]) =>
     checks(checkRequests(history([failed(70)], fault('lb1/n1', 10, 100), ...more)));

@@ -61,6 +61,24 @@ function isAtSwitchover(request: Request, { requests }: History): boolean {
   return before !== undefined && after !== undefined && before !== after;
 }
 
+/** The times in which no write, or no read, succeeded. A request that hangs hasn't failed yet, but shows up here. */
+function gapsOf({ requests }: History, isOfWrites: boolean): Interval[] {
+  const own = requests.filter((request) => isWrite(request) === isOfWrites);
+  const times = own.flatMap((one, at) => (hasFailed(one) && at > 0 && at < own.length - 1 ? [] : one.ended));
+  return times.slice(1).map((to, at) => ({ from: times[at] ?? to, to }));
+}
+
+/** The first moment at which a gap has lasted longer than a failover, and nothing excuses it. */
+function stalledAt(gaps: readonly Interval[], allowed: readonly Interval[]): number | undefined {
+  return gaps
+    .flatMap((gap) =>
+      [gap.from + failoverMs, ...allowed.map(({ to }) => to + 1)].filter(
+        (at) => at >= gap.from + failoverMs && at < gap.to,
+      ),
+    )
+    .find((at) => !allowed.some(({ from, to }) => at >= from && at <= to));
+}
+
 /** Operations alone fail no request, and service resumes after faults. */
 export function checkRequests(history: History): Finding[] {
   const faults = faultsOf(history);
@@ -71,6 +89,11 @@ export function checkRequests(history: History): Finding[] {
       hasFailed(one) && !isDuring(one, isWrite(one) ? ofWrites : ofReads) && !isAtSwitchover(one, history),
   );
   const [first] = failed;
+  const stalled = stalledAt(gapsOf(history, true), ofWrites) ?? stalledAt(gapsOf(history, false), ofReads);
+  if (first === undefined && stalled !== undefined)
+    return [
+      { check: 'not-resumed', text: `at ${timeOfDay(stalled)}, all writes or all reads were still stalled` },
+    ];
   if (first === undefined) return [];
   const check = faults.some(({ from }) => from < first.sent) ? 'not-resumed' : 'failed-request';
   return [
@@ -78,15 +101,12 @@ export function checkRequests(history: History): Finding[] {
   ];
 }
 
-/** The status is never clean while all reads, or all writes, fail. */
-export function checkStatus({ requests, statuses }: History): Finding[] {
-  const kinds = [requests.filter(isWrite), requests.filter((request) => !isWrite(request))];
+/** The status is never clean while all reads, or all writes, fail or hang. */
+export function checkStatus(history: History): Finding[] {
+  const gaps = [...gapsOf(history, true), ...gapsOf(history, false)];
   const isOutageAt = (at: number): boolean =>
-    kinds.some((kind) => {
-      const recent = kind.filter((request) => isDuring(request, [{ from: at - detectionMs, to: at }]));
-      return recent.length > 0 && recent.every(hasFailed);
-    });
-  const wrong = statuses.find(({ at, problems }) => problems.length === 0 && isOutageAt(at));
+    gaps.some(({ from, to }) => at > from + detectionMs && at <= to);
+  const wrong = history.statuses.find(({ at, problems }) => problems.length === 0 && isOutageAt(at));
   if (wrong === undefined) return [];
   return [{ check: 'false-green', text: `the status was clean at ${timeOfDay(wrong.at)}, during an outage` }];
 }
