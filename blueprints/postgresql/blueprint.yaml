@@ -214,7 +214,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program revocation.py ledger.py provision.py
+  #program revocation.py ledger.py provision.py fence.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

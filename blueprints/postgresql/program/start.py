@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import sys
 from pathlib import Path
 
 import etcd_process
@@ -29,6 +30,8 @@ def etcd() -> int:
         # Milliseconds. Heartbeats are most of an idle etcd's work.
         "heartbeat-interval": 250,
         "election-timeout": 1250,
+        # Otherwise a member that returns from a partition deposes the leader. The default since etcd 3.5.
+        "pre-vote": "true",
         "auto-compaction-retention": "1h",
         "snapshot-count": 10000,
         "logger": "zap",
@@ -89,4 +92,5 @@ def patroni() -> None:
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
     (host.HOME / "patroni.pid").write_text(str(os.getpid()))
-    os.execvpe("patroni", ["patroni", str(revocation.patroni_config())], os.environ | environment)
+    command = [sys.executable, "-BEs", str(Path(__file__).with_name("fence.py")), str(revocation.patroni_config())]
+    os.execve(sys.executable, command, os.environ | environment)

@@ -52,6 +52,7 @@ export type NeedName =
   | 'nginx'
   | 'nginx-stream'
   | 'openssl'
+  | 'patroni'
   | 'perl'
   | 'php'
   | 'postfix'
@@ -174,6 +175,7 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   nginx: debian('nginx', 'nginx'),
   'nginx-stream': debian('libnginx-mod-stream', '/usr/lib/nginx/modules/ngx_stream_module.so'),
   openssl: debian('openssl', 'openssl'),
+  patroni: debian('patroni python3-etcd', pythonModule('patroni'), pythonModule('etcd')),
   perl: debian('perl-base', 'perl'),
   php: debian('php-cli', 'php'),
   postfix: debian('postfix', '/usr/lib/postfix/sbin/master'),

@@ -1,0 +1,88 @@
+"""PostgreSQL's fence, with Patroni's own client and a real etcd. Run by together-fence.test.ts."""
+
+import logging
+import subprocess
+import tempfile
+import time
+import unittest
+from contextlib import suppress
+
+import fence
+from patroni.dcs.etcd3 import Etcd3
+from patroni.exceptions import DCSError
+
+URL = "http://127.0.0.1:2379"
+
+
+def setUpModule():
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    data = tempfile.TemporaryDirectory()
+    unittest.addModuleCleanup(data.cleanup)
+    etcd = subprocess.Popen(["etcd", "--data-dir", data.name], stderr=subprocess.DEVNULL)
+    unittest.addModuleCleanup(etcd.wait)
+    unittest.addModuleCleanup(etcd.kill)
+    while subprocess.run(["etcdctl", "endpoint", "health"], capture_output=True, check=False).returncode:
+        time.sleep(0.1)
+    logging.disable()
+    fence.install()
+
+
+class LeaderKey(unittest.TestCase):
+    def setUp(self):
+        """The primary is a, and b has all its writes."""
+        self.scope = self.id()
+        self.a, self.b, self.c = (
+            Etcd3({"scope": self.scope, "name": name, "url": URL, "ttl": 600, "retry_timeout": 30})
+            for name in "abc"
+        )
+        self.assertTrue(self.a.attempt_to_acquire_leader())
+        self.a.write_sync_state("a", ["b"])
+        self.seen_by_a = self.a.get_cluster()
+        self.assertEqual(self.seen_by_a.leader.name, "a")
+
+    def etcdctl(self, *words):
+        return subprocess.check_output(["etcdctl", *words], text=True).strip()
+
+    def leader(self):
+        return self.etcdctl("get", "--print-value-only", f"/service/{self.scope}/leader")
+
+    def lose_a(self):
+        self.etcdctl("lease", "revoke", f"{int(self.seen_by_a.leader.session):x}")
+
+    def promote_b(self):
+        self.lose_a()
+        self.assertTrue(self.b.attempt_to_acquire_leader())
+        self.b.write_sync_state("b", None)
+
+    def renew_a(self):
+        """With what it saw before it was lost."""
+        with suppress(DCSError):
+            return self.a.update_leader(1)
+        return False
+
+    def test_a_returning_primary_leaves_its_successor_alone(self):
+        self.promote_b()
+        self.assertFalse(self.renew_a())
+        self.assertEqual(self.leader(), "b")
+
+    def test_it_does_not_lead_again_when_its_successor_is_lost_too(self):
+        self.promote_b()
+        self.etcdctl("del", f"/service/{self.scope}/leader")
+        self.assertFalse(self.renew_a())
+        self.assertFalse(self.a.attempt_to_acquire_leader())
+        self.assertEqual(self.leader(), "")
+
+    def test_a_primary_that_nobody_replaced_continues(self):
+        self.lose_a()
+        self.assertTrue(self.renew_a())
+        self.assertEqual(self.leader(), "a")
+
+    def test_an_asynchronous_replica_leads_only_if_an_operator_names_it(self):
+        self.lose_a()
+        self.assertFalse(self.c.attempt_to_acquire_leader())
+        self.c.manual_failover("", "c")
+        self.assertTrue(self.c.attempt_to_acquire_leader())
+        self.assertEqual(self.leader(), "c")
+
+
+unittest.main()
