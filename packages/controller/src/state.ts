@@ -220,6 +220,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     manifests,
     targets,
     nodes,
+    holds,
     stepEvents,
     events,
     queue,

@@ -27,14 +27,17 @@ export function blameOf({ notices }: StatusView): string | undefined {
   )?.text;
 }
 
-/** Takes the decisions that the guides leave to an operator, after a restore or an interrupted operation. */
+/** Ends the hold after a restore, if the status asks for that. Until then, no rollout continues. */
+export async function decideRecovery({ notices }: StatusView, operator: Operator): Promise<void> {
+  const commands = notices.flatMap(({ actions }) => actions.map(({ command }) => command));
+  if (!commands.some((command) => command.startsWith('shoal recovery'))) return;
+  const { newer }: RecoveryView = JSON.parse(await operator.shoal('recovery show --json'));
+  await operator.shoal(`recovery ${newer === null ? 'apply' : 'adopt'} --yes`);
+}
+
+/** Takes the decisions that the guides leave to an operator after an interrupted operation. */
 export async function takeDecisions(testbed: Testbed, operator: Operator): Promise<void> {
   const { drained, rollout, git, notices } = await operator.status();
-  const commands = notices.flatMap(({ actions }) => actions.map(({ command }) => command));
-  if (commands.some((command) => command.startsWith('shoal recovery'))) {
-    const { newer } = await testbed.cluster.ask<RecoveryView>('recovery', 'show');
-    await operator.shoal(`recovery ${newer === null ? 'apply' : 'adopt'} --yes`);
-  }
   if (git !== undefined) await operator.unfollow();
   if (rollout?.status === 'paused') await operator.shoal('rollout resume');
   // A bad run stays reported for five minutes, unless a person repeats it. The schedule must have recovered first.

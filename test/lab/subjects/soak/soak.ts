@@ -3,7 +3,7 @@ import { messageOf } from '@shoal/common';
 import { waitFor } from '../../machine/wait-for.js';
 import { actions, type Context } from './actions.js';
 import { checkBlame, checkRequests, checkStatus, checkWrites } from './checks.js';
-import { assertHealed, blameOf, problemsOf, takeDecisions } from './healing.js';
+import { assertHealed, blameOf, decideRecovery, problemsOf, takeDecisions } from './healing.js';
 import type { Finding, History, Span, StatusSample, Stored } from './history.js';
 import { Operator } from './operator.js';
 import { formatRound, type Round, type Step } from './schedule.js';
@@ -129,7 +129,7 @@ export class Soak {
     }
   }
 
-  /** A controller that doesn't answer reports nothing wrong. */
+  /** The operator watches the status. A controller that doesn't answer reports nothing wrong. */
   async #sample(signal: AbortSignal): Promise<StatusSample[]> {
     const samples: StatusSample[] = [];
     while (!signal.aborted) {
@@ -140,6 +140,7 @@ export class Soak {
           ? { at, problems: problemsOf(status), blame: blameOf(status) }
           : { at, problems: ['no answer'] },
       );
+      if (status) await decideRecovery(status, this.#operator).catch((error) => this.#log(messageOf(error)));
       await delay(sampleMs, undefined, { signal }).catch(() => undefined);
     }
     return samples;

@@ -52,3 +52,12 @@ test('a slow step is shown, and later that it still runs', async (t) => {
   t.equal(tick(12_000), '');
   t.equal(tick(40_000), '  still waiting for a\n');
 });
+
+test('a rollout that is on hold says so, instead of waiting for its node', async (t) => {
+  const { event, tick } = createBriefProgress(palette({}), 0);
+  const { rollout } = working('a') as { rollout: RolloutView };
+  const held = { ...rollout, message: 'It waits.', notice: { code: 'rollout-on-hold' } } as RolloutView;
+  t.equal(event(working('a'), 0), '');
+  t.equal(event({ type: 'rollout', rollout: held }, 0), 'running: It waits.\n');
+  t.equal(tick(60_000), '');
+});

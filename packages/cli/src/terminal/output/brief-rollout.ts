@@ -62,7 +62,7 @@ export function createBriefProgress(paint: Palette, startedAt: number): BriefPro
     return stepLine(event, paint, { onlyDiff: true });
   };
   const rollout = (view: RolloutView): string => {
-    working = view.nodes
+    working = (view.notice?.code === 'rollout-on-hold' ? [] : view.nodes)
       .filter(({ status }) => status === 'offered' || status === 'undoing')
       .map(({ node }) => node);
     const failed = view.nodes.filter((one) => one.failure !== null);

@@ -165,7 +165,8 @@ export function createProgress(
       const word = words[n.status] ?? paintNodeStatus(n, paint);
       lines.push(`${paint.bold(n.node)}: ${word}${took}`);
     }
-    const isAtWork = rollout.nodes.some(({ status }) => status === 'offered');
+    const isAtWork =
+      rollout.notice?.code !== 'rollout-on-hold' && rollout.nodes.some(({ status }) => status === 'offered');
     const isNews = rollout.message !== message && rollout.message !== '';
     message = rollout.message;
     // While nodes are changing, their own lines show the progress. The end is reported separately.

@@ -31,6 +31,7 @@ export interface Hold {
 export class Holds {
   readonly #byCode = new Map<string, Hold>();
   readonly #listeners: (() => void)[] = [];
+  readonly #heldListeners: (() => void)[] = [];
 
   get isHeld(): boolean {
     return this.#byCode.size > 0;
@@ -43,13 +44,20 @@ export class Holds {
 
   /** Adds a hold, or replaces the one with the same code. */
   set(hold: Hold): void {
+    const { isHeld: wasHeld } = this;
     this.#byCode.set(hold.notice.code, hold);
+    if (!wasHeld) for (const listener of this.#heldListeners) listener();
   }
 
   /** Ends the hold with this code, if there is one. */
   release(code: string): void {
     if (!this.#byCode.delete(code) || this.isHeld) return;
     for (const listener of this.#listeners) listener();
+  }
+
+  /** Called when the first hold has begun. Listeners must not throw. */
+  onHeld(listener: () => void): void {
+    this.#heldListeners.push(listener);
   }
 
   /** Called when the last hold has ended. Listeners must not throw. */

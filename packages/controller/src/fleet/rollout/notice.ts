@@ -42,6 +42,13 @@ export function rolloutNotice(state: RolloutState, newest: number): Notice | nul
   return found.text === '' && found.actions.length === 0 ? null : noticeOf(state, found);
 }
 
+/** Replaces the notice of a rollout that hasn't ended, while the controller may change no node. */
+export function heldNotice(state: RolloutState): Notice {
+  const actions = [seeAction('shoal status', '/')];
+  const words = { text: 'It waits, because the controller is on hold and changes no node', actions };
+  return { ...noticeOf(state, words), code: 'rollout-on-hold', severity: 'warning' };
+}
+
 /**
  * The notice in the status of the cluster: the newest rollout failed, or its canary has been waiting for
  * promotion for a minute or more.

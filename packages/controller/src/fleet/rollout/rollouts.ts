@@ -12,6 +12,7 @@ import type { Compare, Store, Write } from '../../base/store/store.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
+import type { Holds } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { TargetChange, Targets } from '../nodes/targets.js';
 import { supersede } from './machine.js';
@@ -26,6 +27,8 @@ export interface RolloutsComponents {
   readonly manifests: Pick<Manifests, 'prepare'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'targetsChanged'>;
+  /** Default: there are none. */
+  readonly holds?: Pick<Holds, 'isHeld' | 'onHeld' | 'onReleased'>;
   readonly stepEvents: Pick<StepEvents, 'list'>;
   readonly events: Pick<EventBus, 'publish'>;
   /** Changes and reads of rollouts run here. `commit`, `put` and `setTargets` must be called within it. */
@@ -47,6 +50,11 @@ export class Rollouts {
 
   constructor(parts: RolloutsComponents) {
     this.#parts = parts;
+    const publishWaiting = (): void => {
+      if (this.newest && !isRolloutEnded(this.newest.status)) this.#publish(this.newest);
+    };
+    parts.holds?.onHeld(publishWaiting);
+    parts.holds?.onReleased(publishWaiting);
   }
 
   /** Reads the newest rollout. */
@@ -61,13 +69,22 @@ export class Rollouts {
     await this.open();
     const { newest } = this;
     if (newest === undefined) return;
-    this.#parts.events.publish(() => ({ type: 'rollout', rollout: rolloutView(newest) }));
+    this.#publish(newest);
     await this.#publishRevision(newest.revision);
   }
 
   /** The newest rollout; undefined if there is none. */
   get newest(): RolloutState | undefined {
     return this.#newest?.value;
+  }
+
+  /** A rollout as operations return it. */
+  view(state: RolloutState): RolloutView {
+    return rolloutView(state, this.#head.latest, this.#parts.holds?.isHeld);
+  }
+
+  #publish(state: RolloutState): void {
+    this.#parts.events.publish(() => ({ type: 'rollout', rollout: this.view(state) }));
   }
 
   get head(): Head {
@@ -83,7 +100,7 @@ export class Rollouts {
     // Read in the queue, so that callers who see a step of the rollout also see its targets.
     const stored = await queue.run(() => readRollout(store, revision ?? this.#head.latest));
     if (stored === undefined) throw (await revisions.removal(revision ?? 0)) ?? noRollout(revision);
-    const rollout = rolloutView(stored.value, this.#head.latest);
+    const rollout = this.view(stored.value);
     return { ...rollout, events: await stepEvents.list(rollout.revision) };
   }
 
@@ -95,7 +112,7 @@ export class Rollouts {
   /** Newest first. */
   async list(limit: number): Promise<readonly RolloutView[]> {
     const rollouts = await listRollouts(this.#parts.store, limit);
-    return rollouts.map((state) => rolloutView(state, this.#head.latest));
+    return rollouts.map((state) => this.view(state));
   }
 
   /**
@@ -110,7 +127,7 @@ export class Rollouts {
     compare: readonly Compare[] = [],
     committed?: () => void,
   ): Promise<void> {
-    const { store, events } = this.#parts;
+    const { store } = this.#parts;
     this.#parts.checkStart?.();
     const running = this.#newest;
     const { state: superseded, carried } =
@@ -144,10 +161,10 @@ export class Rollouts {
     if (superseded !== undefined) {
       // A restore by the watch has written its outcome together with the revision.
       const last = state.policy.isUndo ? (await readRollout(store, superseded.revision))?.value : undefined;
-      events.publish(() => ({ type: 'rollout', rollout: rolloutView(last ?? superseded, state.revision) }));
+      this.#publish(last ?? superseded);
     }
     if (isSuperseding) await this.#publishRevision(superseded.revision);
-    events.publish(() => ({ type: 'rollout', rollout: rolloutView(state) }));
+    this.#publish(state);
     await this.#publishRevision(state.revision);
     for (const listener of this.#listeners) listener();
   }
@@ -159,7 +176,7 @@ export class Rollouts {
 
   /** Stores the next state of the newest rollout, together with `writes`, then acts on it. */
   async put({ state, targets }: Advance, writes: readonly Write[] = []): Promise<void> {
-    const { store, events, logger } = this.#parts;
+    const { store, logger } = this.#parts;
     const present = this.#newest;
     if (present === undefined) throw noRollout(state.revision);
     const before = present.value;
@@ -186,7 +203,7 @@ export class Rollouts {
     this.#head = head;
     this.#newest = { value: state, modRevision: result.revision };
     await this.#targetsStored(targets);
-    events.publish(() => ({ type: 'rollout', rollout: rolloutView(state) }));
+    this.#publish(state);
     if (state.status === before.status) return;
     logger.info({ revision: state.revision, status: state.status, cause: state.cause }, 'rollout');
     await this.#publishRevision(state.revision);

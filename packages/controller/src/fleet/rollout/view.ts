@@ -8,18 +8,22 @@ import {
   type WatchView,
 } from '@shoal/common';
 import { promoteAt } from './machine.js';
-import { rolloutNotice } from './notice.js';
+import { heldNotice, rolloutNotice } from './notice.js';
 import { possibleActions } from './possible.js';
 import { states } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
 
 /**
  * The rollout as operations return it. `newest`: revision of the newest rollout, the only one that accepts
- * requests.
+ * requests. `isHeld`: see `Holds`.
  */
-export function rolloutView(state: RolloutState, newest: number = state.revision): RolloutView {
+export function rolloutView(
+  state: RolloutState,
+  newest: number = state.revision,
+  isHeld = false,
+): RolloutView {
   const { revision, from, status, policy, batches, startedAt, endedAt, undone, request } = state;
-  const notice = rolloutNotice(state, newest);
+  const notice = isHeld && !isRolloutEnded(status) ? heldNotice(state) : rolloutNotice(state, newest);
   const isTimed = status === 'running' || status === 'awaiting-promotion';
   return {
     revision,

@@ -40,7 +40,7 @@ export interface StatusComponents {
   readonly startedAt: number;
   readonly license: Pick<LicenseKeeper, 'view'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
-  readonly holds: Pick<Holds, 'notices'>;
+  readonly holds: Pick<Holds, 'notices' | 'isHeld'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -107,7 +107,7 @@ export class ClusterStatus {
       ...(git && {
         git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting, paused: git.paused },
       }),
-      rollout: newest === undefined ? null : rolloutView(newest),
+      rollout: newest === undefined ? null : rolloutView(newest, newest.revision, holds.isHeld),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
     const found =
