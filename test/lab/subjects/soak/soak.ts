@@ -47,7 +47,7 @@ export class Soak {
     await operator.shoal('backup --output /root/backup');
     await operator.shoal('task run shop report');
     testbed.startClients();
-    await soak.#until('the first requests', () => assertHealed(testbed, operator));
+    await soak.#heal();
     soak.#judged = testbed.requests.length;
     return soak;
   }
