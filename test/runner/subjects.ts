@@ -385,7 +385,7 @@ export const subjects: readonly Subject[] = [
     [blueprints('postgresql/ shared/python/')],
     [
       lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
-      integration('postgresql. python.'),
+      integration('postgresql. python. together-fence.'),
     ],
   ),
   subject(

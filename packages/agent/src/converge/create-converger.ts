@@ -84,6 +84,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const parts = { ...base, rendering, inForce, drift, drains, tasks, watcher, traffic, progress, ahead };
   const attempts = new Attempts({
     ...parts,
+    checkDrain: options.checkDrain,
     ended: (purpose, outcome) => drift.attemptEnded(purpose, outcome),
   });
   const images = new ImageCleanup({ ...base, stopping: stop.stopping, enqueue: (job) => loop.enqueue(job) });

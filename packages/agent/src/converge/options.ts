@@ -10,6 +10,7 @@ import type { ControllerPackages } from './context/controller-packages.js';
 import type { Probe } from './context/health.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { TaskController } from './context/task-controller.js';
+import type { CheckDrain } from './drain/progress.js';
 import type { Lookup } from './follow/host-addresses.js';
 import type { TemplateFacts } from './model/facts.js';
 
@@ -27,6 +28,8 @@ export interface ConvergerOptions {
   readonly sign?: SignCertificate | undefined;
   /** Absent without a cluster. */
   readonly tasks?: TaskController | undefined;
+  /** Absent without a cluster. */
+  readonly checkDrain?: CheckDrain | undefined;
   readonly logger: Logger;
   /** Default: the host's clock. */
   readonly clock?: Clock;

@@ -110,3 +110,28 @@ t.test(
     t.equal((await changing).runningRevision, 3);
   },
 );
+
+t.test(
+  'a restart waits until the load balancers have confirmed the drain, but not beyond its timeout',
+  async (t) => {
+    let pending = ['lb on edge still uses it'];
+    const s = await scene(t, 18492, [other()], async () => ({ pending, notVerified: [] }));
+    await change(s, 1, [s.service('one')]);
+    const changing = change(s, 2, [s.service('two', {}, { settle: '50ms', quiet: '20ms', timeout: '5m' })]);
+    await until('the wait', () =>
+      s.host.events.some(({ text }) => text === 'waiting, because lb on edge still uses it'),
+    );
+    t.same(notesOf(s.directory), ['start']);
+    pending = [];
+    t.equal((await changing).runningRevision, 2);
+    t.notOk(s.host.kinds().includes('drain:warning'));
+
+    pending = ['lb on edge still uses it'];
+    const brief = { settle: '50ms', quiet: '20ms', timeout: '100ms' };
+    t.equal((await change(s, 3, [s.service('three', {}, brief)])).runningRevision, 3);
+    t.match(
+      s.host.events.find(({ kind }) => kind === 'warning'),
+      { text: 'the drain is not verified: lb on edge still uses it' },
+    );
+  },
+);

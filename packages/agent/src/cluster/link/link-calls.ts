@@ -1,6 +1,7 @@
 import type { CallOptions, requestCallback } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient } from '@shoal/common';
 import type { TaskController } from '../../converge/context/task-controller.js';
+import type { CheckDrain } from '../../converge/drain/progress.js';
 import { PassingError } from '../../host/step-error.js';
 import type { SignCertificate } from '../../trust/certificates/issuer.js';
 
@@ -10,6 +11,7 @@ const timeoutMs = 10_000;
 export function linkCalls(client: () => LinkClient | undefined): {
   readonly sign: SignCertificate;
   readonly tasks: TaskController;
+  readonly checkDrain: CheckDrain;
 } {
   const call = <T>(send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown) =>
     new Promise<T>((resolve, reject) => {
@@ -22,6 +24,7 @@ export function linkCalls(client: () => LinkClient | undefined): {
   return {
     sign: (name, csrPem) =>
       call((link, options, done) => link.SignCertificate({ name, csrPem }, options, done)),
+    checkDrain: (service) => call((link, options, done) => link.CheckDrain({ service }, options, done)),
     tasks: {
       claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
       report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),

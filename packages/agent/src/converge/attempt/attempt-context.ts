@@ -5,6 +5,7 @@ import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
+import type { CheckDrain } from '../drain/progress.js';
 import type { TriedTimes } from '../gate/tried-times.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
@@ -26,6 +27,8 @@ export interface AttemptContext {
   /** Undefined while a service only follows the members, beside the loop's own work. */
   readonly followers: Followers | undefined;
   readonly drains: Drains;
+  /** Undefined without a cluster. */
+  readonly checkDrain: CheckDrain | undefined;
   readonly tasks: NodeTasks;
   readonly ahead: Pick<FetchAhead, 'finish'>;
   readonly traffic: TrafficReader;

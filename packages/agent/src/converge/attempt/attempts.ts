@@ -51,6 +51,7 @@ export interface AttemptsOptions {
   /** Receives each outcome first. */
   readonly ended: (purpose: Purpose, outcome: Outcome) => void;
   readonly drains: Drains;
+  readonly checkDrain: AttemptContext['checkDrain'];
   readonly tasks: NodeTasks;
   readonly ahead: AttemptContext['ahead'];
   readonly watcher: ServiceWatcher;
@@ -263,6 +264,7 @@ export class Attempts {
       watcher,
       followers: this.followers,
       drains,
+      checkDrain: this.#options.checkDrain,
       tasks,
       ahead,
       traffic,

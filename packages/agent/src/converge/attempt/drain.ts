@@ -1,4 +1,4 @@
-import { formatDuration } from '@shoal/common';
+import { formatDuration, listed } from '@shoal/common';
 import { throwIfStopped } from '../context/signals.js';
 import { type Elsewhere, elsewhere } from '../drain/elsewhere.js';
 import { drainProgress } from '../drain/progress.js';
@@ -11,10 +11,12 @@ const step = 'drain';
 
 /** How often to check whether requests have stopped, in milliseconds. */
 const lookMs = 100;
+/** How often to ask load balancers that still use the node, in milliseconds. */
+const askMs = 500;
 
 type Draining = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts'
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts' | 'checkDrain'
 >;
 
 /**
@@ -37,7 +39,30 @@ export async function drainService(service: string, drain: RenderedDrain, attemp
     : 'asked load balancers to send no new requests';
   const wait = `at least ${formatDuration(settleMs)}, until no request arrives for ${formatDuration(quietMs)}`;
   progress.event(service, step, 'started', `${request}; waiting ${wait}`);
-  progress.event(service, step, 'done', await waitForSilence(service, drain, attempt));
+  const end = attempt.host.clock.elapsed() + drain.timeoutMs;
+  const result = await waitForSilence(service, drain, attempt);
+  // A blueprint without time to settle expects no load balancer to follow.
+  if (settleMs > 0) await waitForBalancers(service, end, attempt);
+  progress.event(service, step, 'done', result);
+}
+
+/**
+ * A busy load balancer can need longer than `settle`, and without an access log the node can't see that. Without the
+ * controller, only the time counts. `end`: by `Clock.elapsed`.
+ */
+async function waitForBalancers(service: string, end: number, attempt: Draining): Promise<void> {
+  const { host, signals, progress, checkDrain } = attempt;
+  for (let isWaiting = false; ; isWaiting = true) {
+    const { pending = [], notVerified = [] } = (await checkDrain?.(service).catch(() => undefined)) ?? {};
+    throwIfStopped(signals);
+    if (pending.length === 0 || host.clock.elapsed() >= end) {
+      const doubts = listed([...pending, ...notVerified], 3, '; ');
+      if (doubts !== '') progress.event(service, step, 'warning', `the drain is not verified: ${doubts}`);
+      return;
+    }
+    if (!isWaiting) progress.event(service, step, 'output', `waiting, because ${listed(pending, 3, '; ')}`);
+    await host.clock.sleep(askMs, signals.wakes);
+  }
 }
 
 /**

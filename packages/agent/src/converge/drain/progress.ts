@@ -1,3 +1,4 @@
+import type { DrainAnswer__Output } from '@shoal/common';
 import type { RenderedDrain } from '../model/rendered.js';
 
 /** State of a service that is being drained. */
@@ -21,3 +22,6 @@ export function drainProgress(drain: RenderedDrain, sight: DrainSight): DrainPro
   if (elapsedMs >= drain.settleMs && silent) return 'drained';
   return elapsedMs >= Math.max(drain.timeoutMs, drain.settleMs) ? 'timeout' : 'waiting';
 }
+
+/** Asks the load balancers through the controller. Rejects if that can't be reached, or is older than 0.3.0. */
+export type CheckDrain = (service: string) => Promise<DrainAnswer__Output>;

@@ -3,6 +3,7 @@ import { until } from '@shoal/common/testing/until';
 import type { OpenTally, TrafficReader } from '../../observe/traffic/window.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import { manifestOf, member, startHost, toyService } from '../testing/harness.test.support.js';
+import type { CheckDrain } from './progress.js';
 
 type Case = { testdir(): string; teardown(f: () => unknown): void };
 
@@ -53,7 +54,12 @@ export interface Scene {
 }
 
 /** Makes one; `port`: where its toy listens on 127.41.0.1. */
-export async function scene(t: Case, port: number, members: MemberView[] = [other()]): Promise<Scene> {
+export async function scene(
+  t: Case,
+  port: number,
+  members: MemberView[] = [other()],
+  checkDrain?: CheckDrain,
+): Promise<Scene> {
   // tap deletes the directory before it stops the host, unless the first teardown is registered earlier.
   t.teardown(() => {});
   const directory = t.testdir();
@@ -61,6 +67,7 @@ export async function scene(t: Case, port: number, members: MemberView[] = [othe
   const host = await startHost(t, {
     dataDir: `${directory}/data`,
     traffic,
+    checkDrain,
     address: '127.41.0.1',
     members: [member('one', '127.41.0.1'), ...members],
   });

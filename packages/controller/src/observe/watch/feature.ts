@@ -1,10 +1,10 @@
-import type { BalancerUsage, PoolOperations } from '@shoal/common';
+import type { BalancerUsage, DrainAnswer__Output, PoolOperations } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { balancerUsage, type PoolNodes } from './pool-membership.js';
+import { balancerUsage, checkDrain, type PoolNodes } from './pool-membership.js';
 import { Topology } from './topology.js';
 import type { Watcher } from './watcher.js';
 
@@ -38,12 +38,13 @@ export const watch = feature({
     nodes.primaries.on('switchover', (service, node, text) =>
       timeline.add({ kind: 'service-switchover', service, node, text, link: `/services/${service}` }),
     );
-    const usage: Used['pools']['usage'] = async (node) => {
-      const topologies = (await revisionsInUse()).map((content) => new Topology(content));
-      return balancerUsage(nodes, topologies, nodes.view(node).name);
-    };
+    const topologies = async () => (await revisionsInUse()).map((content) => new Topology(content));
+    const usage: Used['pools']['usage'] = async (node) =>
+      balancerUsage(nodes, await topologies(), nodes.view(node).name);
+    const check = async (node: string, service: string): Promise<DrainAnswer__Output> =>
+      checkDrain(nodes, await topologies(), node, service);
     return {
-      parts: { pools: { usage } },
+      parts: { pools: { usage }, drainChecks: { check } },
       running: { start: () => watcher.start(isPaused), stop: () => watcher.stop() },
     };
   },

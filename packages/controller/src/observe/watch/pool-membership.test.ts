@@ -1,5 +1,5 @@
 import t from 'tap';
-import { askPools, balancerUsage, PoolJoins, type PoolNodes } from './pool-membership.js';
+import { askPools, balancerUsage, checkDrain, PoolJoins, type PoolNodes } from './pool-membership.js';
 import type { Topology } from './topology.js';
 
 interface Balancer {
@@ -8,6 +8,8 @@ interface Balancer {
   readonly hosts?: readonly string[];
   readonly state?: string;
   readonly stopped?: boolean;
+  /** It isn't running this yet. */
+  readonly convergingHash?: string;
 }
 
 const hosts = ['10.0.0.1'];
@@ -20,8 +22,13 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
     places: () => [...places, { name: 'web1' }],
     reportedAddress: () => '10.0.0.1:9896',
     measured(name: string) {
-      const { state = 'idle', stopped } = balancers[name] ?? {};
-      return { state, draining, services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }] };
+      const { state = 'idle', stopped, convergingHash } = balancers[name] ?? {};
+      return {
+        state,
+        draining,
+        convergingHash,
+        services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }],
+      };
     },
     connection(name: string) {
       const { agent, hosts } = balancers[name] ?? {};
@@ -39,6 +46,7 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
   return {
     asked,
     usage: (node = 'web1') => balancerUsage(nodes, topologies, node),
+    drain: (node = 'web1') => checkDrain(nodes, topologies, node, 'web'),
     pools: () => askPools(nodes, topologies, 'web', ['web1']),
   };
 }
@@ -62,6 +70,25 @@ t.test("only a load balancer's own answer confirms its backends", async (t) => {
       JSON.stringify(edge),
     );
   t.match(await cluster({ edge: { hosts } }, ['web']).usage(), [{ state: 'last-resort' }]);
+});
+
+t.test('a drain waits for the load balancers that still use the node, and can report that', async (t) => {
+  const balancers: Record<string, Balancer> = {
+    slow: { hosts, state: 'converging' },
+    done: { hosts: [] },
+    away: { agent: 'offline' },
+    inRollout: { hosts, convergingHash: 'next' },
+  };
+  t.same(await cluster(balancers).drain(), {
+    pending: ['lb on slow still uses it'],
+    notVerified: ['lb on away is offline'],
+  });
+  t.same((await cluster(balancers).drain('slow')).pending, [], 'not for its own');
+  t.same(
+    await cluster(balancers, ['web']).drain(),
+    { pending: [], notVerified: [] },
+    'it is the last resort',
+  );
 });
 
 t.test(

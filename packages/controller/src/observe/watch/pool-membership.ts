@@ -1,4 +1,10 @@
-import { type BalancerUsage, balancerName, listed, parseAddress } from '@shoal/common';
+import {
+  type BalancerUsage,
+  balancerName,
+  type DrainAnswer__Output,
+  listed,
+  parseAddress,
+} from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { isSettled } from '../../fleet/nodes/report.js';
 import type { Topology } from './topology.js';
@@ -65,6 +71,34 @@ export function isServing(nodes: PoolNodes, node: string, name: string): boolean
   );
 }
 
+/** Otherwise load balancers keep their drained backends. */
+function isServedAnywhere(nodes: PoolNodes, service: string): boolean {
+  return nodes.places().some(({ name }) => isServing(nodes, name, service));
+}
+
+/** Which load balancers a node that drains a service has to wait for. */
+export async function checkDrain(
+  nodes: PoolNodes,
+  topologies: readonly Topology[],
+  backend: string,
+  service: string,
+): Promise<DrainAnswer__Output> {
+  // A node that applies a revision, or drains this service itself, only reports its pools afterwards.
+  const canReport = ({ node }: PoolMembership): boolean => {
+    const { convergingHash, runningHash } = nodes.measured(node) ?? {};
+    return node !== backend && (!convergingHash || convergingHash === runningHash);
+  };
+  const pools = isServedAnywhere(nodes, service) ? await askPools(nodes, topologies, service, [backend]) : [];
+  return {
+    pending: pools
+      .filter((pool) => pool.members.length > 0 && canReport(pool))
+      .map((pool) => `${balancerName(pool)} still uses it`),
+    notVerified: pools
+      .filter(({ reason }) => reason !== '')
+      .map((pool) => `${balancerName(pool)} ${pool.reason}`),
+  };
+}
+
 /** Which load balancers use the services of a node. */
 export async function balancerUsage(
   nodes: PoolNodes,
@@ -72,8 +106,7 @@ export async function balancerUsage(
   backend: string,
 ): Promise<BalancerUsage[]> {
   const usages = (nodes.measured(backend)?.services ?? []).map(async ({ service }) => {
-    const isLastResort = !nodes.places().some(({ name }) => isServing(nodes, name, service));
-    const used = isLastResort ? 'last-resort' : 'used';
+    const used = isServedAnywhere(nodes, service) ? 'used' : 'last-resort';
     const pools = await askPools(nodes, topologies, service, [backend]);
     return pools.map(({ members, isChanging, ...pool }): BalancerUsage => {
       const known = isChanging ? 'changing' : members.length > 0 ? used : 'unused';

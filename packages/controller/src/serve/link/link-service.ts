@@ -2,6 +2,7 @@ import { Metadata, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import {
   type AgentMessage__Output,
   type ControllerMessage,
+  type DrainAnswer__Output,
   type FullOfferRequest__Output,
   type Hello__Output,
   type LinkHandlers,
@@ -57,6 +58,7 @@ export interface LinkComponents {
   readonly archives: Pick<ImageArchives, 'part'>;
   readonly certificates: Pick<CertificateDelivery, 'sign'>;
   readonly taskReports: TaskReports;
+  readonly drainChecks: { check(node: string, service: string): Promise<DrainAnswer__Output> };
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
   readonly events: EventBus;
@@ -114,6 +116,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
       await parts.taskReports.report(asLeader(call), call.request);
       return {};
     }),
+    CheckDrain: unary(async (call) => parts.drainChecks.check(asLeader(call), call.request.service)),
     ShipLogs: (call) => {
       refusing(call, () => {
         const caller = callers.node(call);

@@ -24,6 +24,8 @@ import type { Checkpoint as _shoal_v1_Checkpoint, Checkpoint__Output as _shoal_v
 import type { CompressedManifest as _shoal_v1_CompressedManifest, CompressedManifest__Output as _shoal_v1_CompressedManifest__Output } from './shoal/v1/CompressedManifest.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from './shoal/v1/ControllerMessage.js';
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from './shoal/v1/Drain.js';
+import type { DrainAnswer as _shoal_v1_DrainAnswer, DrainAnswer__Output as _shoal_v1_DrainAnswer__Output } from './shoal/v1/DrainAnswer.js';
+import type { DrainQuestion as _shoal_v1_DrainQuestion, DrainQuestion__Output as _shoal_v1_DrainQuestion__Output } from './shoal/v1/DrainQuestion.js';
 import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output } from './shoal/v1/Drift.js';
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
@@ -137,6 +139,8 @@ export interface ProtoGrpcType {
       ControllerMessage: MessageTypeDefinition<_shoal_v1_ControllerMessage, _shoal_v1_ControllerMessage__Output>
       ConvergeState: EnumTypeDefinition
       Drain: MessageTypeDefinition<_shoal_v1_Drain, _shoal_v1_Drain__Output>
+      DrainAnswer: MessageTypeDefinition<_shoal_v1_DrainAnswer, _shoal_v1_DrainAnswer__Output>
+      DrainQuestion: MessageTypeDefinition<_shoal_v1_DrainQuestion, _shoal_v1_DrainQuestion__Output>
       Drift: MessageTypeDefinition<_shoal_v1_Drift, _shoal_v1_Drift__Output>
       Drifts: MessageTypeDefinition<_shoal_v1_Drifts, _shoal_v1_Drifts__Output>
       EnrollRequest: MessageTypeDefinition<_shoal_v1_EnrollRequest, _shoal_v1_EnrollRequest__Output>

@@ -5,6 +5,8 @@ import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AgentMessage as _shoal_v1_AgentMessage, AgentMessage__Output as _shoal_v1_AgentMessage__Output } from '../../shoal/v1/AgentMessage.js';
 import type { BatchAck as _shoal_v1_BatchAck, BatchAck__Output as _shoal_v1_BatchAck__Output } from '../../shoal/v1/BatchAck.js';
 import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessage__Output as _shoal_v1_ControllerMessage__Output } from '../../shoal/v1/ControllerMessage.js';
+import type { DrainAnswer as _shoal_v1_DrainAnswer, DrainAnswer__Output as _shoal_v1_DrainAnswer__Output } from '../../shoal/v1/DrainAnswer.js';
+import type { DrainQuestion as _shoal_v1_DrainQuestion, DrainQuestion__Output as _shoal_v1_DrainQuestion__Output } from '../../shoal/v1/DrainQuestion.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from '../../shoal/v1/LogBatch.js';
 import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoal_v1_PackageList__Output } from '../../shoal/v1/PackageList.js';
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from '../../shoal/v1/PackagePart.js';
@@ -23,6 +25,21 @@ import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoa
  * of its own, so that bulk (logs, stats) never delays it.
  */
 export interface LinkClient extends grpc.Client {
+  /**
+   * Which load balancers on other nodes haven't taken this node out of a service's pool.
+   */
+  CheckDrain(argument: _shoal_v1_DrainQuestion, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  CheckDrain(argument: _shoal_v1_DrainQuestion, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  CheckDrain(argument: _shoal_v1_DrainQuestion, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  CheckDrain(argument: _shoal_v1_DrainQuestion, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  /**
+   * Which load balancers on other nodes haven't taken this node out of a service's pool.
+   */
+  checkDrain(argument: _shoal_v1_DrainQuestion, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  checkDrain(argument: _shoal_v1_DrainQuestion, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  checkDrain(argument: _shoal_v1_DrainQuestion, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  checkDrain(argument: _shoal_v1_DrainQuestion, callback: grpc.requestCallback<_shoal_v1_DrainAnswer__Output>): grpc.ClientUnaryCall;
+  
   /**
    * Whether this node runs a task before it switches a service to a new version. A repeated claim gets the same answer.
    */
@@ -147,6 +164,11 @@ export interface LinkClient extends grpc.Client {
  */
 export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   /**
+   * Which load balancers on other nodes haven't taken this node out of a service's pool.
+   */
+  CheckDrain: grpc.handleUnaryCall<_shoal_v1_DrainQuestion__Output, _shoal_v1_DrainAnswer>;
+  
+  /**
    * Whether this node runs a task before it switches a service to a new version. A repeated claim gets the same answer.
    */
   ClaimTask: grpc.handleUnaryCall<_shoal_v1_TaskClaim__Output, _shoal_v1_TaskVerdict>;
@@ -193,6 +215,7 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface LinkDefinition extends grpc.ServiceDefinition {
+  CheckDrain: MethodDefinition<_shoal_v1_DrainQuestion, _shoal_v1_DrainAnswer, _shoal_v1_DrainQuestion__Output, _shoal_v1_DrainAnswer__Output>
   ClaimTask: MethodDefinition<_shoal_v1_TaskClaim, _shoal_v1_TaskVerdict, _shoal_v1_TaskClaim__Output, _shoal_v1_TaskVerdict__Output>
   Control: MethodDefinition<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage, _shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage__Output>
   FetchPackage: MethodDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackagePart, _shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart__Output>
