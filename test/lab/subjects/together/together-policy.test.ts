@@ -40,9 +40,9 @@ async function shoal(command: string, input = ''): Promise<string> {
   t.comment(`$ shoal ${command}\n${stdout}${stderr}`);
   return `${code}: ${stdout}${stderr}`.replace(/\s+/g, ' ');
 }
-const untilOk = (count: number) =>
-  lab.waitFor(async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === count, {
-    what: `${count} nodes to be ok`,
+const untilNodes = (count: number, status: 'ok' | 'down') =>
+  lab.waitFor(async () => (await cluster.ask<StatusView>('status')).nodes[status] === count, {
+    what: `${count} nodes to be ${status}`,
     timeoutMs: 120_000,
     intervalMs: 1000,
   });
@@ -67,7 +67,7 @@ t.test('what the guide forbids is refused', async (t) => {
 });
 
 t.test('an update hands the primary over, and fails at a page that has turned into 404', async (t) => {
-  await untilOk(3);
+  await untilNodes(3, 'ok');
   await n1.exec(`curl -fs ${n1.address}:8009/primary`);
   await lab.waitFor(() => n1.exec('test $(journalctl -u shoal-app-site | grep -c /sale) -gt 300'), {
     what: 'usual traffic',
@@ -84,9 +84,8 @@ t.test('an update hands the primary over, and fails at a page that has turned in
 
 t.test('while one of three database nodes is down, no second one is rebooted', async (t) => {
   await n1.powerCut();
-  await untilOk(2);
-  t.match(
-    await shoal('system-update n2 --reboot always --allow-downtime --yes'),
-    /skipped.*db needs 2 of its 3 nodes \(n1 is down\)/,
-  );
+  const update = () => shoal('system-update n2 --reboot always --allow-downtime --yes');
+  t.match(await update(), /skipped.*(would lose its majority|needs 2)/, 'also before the controller notices');
+  await untilNodes(1, 'down');
+  t.match(await update(), /skipped.*db needs 2 of its 3 nodes \(n1 is down\)/);
 });
