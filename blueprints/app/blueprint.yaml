@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: app
-version: 1.0.0
+version: 1.1.0
 description: Runs your own program from a binary, an archive or a package, as a hardened systemd unit
 checks: checks.liquid
 
