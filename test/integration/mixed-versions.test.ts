@@ -61,7 +61,9 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   t.match(applied, ': succeeded');
   if (programs.controller === current) {
     const { nodes } = JSON.parse(await shoal('rollout', 'show', '--json')) as RolloutView;
-    const [own, released] = nodes.map(({ evidence }) => evidence?.[0]?.text);
+    const [own, released] = ['node1', 'node2'].map(
+      (name) => nodes.find(({ node }) => node === name)?.evidence?.[0]?.text,
+    );
     const rehearsed = /rehearsal: GET \/ 200/;
     t.match([own, released], [rehearsed, programs.isFirst ? /its agent is too old/ : rehearsed]);
   }

@@ -84,7 +84,15 @@ t.test('an update hands the primary over, and fails at a page that has turned in
 
 t.test('while one of three database nodes is down, no second one is rebooted', async (t) => {
   await n1.powerCut();
-  const update = () => shoal('system-update n2 --reboot always --allow-downtime --yes');
+  // Until the database has recovered from the loss, the node can be skipped for its own health.
+  const update = () =>
+    lab.waitFor(
+      async () => {
+        const result = await shoal('system-update n2 --reboot always --allow-downtime --yes');
+        return !result.includes('skipped its service db is unhealthy') && result;
+      },
+      { what: 'the database on n2 to be healthy', timeoutMs: 120_000, intervalMs: 2000 },
+    );
   t.match(await update(), /skipped.*(would lose its majority|needs 2)/, 'also before the controller notices');
   await untilNodes(1, 'down');
   t.match(await update(), /skipped.*db needs 2 of its 3 nodes \(n1 is down\)/);

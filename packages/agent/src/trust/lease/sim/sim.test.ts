@@ -15,6 +15,11 @@ t.test('no lease outlives its term, none ends early, every contact restores', (t
   t.end();
 });
 
+t.test('a clock that was ahead at the grant, is corrected and jumps again gains the whole jump', (t) => {
+  t.equal(playHistory(183509204).violation, undefined);
+  t.end();
+});
+
 t.test('a seed plays the same each time', (t) => {
   t.strictSame(playHistory(7, { trace: true }), playHistory(7, { trace: true }));
   t.end();

@@ -41,7 +41,9 @@ export interface LeaseTruth {
   readonly onMs: number;
   /** How much more time than that passed in trusted time. */
   readonly gainedMs: number;
-  /** The most that the wall clock gained on the true time since then. */
+  /** `wall`, less what was corrected since then of its lead over the trusted time. */
+  readonly correctedWall: number;
+  /** The most that the wall clock gained on the true time since then, or since such a correction. */
   readonly fastMs: number;
   /** How long all readings up to now have shown, by the wall clock, that the lease is over. */
   readonly overMs: number;
@@ -118,11 +120,14 @@ function leaseAfter(
 ): LeaseTruth {
   const { wall } = reading;
   const isOver = isWatched && wall - Math.max(lease.wall, lease.trusted) >= lease.lifeMs;
+  const wallAtGrant = wall - (now - lease.grantedAt);
+  const correctedWall = Math.min(lease.correctedWall, Math.max(lease.trusted, wallAtGrant));
   return {
     ...lease,
+    correctedWall,
     onMs: lease.onMs + ranMs,
     gainedMs: lease.gainedMs + gainedMs,
-    fastMs: Math.max(lease.fastMs, wall - lease.wall - (now - lease.grantedAt)),
+    fastMs: Math.max(lease.fastMs, wallAtGrant - correctedWall),
     overMs: isOver ? lease.overMs + ranMs : 0,
   };
 }
@@ -154,6 +159,7 @@ export function afterGrant(
       lease: {
         grantedAt: now,
         wall,
+        correctedWall: wall,
         trusted,
         termMs,
         lifeMs: termMs + lease.graceMs,
