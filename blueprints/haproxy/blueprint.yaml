@@ -196,7 +196,7 @@ variables:
     {% assign parts = target | split: " " -%}
     {% assign serving = members | serving: parts[0], parts[1] -%}
     {% for member in serving -%}
-    {{ parts[0] }}_{{ parts[1] }} s {{ member.host }} {{ parts[1] }} 1
+    {{ parts[0] }}_{{ parts[1] }} s {{ member.host }} {{ member.port | default: parts[1] }} 1
     {% endfor -%}
     {% endfor -%}
     {% assign all = groups | split: " " -%}
@@ -206,7 +206,7 @@ variables:
     {% unless backend.service %}{% continue %}{% endunless -%}
     {% assign serving = members | serving: backend.service, backend.port -%}
     {% for member in serving -%}
-    {{ parts[0] }} {{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ backend.port }} {{ backend.weights[member.name] | default: 1 }}
+    {{ parts[0] }} {{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
     {% endfor -%}
     {% endfor -%}
   # Places for each of `groups`, by the nodes that run its service.
