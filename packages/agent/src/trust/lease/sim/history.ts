@@ -1,4 +1,5 @@
 import { seededRandom } from '@shoal/gossip/sim';
+import { beginning } from './host.js';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -106,9 +107,9 @@ class Draw {
     return { termMs, graceMs: Math.floor(this.one([0, termMs / 10, termMs / 4])) };
   }
 
-  /** A clock jump of minutes to decades, forward or back. */
+  /** A clock jump of minutes to decades, forward or back. Linux refuses times before 1970. */
   leap(): number {
-    return this.one([-1, 1]) * this.length(80 * 365 * day);
+    return Math.max(day - beginning, this.one([-1, 1]) * this.length(80 * 365 * day));
   }
 }
 
