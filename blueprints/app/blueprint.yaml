@@ -80,6 +80,13 @@ parameters:
     default: 0
     examples: [8080]
     description: TCP port that the program listens on, which it gets as PORT; 0, none
+  surgePort:
+    type: integer
+    minimum: 0
+    maximum: 65535
+    default: 0
+    examples: [8081]
+    description: A free TCP port for a second copy, which serves while the only instance restarts. With 0, no copy runs
   healthPath:
     type: string
     pattern: '^(/\S*)?$'
@@ -139,6 +146,7 @@ parameters:
 
 variables:
   unit: shoal-app-{{ service.name }}.service
+  surgeUnit: shoal-surge-{{ service.name }}.service
   unitFile: /etc/systemd/system/{{ unit }}
   account: "{% if params.user == '' %}app-{{ service.name }}{% else %}{{ params.user }}{% endif %}"
   config: /etc/shoal-app/{{ service.name }}
@@ -234,6 +242,7 @@ steps:
     mode: "0400"
     notify: restart
   - { id: unit, type: file, path: "{{ unitFile }}", template: unit.liquid, notify: restart }
+  #include fragments/surge-steps.yaml
   - { id: enable, type: unit, unit: "{{ unit }}", enabled: true }
   - id: run
     type: service
@@ -271,6 +280,7 @@ tasks:
 
 ports:
   - { name: http, port: "{{ params.port }}" }
+  - { name: surge, port: "{{ params.surgePort }}" }
 
 # At the address that load balancers use: a program that only listens on 127.0.0.1 isn't healthy.
 health:
@@ -278,9 +288,12 @@ health:
   deadline: 1m
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.
-drain: { settle: 5s }
+drain:
+  settle: 5s
+  surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
 
 logs:
+  - { source: surge, unit: "{{ surgeUnit }}", when: params.surgePort > 0 }
   - { source: output, unit: "{{ unit }}", when: params.logFormat == 'plain' }
   - source: output
     unit: "{{ unit }}"

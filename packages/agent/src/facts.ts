@@ -46,5 +46,6 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     ),
     refused: converger.inForce().kept?.refused ?? [],
     draining: converger.draining(),
+    surges: converger.surges(),
   };
 }

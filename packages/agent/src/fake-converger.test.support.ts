@@ -65,6 +65,10 @@ export class FakeConverger implements Converger {
     return this.current;
   }
 
+  surges(): ReturnType<Converger['surges']> {
+    return new Map();
+  }
+
   draining(): readonly string[] {
     return this.drained;
   }

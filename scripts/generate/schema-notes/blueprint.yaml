@@ -230,6 +230,10 @@ drain.quiet: { description: How long there must have been no request., default: 
 drain.settle: { description: "Shortest wait: balancers learn of it in that time.", default: 3s }
 drain.timeout: { description: After that long it goes on in spite of requests., default: 30s }
 drain.handOver: Command that passes this node's work to others before a restart or removal. If it fails, so does the change.
+drain.surge: A temporary second copy, which serves while the only instance restarts.
+drain.surge.unit: The systemd unit of the copy; a template.
+drain.surge.port: The port of the copy; a template. With 0, there is no copy.
+drain.surge.replaces: The instance's port whose requests the copy gets; a template.
 drain.guards: Another service of the node, to which this one brings clients; a template. `handOver` also runs before that one is restarted or removed.
 metrics: Where the service's own metrics come from.
 metrics[].type: What is read there.

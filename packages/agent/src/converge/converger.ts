@@ -8,6 +8,7 @@ import type {
   ReportValues,
   ServiceFileView,
   StepDifference,
+  SurgePorts,
 } from '@shoal/common';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
@@ -89,6 +90,8 @@ export interface Converger {
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];
+  /** Temporary second copies of services, for the gossip. */
+  surges(): ReadonlyMap<string, SurgePorts>;
   /**
    * Drains exactly these services for an operator (`*`: all) until the next call, also over restarts of agent
    * and controller.

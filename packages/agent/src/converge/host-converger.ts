@@ -79,6 +79,11 @@ export class HostConverger implements Converger {
     drains.stop(state.current.stopped ?? []);
     drains.updateStandby();
     for (const service of left?.draining() ?? []) drains.begin(service);
+    for (const { service, process, drain } of left?.surges() ?? []) {
+      const hasTakenOver = left?.draining().includes(service);
+      if (hasTakenOver && (await supervisor.status(process)).state === 'running')
+        drains.surge(service, drain.surge);
+    }
     const leaving = new Set(left?.removing().map((service) => service.name));
     for (const service of state.current.services) {
       const shouldRun = !leaving.has(service.name) && !isStopped(service.name, state.current);
@@ -199,6 +204,10 @@ export class HostConverger implements Converger {
 
   draining(): readonly string[] {
     return this.#parts.drains.names;
+  }
+
+  surges(): ReturnType<Converger['surges']> {
+    return this.#parts.drains.surges;
   }
 
   async drain(services: readonly string[]): Promise<void> {

@@ -4,6 +4,8 @@ import {
   type LeaseState,
   leaseTag,
   packServices,
+  type SurgePorts,
+  surgeTag,
   type TaggedService,
   withServices,
 } from '@shoal/common';
@@ -32,6 +34,8 @@ export interface NodeFacts {
   readonly primaries?: readonly PrimaryClaim[];
   /** Services that run a refused version. Default: none. */
   readonly refused?: readonly string[];
+  /** Temporary second copies, by service. Default: none. */
+  readonly surges?: ReadonlyMap<string, SurgePorts>;
   readonly farewell?: Farewell | undefined;
 }
 
@@ -42,7 +46,8 @@ type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
- * `ref` (see `refusedTag`), `drain` as `web,api` or `*` if anything drains, and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
+ * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `drain` as `web,api` or `*` if anything drains,
+ * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
  */
@@ -58,6 +63,7 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     rev: String(facts.revision),
     ...primaryTag(facts.primaries ?? []),
     ...refusedTag(facts.refused ?? []),
+    ...(facts.surges && surgeTag(facts.surges)),
     ...facts.farewell,
   };
   const services = facts.services.map(({ name, health }) => ({

@@ -1,4 +1,5 @@
 import {
+  backendId,
   type CheckRequest__Output,
   type CheckResult,
   type LeftoversRequest__Output,
@@ -56,7 +57,7 @@ export function answerPool(
 ): PoolResult {
   const { pools = {} } = converger.inForce();
   if (!Object.hasOwn(pools, service)) return { id };
-  const used = new Set(pools[service]?.map(({ host }) => host));
+  const used = new Set(pools[service]?.map(backendId));
   return { id, exists: true, hosts: hosts.filter((host) => used.has(host)) };
 }
 

@@ -24,7 +24,7 @@ export function linkCalls(client: () => LinkClient | undefined): {
   return {
     sign: (name, csrPem) =>
       call((link, options, done) => link.SignCertificate({ name, csrPem }, options, done)),
-    checkDrain: (service) => call((link, options, done) => link.CheckDrain({ service }, options, done)),
+    checkDrain: (question) => call((link, options, done) => link.CheckDrain(question, options, done)),
     tasks: {
       claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
       report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),

@@ -1,5 +1,5 @@
-import { formatDuration, listed } from '@shoal/common';
-import { throwIfStopped } from '../context/signals.js';
+import { backendId, formatDuration, listed } from '@shoal/common';
+import { attemptSignals, Interrupted, neverSuperseded, throwIfStopped } from '../context/signals.js';
 import { type Elsewhere, elsewhere } from '../drain/elsewhere.js';
 import { drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
@@ -16,7 +16,7 @@ const askMs = 500;
 
 type Draining = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts' | 'checkDrain'
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts' | 'checkDrain' | 'followers'
 >;
 
 /**
@@ -27,7 +27,7 @@ type Draining = Pick<
  */
 export async function drainService(service: string, drain: RenderedDrain, attempt: Draining): Promise<void> {
   const { journal, progress, drains } = attempt;
-  if (!(await isServedElsewhere(service, drain, attempt))) {
+  if (!drains.surges.has(service) && !(await isServedElsewhere(service, drain, attempt))) {
     progress.event(service, step, 'output', 'no other node serves it, so it is changed without draining');
     return;
   }
@@ -48,12 +48,16 @@ export async function drainService(service: string, drain: RenderedDrain, attemp
 
 /**
  * A busy load balancer can need longer than `settle`, and without an access log the node can't see that. Without the
- * controller, only the time counts. `end`: by `Clock.elapsed`.
+ * controller, only the time counts. `end`: by `Clock.elapsed`. `port`: wait for the second copy there instead.
  */
-async function waitForBalancers(service: string, end: number, attempt: Draining): Promise<void> {
-  const { host, signals, progress, checkDrain } = attempt;
+async function waitForBalancers(service: string, end: number, attempt: Draining, port = 0): Promise<void> {
+  const { host, signals, progress, checkDrain, drains } = attempt;
+  const hasSurge = drains.surges.has(service);
   for (let isWaiting = false; ; isWaiting = true) {
-    const { pending = [], notVerified = [] } = (await checkDrain?.(service).catch(() => undefined)) ?? {};
+    const { pending = [], notVerified = [] } =
+      (await checkDrain?.({ service, hasSurge, port }).catch(() => undefined)) ?? {};
+    if (hasSurge && isPooledHere(service, port, attempt))
+      pending.push("this node's load balancer still uses it");
     throwIfStopped(signals);
     if (pending.length === 0 || host.clock.elapsed() >= end) {
       const doubts = listed([...pending, ...notVerified], 3, '; ');
@@ -65,11 +69,46 @@ async function waitForBalancers(service: string, end: number, attempt: Draining)
   }
 }
 
+/** A load balancer on this node records its pools in the state, or in the attempt if that has changed it. */
+function isPooledHere(service: string, port: number, { host, followers, facts }: Draining): boolean {
+  const id = backendId({ host: facts().node.address, port });
+  const { pools } = host.state.current;
+  return [pools, followers?.rendering?.pools ?? pools].every(
+    (all) => Object.hasOwn(all, service) && all[service]?.map(backendId).includes(id),
+  );
+}
+
+/** Stops the service's second copy, if it has one, once load balancers have left it. */
+export async function endSurge(service: string, given: Draining): Promise<void> {
+  const { journal, drains, host, progress } = given;
+  const { process, drain } = journal.surges().findLast((one) => one.service === service) ?? {};
+  if (process === undefined || drain === undefined) return;
+  const { port } = drains.surges.get(service) ?? {};
+  if (port !== undefined) {
+    const attempt = { ...given, signals: attemptSignals(given.signals, neverSuperseded) };
+    const end = host.clock.elapsed() + drain.timeoutMs;
+    progress.event(service, 'surge', 'output', `draining and stopping the copy on port ${port}`);
+    await host.clock.sleep(drain.settleMs, attempt.signals.ending);
+    await uninterrupted(() => waitForBalancers(service, end, attempt, port));
+    drains.surge(service, undefined);
+  }
+  await host.supervisor.stop(process);
+}
+
+/** Skips the rest of a wait if the agent is stopping. */
+export async function uninterrupted(wait: () => Promise<unknown>): Promise<void> {
+  try {
+    await wait();
+  } catch (thrown) {
+    if (!(thrown instanceof Interrupted)) throw thrown;
+  }
+}
+
 /**
  * A node that has just finished its change may not have announced it yet, so wait as long as load balancers
  * do.
  */
-async function isServedElsewhere(
+export async function isServedElsewhere(
   service: string,
   { settleMs }: RenderedDrain,
   { host, signals, facts }: Pick<AttemptContext, 'host' | 'signals' | 'facts'>,

@@ -15,7 +15,7 @@ import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Discretion, isConfidential, openly } from '../model/discretion.js';
 import type { Purpose } from '../model/outcome.js';
-import type { RenderedStep } from '../model/rendered.js';
+import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
 import type { ExecUndo } from '../steps/exec.js';
 import type { UndoRecord } from '../steps/index.js';
@@ -62,6 +62,13 @@ export interface NotedCommand extends ProcessIdentity {
   readonly deadline: number;
 }
 
+/** A second copy of a service that was started. */
+export interface StartedSurge {
+  readonly service: string;
+  readonly process: ServiceInForce['process'];
+  readonly drain: RenderedDrain;
+}
+
 /** What has to be encrypted in a journal. */
 export interface JournalPrivacy {
   readonly discretion: Discretion;
@@ -91,6 +98,7 @@ type Entry =
   | { readonly kind: 'traffic'; readonly service: string; readonly before: TrafficWindow }
   | { readonly kind: 'answers'; readonly service: string; readonly answers: OldAnswers }
   | { readonly kind: 'migrated'; readonly service: string; readonly step: string }
+  | ({ readonly kind: 'surge' } & StartedSurge)
   | { readonly kind: 'resumed' }
   | ({ readonly kind: 'command' } & NotedCommand);
 
@@ -240,6 +248,11 @@ export class Journal {
       else if (entry.kind === 'undrained') services.delete(entry.service);
     }
     return [...services];
+  }
+
+  /** The second copies that may be running. */
+  surges(): readonly StartedSurge[] {
+    return this.#entries.filter((entry) => entry.kind === 'surge');
   }
 
   /** The service's traffic before it was changed; undefined if unknown. */

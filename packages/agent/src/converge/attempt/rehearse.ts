@@ -62,8 +62,15 @@ export async function noteOldAnswers(service: RenderedService, attempt: Parts): 
   await journal.append({ kind: 'answers', service: service.name, answers });
 }
 
-/** Sends the same requests to the new version. Throws StepFailed if it answers worse. */
-export async function rehearse(service: RenderedService, attempt: Parts): Promise<RehearsalResult> {
+/**
+ * Sends the same requests to the new version. Throws StepFailed if it answers worse. `atCopy`: asks a second copy
+ * instead, which no client uses yet; it returns undefined for an origin that the copy lacks.
+ */
+export async function rehearse(
+  service: RenderedService,
+  attempt: Parts,
+  atCopy?: (origin: string) => string | undefined,
+): Promise<RehearsalResult> {
   const { journal, progress } = attempt;
   const { name } = service;
   const old = journal.oldAnswers(name);
@@ -71,7 +78,12 @@ export async function rehearse(service: RenderedService, attempt: Parts): Promis
   const rules = gateRules(journal.begin.gate, false, name);
   const isChecked = old.requests.every(({ isPending }) => !isPending);
   const closed = await closedPort(service, attempt);
-  const result = judgeRehearsal(await compare(old.requests, name, attempt), rules);
+  const requests = old.requests.flatMap((request) => {
+    const origin = atCopy ? atCopy(request.question.origin) : request.question.origin;
+    return origin === undefined ? [] : { ...request, question: { ...request.question, origin } };
+  });
+  const isDrained = atCopy !== undefined || attempt.drains.has(name);
+  const result = judgeRehearsal(await compare(requests, name, isDrained, attempt), rules);
   const problem =
     result.problem ??
     (isChecked ? await checkBackends(service, old.backends, attempt) : undefined) ??
@@ -81,10 +93,15 @@ export async function rehearse(service: RenderedService, attempt: Parts): Promis
   return closed === undefined ? result : { warning: closed, ...result };
 }
 
-async function compare(requests: readonly Rehearsed[], service: string, attempt: Parts): Promise<Compared[]> {
-  const { journal, host, signals, drains } = attempt;
+async function compare(
+  requests: readonly Rehearsed[],
+  service: string,
+  isDrained: boolean,
+  attempt: Parts,
+): Promise<Compared[]> {
+  const { journal, host, signals } = attempt;
   const rules = gateRules(journal.begin.gate, false, service);
-  const end = host.clock.elapsed() + patienceMs[drains.has(service) ? 'drained' : 'usual'];
+  const end = host.clock.elapsed() + patienceMs[isDrained ? 'drained' : 'usual'];
   return inTurns(requests, attempt, async (request) => {
     for (let tries = 1; ; tries += 1) {
       const compared = { ...request, after: await send(request.question) };

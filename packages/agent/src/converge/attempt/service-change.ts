@@ -14,13 +14,14 @@ import { stillAsked } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
 import { disturbs } from './disturbs.js';
-import { drainService, undrainService, waitForReturn } from './drain.js';
+import { drainService, endSurge, undrainService, waitForReturn } from './drain.js';
 import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
 import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { seenOf } from './seen.js';
+import { needsSurge, surgeService } from './surge.js';
 
 /** After a reload, old workers may accept connections for this long, milliseconds. */
 const oldWorkersMs = 200;
@@ -49,6 +50,7 @@ export class ServiceChange implements BetweenChecks {
   readonly #ready = new Set<string>();
   readonly #evidence: Evidence;
   #isDrainDecided = false;
+  #needsSurge: boolean | undefined;
   #isAllowed = false;
   #isGuarded = false;
   #isRestarted = false;
@@ -124,9 +126,18 @@ export class ServiceChange implements BetweenChecks {
       await handOver(name, drain, 'restart', this.attempt);
     if (drain === undefined || this.#isDrainDecided) return;
     if (!(await disturbs({ ...future, drain }, step, this.attempt.host))) return;
+    this.#needsSurge ??= await needsSurge(this.service, this.attempt);
+    const surge = this.#needsSurge ? drain.surge : undefined;
+    // The copy needs the new files, and a reload needs no copy.
+    if (surge && !(isLast && (await disturbs({ ...future, drain: inPlace }, step, this.attempt.host))))
+      return;
     this.#isDrainDecided = true;
     await handOver(name, drain, 'restart', this.attempt);
-    await this.#whileFollowing(() => drainService(name, drain, this.attempt));
+    await this.#whileFollowing(() =>
+      surge
+        ? surgeService(this.service, drain, surge, this.attempt)
+        : drainService(name, drain, this.attempt),
+    );
   }
 
   /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */
@@ -296,7 +307,9 @@ export class ServiceChange implements BetweenChecks {
   /** The service's change is complete. */
   async over(): Promise<void> {
     // A follower drains nothing, and must not end the drain of a rollback.
-    if (this.attempt.followers) await undrainService(this.service.name, this.attempt);
+    if (this.attempt.followers === undefined) return;
+    await undrainService(this.service.name, this.attempt);
+    await endSurge(this.service.name, this.attempt);
   }
 
   /** The change has ended, whatever its result. */

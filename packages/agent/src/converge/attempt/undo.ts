@@ -1,7 +1,6 @@
 import { StepError } from '../../host/step-error.js';
 import type { Supervisor } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
-import { Interrupted } from '../context/signals.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
 import { isStopped, setApplied } from '../model/state.js';
 import { undoStep } from '../steps/run-step.js';
@@ -9,7 +8,7 @@ import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
 import { disturbs } from './disturbs.js';
-import { drainService, undrainService } from './drain.js';
+import { drainService, endSurge, undrainService, uninterrupted } from './drain.js';
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
@@ -41,6 +40,13 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
   if (journal.failure() === undefined) {
     await tried(failure.service, failure.step, () => journal.append({ kind: 'undoing', failure }));
   }
+  // A copy that has taken over serves until the instance is back.
+  const endSurges = async (): Promise<void> => {
+    for (const { service } of journal.surges())
+      if (!journal.draining().includes(service))
+        await tried(service, 'surge', () => endSurge(service, attempt));
+  };
+  await endSurges();
   const restarted = new Set<string>();
   for (const service of touchedInForce(journal, host)) {
     if (await forgetIfRestarted(service, journal, host).catch(() => false)) restarted.add(service.name);
@@ -67,6 +73,7 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));
   }
   for (const service of journal.draining()) await undrainService(service, attempt);
+  await endSurges();
   const lastingSteps = journal.lastingSteps();
   if (problems.length === 0)
     return { ...failure, undone: true, ...(lastingSteps.length > 0 && { lastingSteps }) };
@@ -131,15 +138,6 @@ async function drainAgain(service: ServiceInForce, attempt: AttemptContext): Pro
   if (drain === undefined || attempt.journal.draining().includes(service.name)) return;
   if (await disturbs({ ...service, drain }, undefined, attempt.host)) {
     await uninterrupted(() => drainService(service.name, drain, attempt));
-  }
-}
-
-/** Completes the rollback without further waits if the agent is stopping. */
-async function uninterrupted(wait: () => Promise<unknown>): Promise<void> {
-  try {
-    await wait();
-  } catch (thrown) {
-    if (!(thrown instanceof Interrupted)) throw thrown;
   }
 }
 

@@ -1,3 +1,5 @@
+import type { SurgePorts } from '@shoal/common';
+
 /** Means all services of the node. */
 export const everyService = '*';
 
@@ -7,6 +9,7 @@ export const everyService = '*';
  */
 export class Drains {
   readonly #changing = new Set<string>();
+  readonly #surges = new Map<string, SurgePorts>();
   readonly #changed: () => void;
   readonly #findStandby: () => readonly string[];
   readonly #trusted = new Set<string>();
@@ -80,9 +83,22 @@ export class Drains {
     if (this.#changing.delete(service)) this.#changed();
   }
 
+  /** The second copies that load balancers should know, by service. */
+  get surges(): ReadonlyMap<string, SurgePorts> {
+    return this.#surges;
+  }
+
+  /** Announces a service's second copy. Undefined: it is about to stop. */
+  surge(service: string, ports: SurgePorts | undefined): void {
+    if (ports === undefined) this.#surges.delete(service);
+    else this.#surges.set(service, ports);
+    this.#changed();
+  }
+
   /** No attempt is running. */
   endAll(): void {
     this.distrust();
+    for (const service of this.#surges.keys()) this.surge(service, undefined);
     if (this.#changing.size === 0) return;
     this.#changing.clear();
     this.#changed();

@@ -1,4 +1,4 @@
-import type { DrainAnswer__Output } from '@shoal/common';
+import type { DrainAnswer__Output, DrainQuestion } from '@shoal/common';
 import type { RenderedDrain } from '../model/rendered.js';
 
 /** State of a service that is being drained. */
@@ -24,4 +24,4 @@ export function drainProgress(drain: RenderedDrain, sight: DrainSight): DrainPro
 }
 
 /** Asks the load balancers through the controller. Rejects if that can't be reached, or is older than 0.3.0. */
-export type CheckDrain = (service: string) => Promise<DrainAnswer__Output>;
+export type CheckDrain = (question: DrainQuestion) => Promise<DrainAnswer__Output>;

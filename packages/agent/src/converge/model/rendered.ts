@@ -9,6 +9,7 @@ import type {
   MetricSource,
   PinnedImage,
   RegistryAccess,
+  SurgePorts,
 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 
@@ -274,6 +275,13 @@ export interface RenderedDrain {
   readonly handOver?: readonly string[];
   /** Another service of the node, before whose restart or removal `handOver` runs too. */
   readonly guards?: string;
+  /** Absent: the service allows no second copy. */
+  readonly surge?: RenderedSurge;
+}
+
+/** The unit of a temporary second copy. */
+export interface RenderedSurge extends SurgePorts {
+  readonly unit: string;
 }
 
 /** What others change, and the program only reads when it starts or reloads. */

@@ -22,6 +22,7 @@ export interface PortUser {
   readonly process: ProcessSpec;
   readonly ports?: readonly ListeningPort[];
   readonly steps?: readonly RenderedStep[];
+  readonly drain?: RenderedService['drain'];
 }
 
 /**
@@ -116,10 +117,10 @@ async function foreignHolder(
 }
 
 /** The service's own process and, with systemd, those of units that it starts. */
-function processesOf({ process, steps = [] }: PortUser, { kind }: Supervisor): readonly ProcessSpec[] {
+function processesOf({ process, steps = [], drain }: PortUser, { kind }: Supervisor): readonly ProcessSpec[] {
   if (kind === 'process') return [process];
   const units = steps.flatMap((step) => (step.type === 'unit' ? [step.unit] : []));
-  const all = new Set([...(process.unit === undefined ? [] : [process.unit]), ...units]);
+  const all = new Set([process.unit ?? [], units, drain?.surge?.unit ?? []].flat());
   return [...all].map((unit) => ({ ...process, unit }));
 }
 

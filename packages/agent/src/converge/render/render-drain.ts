@@ -13,6 +13,8 @@ export async function renderDrain(
 ): Promise<RenderedDrain | undefined> {
   if (definition === undefined && outerMs === undefined) return undefined;
   const { on = 'restart', quiet = '1s', settle = '3s', timeout = '30s', handOver, guards } = definition ?? {};
+  const surge = definition?.surge && (await renderer.record(definition.surge, 'drain.surge'));
+  const { unit = '', port, replaces } = surge ?? {};
   return {
     on,
     quietMs: parseDuration(quiet),
@@ -21,5 +23,6 @@ export async function renderDrain(
     ...(outerMs === undefined ? {} : { outerMs }),
     ...(handOver === undefined ? {} : { handOver: await renderer.words(handOver, 'drain.handOver') }),
     ...(guards === undefined ? {} : { guards: await renderer.text(guards, 'drain.guards') }),
+    ...(Number(port) > 0 && { surge: { unit, port: Number(port), replaces: Number(replaces) } }),
   };
 }

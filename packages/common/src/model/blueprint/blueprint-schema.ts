@@ -101,6 +101,12 @@ const drain: JsonSchema = {
     timeout: durationSchema,
     handOver: command,
     guards: { type: 'string', minLength: 1 },
+    surge: {
+      type: 'object',
+      properties: { unit: { type: 'string' }, port: { type: 'string' }, replaces: { type: 'string' } },
+      required: ['unit', 'port', 'replaces'],
+      additionalProperties: false,
+    },
   },
   additionalProperties: false,
 };

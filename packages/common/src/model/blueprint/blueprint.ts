@@ -138,6 +138,11 @@ export interface DrainDefinition {
    * one is restarted or removed.
    */
   readonly guards?: string;
+  /**
+   * Templates. A unit that runs a second copy on `port` (0: none). While the only instance restarts, the copy gets the
+   * requests for the port `replaces`.
+   */
+  readonly surge?: { readonly unit: string; readonly port: string; readonly replaces: string };
 }
 
 /**

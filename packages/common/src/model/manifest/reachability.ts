@@ -6,7 +6,7 @@ import { mainPort } from './backend-ports.js';
 import { withNeed } from './logins.js';
 import type { ManifestFirewall } from './manifest.js';
 import { type Pool, poolsOf } from './pools.js';
-import { type NodePlace, runsOn } from './resolve-params.js';
+import { type NodePlace, paramLayers, runsOn } from './resolve-params.js';
 
 /** A mistake in a service's `reachableFrom`. */
 export interface ReachabilityMistake {
@@ -38,6 +38,8 @@ export function firewallOf(
   const pools = poolsFor(service, spec, blueprints);
   // The main port stays closed after the last load balancer is gone.
   const ports = new Set([mainPort(spec, service, blueprints) ?? [], pools.map(({ port }) => port)].flat());
+  for (const { params } of paramLayers(own))
+    if (Number(params['surgePort']) > 0) ports.add(Number(params['surgePort']));
   // Peers may replicate through the port that clients use.
   const peers = blueprints.get(own.blueprint)?.peers === undefined ? [] : [service];
   const services = [...new Set([...pools.map(({ balancer }) => balancer), ...peers])].sort();

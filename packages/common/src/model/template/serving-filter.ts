@@ -1,5 +1,6 @@
 import type { FilterImplOptions } from 'liquidjs';
-import { type PoolMemory, poolMemory, servingMembers, type TemplateMember } from './serving.js';
+import { type PoolMemory, poolMemory, servingMembers } from './serving.js';
+import { withSurges } from './surge.js';
 
 /**
  * `members | serving: "gateway"`: applies `servingMembers`. For the full list of members, an empty result is
@@ -17,7 +18,8 @@ export const servingFilter: FilterImplOptions = function (
     throw new Error('serving: expected a list of members and a service\'s name: members | serving: "web"');
   }
   this.context.memoryLimit.use(members.length);
-  const pool = servingMembers(members as TemplateMember[], service);
+  const instances = port === undefined ? members : withSurges(members, service, portOf(port));
+  const pool = servingMembers(instances, service);
   const context = this.context.environments as { members?: unknown; [poolMemory]?: PoolMemory };
   const memory = context[poolMemory];
   if (port !== undefined) memory?.usesPort(service, portOf(port));

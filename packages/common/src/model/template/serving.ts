@@ -7,6 +7,8 @@ export type ServingHealth = 'healthy' | 'unhealthy' | 'unknown';
 export interface TemplateMember extends MemberView {
   /** The host part of the gossip address. */
   readonly host: string;
+  /** Only for a temporary second copy of a service: its port, instead of the pool's. */
+  readonly port?: number;
   readonly site: string;
   /** Services that run there. */
   readonly services: Readonly<Record<string, ServingHealth>>;

@@ -127,6 +127,7 @@ export type { AddressResult, AddressResult__Output } from './generated/shoal/v1/
 export type { CertificateSupply, CertificateSupply__Output } from './generated/shoal/v1/CertificateSupply.js';
 export type { Checkpoint, Checkpoint__Output } from './generated/shoal/v1/Checkpoint.js';
 export type { DrainAnswer__Output } from './generated/shoal/v1/DrainAnswer.js';
+export type { DrainQuestion } from './generated/shoal/v1/DrainQuestion.js';
 export type { HostNames, HostNames__Output } from './generated/shoal/v1/HostNames.js';
 export type { KeptCheckpoint, KeptCheckpoint__Output } from './generated/shoal/v1/KeptCheckpoint.js';
 export type { LeftoversRequest__Output } from './generated/shoal/v1/LeftoversRequest.js';

@@ -1,4 +1,4 @@
-import type { BalancerUsage, DrainAnswer__Output, PoolOperations } from '@shoal/common';
+import type { BalancerUsage, DrainAnswer__Output, DrainQuestion, PoolOperations } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
@@ -41,8 +41,8 @@ export const watch = feature({
     const topologies = async () => (await revisionsInUse()).map((content) => new Topology(content));
     const usage: Used['pools']['usage'] = async (node) =>
       balancerUsage(nodes, await topologies(), nodes.view(node).name);
-    const check = async (node: string, service: string): Promise<DrainAnswer__Output> =>
-      checkDrain(nodes, await topologies(), node, service);
+    const check = async (node: string, question: DrainQuestion): Promise<DrainAnswer__Output> =>
+      checkDrain(nodes, await topologies(), node, question);
     return {
       parts: { pools: { usage }, drainChecks: { check } },
       running: { start: () => watcher.start(isPaused), stop: () => watcher.stop() },

@@ -46,7 +46,7 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
   return {
     asked,
     usage: (node = 'web1') => balancerUsage(nodes, topologies, node),
-    drain: (node = 'web1') => checkDrain(nodes, topologies, node, 'web'),
+    drain: (node = 'web1') => checkDrain(nodes, topologies, node, { service: 'web' }),
     pools: () => askPools(nodes, topologies, 'web', ['web1']),
   };
 }

@@ -1,7 +1,9 @@
 import {
   type BalancerUsage,
+  backendId,
   balancerName,
   type DrainAnswer__Output,
+  type DrainQuestion,
   listed,
   parseAddress,
 } from '@shoal/common';
@@ -24,12 +26,13 @@ const mostAsked = 200;
 /** How long a rollout waits for load balancers to use a new backend, ms. */
 const joinTimeoutMs = 15_000;
 
-/** Asks a service's load balancers which of these nodes are in their pools. */
+/** Asks a service's load balancers which of these nodes are in their pools. `port`: their second copies there. */
 export async function askPools(
   nodes: PoolNodes,
   topologies: readonly Topology[],
   service: string,
   backends: readonly string[],
+  port = 0,
 ): Promise<PoolMembership[]> {
   const balancers = new Map<string, string>();
   for (const topology of topologies)
@@ -38,7 +41,7 @@ export async function askPools(
         if (isBalancing(nodes, name, balancer)) balancers.set(name, balancer);
   const hosts = backends.map((name) => {
     const address = nodes.reportedAddress(name);
-    return address ? parseAddress(address, 0).host : '';
+    return address ? backendId({ host: parseAddress(address, 0).host, port }) : '';
   });
   const answers = [...balancers].map(async ([node, balancer], index): Promise<PoolMembership[]> => {
     const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
@@ -81,14 +84,17 @@ export async function checkDrain(
   nodes: PoolNodes,
   topologies: readonly Topology[],
   backend: string,
-  service: string,
+  { service = '', hasSurge, port }: DrainQuestion,
 ): Promise<DrainAnswer__Output> {
   // A node that applies a revision, or drains this service itself, only reports its pools afterwards.
   const canReport = ({ node }: PoolMembership): boolean => {
     const { convergingHash, runningHash } = nodes.measured(node) ?? {};
     return node !== backend && (!convergingHash || convergingHash === runningHash);
   };
-  const pools = isServedAnywhere(nodes, service) ? await askPools(nodes, topologies, service, [backend]) : [];
+  const pools =
+    hasSurge || isServedAnywhere(nodes, service)
+      ? await askPools(nodes, topologies, service, [backend], port)
+      : [];
   return {
     pending: pools
       .filter((pool) => pool.members.length > 0 && canReport(pool))

@@ -3,6 +3,7 @@ import {
   type AgentMessage__Output,
   type ControllerMessage,
   type DrainAnswer__Output,
+  type DrainQuestion,
   type FullOfferRequest__Output,
   type Hello__Output,
   type LinkHandlers,
@@ -58,7 +59,7 @@ export interface LinkComponents {
   readonly archives: Pick<ImageArchives, 'part'>;
   readonly certificates: Pick<CertificateDelivery, 'sign'>;
   readonly taskReports: TaskReports;
-  readonly drainChecks: { check(node: string, service: string): Promise<DrainAnswer__Output> };
+  readonly drainChecks: { check(node: string, question: DrainQuestion): Promise<DrainAnswer__Output> };
   readonly leases: Leases;
   readonly stepEvents: StepEvents;
   readonly events: EventBus;
@@ -116,7 +117,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
       await parts.taskReports.report(asLeader(call), call.request);
       return {};
     }),
-    CheckDrain: unary(async (call) => parts.drainChecks.check(asLeader(call), call.request.service)),
+    CheckDrain: unary(async (call) => parts.drainChecks.check(asLeader(call), call.request)),
     ShipLogs: (call) => {
       refusing(call, () => {
         const caller = callers.node(call);

@@ -3,8 +3,24 @@
 
 export interface DrainQuestion {
   'service'?: (string);
+  /**
+   * The node runs a temporary second copy of the service, so it is served even without another node.
+   */
+  'hasSurge'?: (boolean);
+  /**
+   * The question is about the copy on this port. 0: about the instance itself.
+   */
+  'port'?: (number);
 }
 
 export interface DrainQuestion__Output {
   'service': (string);
+  /**
+   * The node runs a temporary second copy of the service, so it is served even without another node.
+   */
+  'hasSurge': (boolean);
+  /**
+   * The question is about the copy on this port. 0: about the instance itself.
+   */
+  'port': (number);
 }

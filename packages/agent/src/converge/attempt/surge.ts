@@ -1,0 +1,79 @@
+import type { SurgePorts } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import { mustRun } from '../context/step-handler.js';
+import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
+import type { AttemptContext } from './attempt-context.js';
+import { drainService, isServedElsewhere } from './drain.js';
+import { passGate } from './gate.js';
+import { rehearse } from './rehearse.js';
+import { undoContext } from './step-context.js';
+
+/** Name of the step in events. */
+const step = 'surge';
+
+/** Whether a second copy should serve while this instance restarts, because no other does. */
+export async function needsSurge(
+  { name, drain }: RenderedService,
+  attempt: AttemptContext,
+): Promise<boolean> {
+  const { drains, followers } = attempt;
+  if (drain?.surge === undefined || followers === undefined || drains.isAsked(name)) return false;
+  return !(await isServedElsewhere(name, drain, attempt));
+}
+
+/**
+ * Starts a copy from the new files beside the running process, checks it, and moves the requests there. Throws StepError
+ * or StepFailed if the copy is refused; it then never got a request. `endSurge` ends it.
+ */
+export async function surgeService(
+  service: RenderedService,
+  drain: RenderedDrain,
+  surge: RenderedSurge,
+  attempt: AttemptContext,
+): Promise<void> {
+  const { name } = service;
+  // The copy of an earlier agent may be serving.
+  if (!attempt.drains.surges.has(name)) {
+    await startCopy(service, drain, surge, attempt);
+    await rehearse(service, attempt, (origin) => atCopy(origin, surge));
+    attempt.progress.event(name, step, 'done', `the copy on port ${surge.port} takes over`);
+    attempt.drains.surge(name, surge);
+  }
+  await drainService(name, drain, attempt);
+}
+
+async function startCopy(
+  { name, process: own, health, steps }: RenderedService,
+  drain: RenderedDrain,
+  surge: RenderedSurge,
+  attempt: AttemptContext,
+): Promise<void> {
+  const { journal, host, progress } = attempt;
+  const { validate } = steps.find((one) => one.type === 'service') ?? {};
+  if (validate) await mustRun(undoContext(name, step, attempt).run, validate, { timeoutMs: 60_000 });
+  const process = { ...own, unit: surge.unit };
+  await journal.append({ kind: 'surge', service: name, process, drain });
+  progress.event(name, step, 'started', `starting a second copy on port ${surge.port}`);
+  const copy = {
+    name,
+    process,
+    supervised: true,
+    health: health && { ...health, url: atCopy(health.url, surge) ?? health.url, probes: [] },
+    ports: [{ name: step, protocol: 'tcp', address: '0.0.0.0', port: surge.port }] as const,
+  };
+  try {
+    await host.supervisor.restart(process);
+    // The node's health is still that of the old process.
+    await passGate(copy, { ...attempt, watcher: { gateSaw: () => {} } });
+  } catch (thrown) {
+    if (!(thrown instanceof StepError)) throw thrown;
+    const message = `the second copy, which must listen on port ${surge.port}, failed: ${thrown.message}`;
+    throw new StepError(message, thrown.output.split('\n').filter(Boolean));
+  }
+}
+
+/** The same URL at the copy; undefined if the copy doesn't stand in for its port. */
+function atCopy(url: string, { port, replaces }: SurgePorts): string | undefined {
+  const own = new RegExp(`^(\\w+://[^/]+):${replaces}(?=/|$)`);
+  return own.test(url) ? url.replace(own, `$1:${port}`) : undefined;
+}

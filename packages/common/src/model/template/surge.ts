@@ -1,0 +1,40 @@
+import { digestOfNames } from './service-tags.js';
+import type { TemplateMember } from './serving.js';
+
+/** A temporary second copy of a service, which serves while the only instance restarts. */
+export interface SurgePorts {
+  /** Where the copy listens. */
+  readonly port: number;
+  /** The instance's port that it stands in for. */
+  readonly replaces: number;
+}
+
+const keyOf = (service: string, replaces: number): string => digestOfNames([service, String(replaces)]);
+
+/** The gossip tag `srg`: for each copy, a digest of what it replaces, and its port. None without copies. */
+export function surgeTag(surges: ReadonlyMap<string, SurgePorts>): Readonly<Record<string, string>> {
+  const entries = [...surges].map(([service, { port, replaces }]) => keyOf(service, replaces) + port);
+  return entries.length === 0 ? {} : { srg: entries.join() };
+}
+
+/** Adds a member with its own `port` for each copy. A copy serves while its instance drains, and drains afterwards. */
+export function withSurges(
+  members: readonly TemplateMember[],
+  service: string,
+  port: number,
+): readonly TemplateMember[] {
+  return members.flatMap((member) => {
+    const entries = member.tags['srg']?.split(',');
+    if (entries === undefined || member.port !== undefined) return member;
+    const key = keyOf(service, port);
+    const own = Number(entries.find((entry) => entry.startsWith(key))?.slice(key.length));
+    if (!Number.isInteger(own) || own < 1 || own > 65_535) return member;
+    const draining = member.draining.includes(service) ? [] : [service];
+    return [member, { ...member, port: own, services: { [service]: 'healthy' }, draining }];
+  });
+}
+
+/** Identifies a member of a pool in questions to load balancers. */
+export function backendId({ host, port }: Pick<TemplateMember, 'host' | 'port'>): string {
+  return port ? `${host} ${port}` : host;
+}
