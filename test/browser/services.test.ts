@@ -184,7 +184,11 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
   const runs = [
     run('aa', 'clean', 'failed', { durationMs: 1200, detail: 'it exited with <b>4</b>' }),
     run('bb', 'clean', 'missed', { node: '', detail: 'no node reported a run' }),
-    run('cc', 'clean', 'succeeded', { durationMs: 185_000, doubled: true }),
+    run('cc', 'clean', 'succeeded', {
+      durationMs: 185_000,
+      doubled: true,
+      arguments: ['--older-than', '<b>30</b> days'],
+    }),
     run('dd', 'migrate', 'unknown', {
       trigger: 'rollout',
       detail: 'the node lost power or restarted during the run',
@@ -198,6 +202,7 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
       name: 'clean',
       beforeRollout: false,
       schedule: '30 3 * * *',
+      takesArguments: true,
       nextAt: Date.now() + 60_000,
       lastRun: runs[0] ?? null,
     },
@@ -218,7 +223,14 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
   await table(page, 'Runs of the tasks of auth').getByText('it exited with <b>4</b>').waitFor();
   await checkLooks(t, page, 'service-tasks');
   await page.getByRole('button', { name: 'Run clean' }).click();
+  await dialog.getByLabel('Arguments').fill('--older-than\n30 days\n');
+  await checkLooks(t, page, 'service-task-arguments');
+  const started = page.waitForRequest(/task\.run\?/);
   await dialog.getByRole('button', { name: 'Run' }).click();
+  t.match(
+    new URL((await started).url()).searchParams.getAll('arguments').join(),
+    /--older-than.{1,3}30 days/,
+  );
   await dialog.getByText('<i>no</i> such table').waitFor();
   await dialog.getByRole('button', { name: 'Done' }).click();
   await page.getByRole('button', { name: 'Show run dd' }).click();

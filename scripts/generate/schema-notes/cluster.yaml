@@ -35,6 +35,9 @@ services.*.reachableFrom:
   default: all
 services.*.tasks: Commands that run with the service's program, user, environment and files, by name.
 services.*.tasks.*.command: { description: Program and arguments., examples: [[./shop, migrate]] }
+services.*.tasks.*.arguments:
+  description: Operators can add arguments to the command when they run it.
+  default: false
 services.*.tasks.*.beforeRollout:
   description: Run it once in the cluster for each version of the service, before a node restarts with it.
   default: false

@@ -19,3 +19,9 @@ export function taskRunDuration({ durationMs }: TaskRunView): string {
     ? `${(durationMs / 1000).toFixed(1)} s`
     : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
+
+/** A run's task with its arguments, which are cut after `longest` characters. */
+export function taskRunTitle({ task, arguments: args = [] }: TaskRunView, longest = 10_000): string {
+  const text = args.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word))).join(' ');
+  return text === '' ? task : `${task} (${text.slice(0, longest)}${text.length > longest ? '…' : ''})`;
+}

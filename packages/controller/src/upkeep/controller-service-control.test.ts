@@ -80,6 +80,22 @@ t.test('an older agent is refused what it would misread or ignore', async (t) =>
   t.match(nodes, [skipped, skipped]);
 });
 
+t.test('an agent that would drop the arguments of a task is refused them', async (t) => {
+  const { parts, a } = await cluster(t);
+  a.disconnect();
+  await until('the link to close', () => !parts.nodes.view('a').connected);
+  a.runsApplications = true;
+  await a.connect();
+  const plan = (more: object) => {
+    const tasks = { manage: { command: ['true'], ...more } };
+    const spec = specWith({ blueprint: 'app', nodes: ['a'], params: { tasksOnly: true }, tasks });
+    return parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
+  };
+  await t.resolves(plan({}));
+  await t.rejects(plan({ arguments: true }), /on a is too old for the task with arguments/);
+  t.throws(() => parts.nodes.ask('a').action({ taskArguments: ['x'] }, 1000), /on a is too old/);
+});
+
 t.test('a restart reaches the nodes that a rolled-back revision would have left', async (t) => {
   const { controller, parts, a, b } = await cluster(t);
   a.behavior = b.behavior = 'fail';

@@ -284,6 +284,7 @@ export class ControllerLink {
         runsContainers: true,
         takesLongSecrets: true,
         runsApplications: true,
+        streamsTasks: true,
         runsLocalProxies: true,
         claim: controller.claim ?? '',
       },

@@ -10,6 +10,8 @@ import { undoContext } from './step-context.js';
 
 const claimEveryMs = 1000;
 const lookEveryMs = 250;
+/** The events of a rollout are stored. Of a longer output, they get only the start and the end. */
+const mostStreamedLines = 100;
 
 const linesOf = (output: string): string[] => output.split('\n').filter((line) => line !== '');
 
@@ -71,9 +73,11 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
   const { host, signals, progress, tasks } = change.attempt;
   const step = taskStep(name.task);
   progress.event(name.service, step, 'started', `running the task ${name.task}`);
+  const stream = streamOutput(name, change);
   let run = await tasks.look(name);
   while (run?.result === 'running') {
     if (signals.stopping.aborted) throw new Interrupted();
+    await stream();
     await host.clock.sleep(lookEveryMs, signals.stopping);
     run = await tasks.look(name);
   }
@@ -86,6 +90,22 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
       `the result of the task ${name.task} is unknown: ${run.detail}. See: shoal task show ${name.service} ${name.id}`,
     );
   if (run.result !== 'succeeded') throw new StepError(`the task ${name.task} failed: ${run.detail}`, lines);
-  for (const line of lines.slice(-20)) progress.event(name.service, step, 'output', line);
+  if (!(await stream()))
+    for (const line of lines.slice(-20)) progress.event(name.service, step, 'output', line);
   return `the task ${name.task} succeeded in ${((run.durationMs ?? 0) / 1000).toFixed(1)} s`;
+}
+
+/** Returns a function that reports a run's new lines, and resolves with whether none are left out. */
+function streamOutput(name: RunName, { attempt }: ServiceChange): () => Promise<boolean> {
+  let [offset, count] = [0, 0];
+  return async () => {
+    const part = count > mostStreamedLines ? undefined : await attempt.tasks.liveOutput(name, offset);
+    if (part === undefined) return false;
+    const lines = linesOf(part.text);
+    [offset, count] = [part.next, count + lines.length];
+    if (count > mostStreamedLines) return false;
+    for (const line of lines)
+      attempt.progress.event(name.service, taskStep(name.task), 'output', line.slice(0, 1000));
+    return true;
+  };
 }

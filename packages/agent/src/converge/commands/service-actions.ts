@@ -16,7 +16,7 @@ import type { NodeTasks } from '../tasks/node-tasks.js';
 export interface ServiceActionsOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock'>;
   readonly services: () => readonly Pick<ServiceInForce, 'name' | 'actions' | 'process'>[];
-  readonly tasks: Pick<NodeTasks, 'startByHand'>;
+  readonly tasks: Pick<NodeTasks, 'startByHand' | 'liveOutput'>;
   readonly redactor: () => Redactor;
   /** Ends running commands. */
   readonly stopping: AbortSignal;
@@ -35,9 +35,14 @@ export class ServiceActions {
 
   /** One at a time for each service. An error is part of the result. */
   async run(request: ActionRequest__Output): Promise<ActionResult> {
-    const { id, service, action: task, taskRun } = request;
+    const { id, service, action: task, taskRun, taskArguments, taskOutput } = request;
+    if (taskOutput) {
+      const run = { service, task, id: taskOutput.run };
+      const part = await this.#options.tasks.liveOutput(run, taskOutput.offset).catch(() => undefined);
+      return { id, ...(part && { output: part.text, nextOffset: part.next }) };
+    }
     if (taskRun !== undefined)
-      return this.#options.tasks.startByHand({ service, task, id: taskRun }).then(
+      return this.#options.tasks.startByHand({ service, task, id: taskRun }, taskArguments).then(
         () => ({ id }),
         (thrown: unknown) => ({ id, error: ShoalError.from(thrown).message }),
       );

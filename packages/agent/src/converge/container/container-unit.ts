@@ -8,6 +8,7 @@ import {
   type ManifestTask,
   type PublishedPort,
 } from '@shoal/common';
+import { taskCommand } from '../model/task-arguments.js';
 import { execLine } from './exec-line.js';
 import { podmanRun } from './image-volumes.js';
 
@@ -119,11 +120,11 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
 }
 
 /** The lines of a unit that runs a task in a container of its own: like the service's, but without ports. */
-export function containerTask(plan: ContainerPlan, { name: task, command }: ManifestTask): string[] {
+export function containerTask(plan: ContainerPlan, task: ManifestTask): string[] {
   const { service, files, facts } = plan;
-  const name = `${containerName(service)}.${task}`;
+  const name = `${containerName(service)}.${task.name}`;
   const copies = `/run/${name}`;
-  const own = { ...plan, settings: { ...plan.settings, command, ports: [] } };
+  const own = { ...plan, settings: { ...plan.settings, command: task.command, ports: [] } };
   const copy =
     files.length === 0 ? [] : [['install', '-m', '0444', '-t', copies, ...files.map(({ source }) => source)]];
   const run = runCommand(own, copies, 5, true, [
@@ -144,7 +145,7 @@ export function containerTask(plan: ContainerPlan, { name: task, command }: Mani
     'RuntimeDirectoryMode=0700',
     `WorkingDirectory=${copies}`,
     ...[...copy, ...permit(plan, copies)].map((words) => `ExecStartPre=${execLine(words)}`),
-    `ExecStart=${execLine(run, ' \\\n  ')}`,
+    `ExecStart=${execLine(taskCommand(task, run), ' \\\n  ')}`,
     `ExecStopPost=-${execLine([...podman, 'rm', '--force', '--ignore', '--time=0', '--volumes', name])}`,
   ];
 }

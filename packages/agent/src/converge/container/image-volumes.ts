@@ -1,6 +1,5 @@
 import type { ContainerVolume } from '@shoal/common';
-
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+import { shellWord } from '../model/task-arguments.js';
 
 /**
  * The command that takes the arguments of `podman run`. podman gives each `VOLUME` of an image a volume that ends with
@@ -13,14 +12,14 @@ export function podmanRun(
 ): readonly string[] {
   const lasting = volumes.filter(({ tmpfs, readOnly }) => tmpfs === undefined && readOnly !== true);
   if (lasting.length === 0) return [...podman, 'run'];
-  const mounted = volumes.map(({ path }) => quoted(`${path}/`)).join('|');
-  const below = lasting.map(({ path }) => `${quoted(`${path}/`)}*`).join('|');
+  const mounted = volumes.map(({ path }) => shellWord(`${path}/`)).join('|');
+  const below = lasting.map(({ path }) => `${shellWord(`${path}/`)}*`).join('|');
   const format = '{{range $path, $_ := .Config.Volumes}}{{println $path}}{{end}}';
   const each = (cases: string) =>
     `for p in $paths; do case "\${p%/}/" in ${mounted}) ;; ${cases};; esac; done`;
   const script = [
     "set -f; IFS='\n'; below=",
-    `paths=$(${podman.join(' ')} image inspect --format ${quoted(format)} ${quoted(image)}) || exit`,
+    `paths=$(${podman.join(' ')} image inspect --format ${shellWord(format)} ${shellWord(image)}) || exit`,
     each(`${below}) below=yes`),
     'if [ -n "$below" ]; then set -- --image-volume=ignore "$@"',
     each(`${below}) ;; *) set -- "--volume=$p" "$@"`),

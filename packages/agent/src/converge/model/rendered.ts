@@ -308,7 +308,7 @@ export interface RenderedReport {
 
 /** A task of a service. */
 export interface RenderedTask
-  extends Pick<ManifestTask, 'name' | 'timeoutMs' | 'version' | 'oldVersionWorks'> {
+  extends Pick<ManifestTask, 'name' | 'timeoutMs' | 'version' | 'oldVersionWorks' | 'arguments'> {
   /** Absent: it has no schedule. */
   readonly scheduledOn?: ManifestTask['nodes'];
   /** The names of its units, each of which is a file. */

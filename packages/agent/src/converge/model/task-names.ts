@@ -7,6 +7,11 @@ export interface TaskName {
 /** For what must not outlast a boot. */
 export const taskRuntimeDirectory: string = '/run/shoal-tasks';
 
+/** Has a directory for each recent run, with the last segments of its output, which are numbered from 0. */
+export const liveOutputDirectory: string = `${taskRuntimeDirectory}/output`;
+/** The size of each of these segments except the last. */
+export const segmentBytes: number = 1024 * 1024;
+
 /** What a task's files begin with. */
 export const taskKey = ({ service, task }: TaskName): string => `${service}_${task}`;
 

@@ -3,6 +3,7 @@ import { type ManifestService, type ManifestTask, parseSchedule, sha256, weekday
 import { StepError } from '../../host/step-error.js';
 import { execLine } from '../container/exec-line.js';
 import type { RenderedFile, RenderedStep, RenderedTask, RenderedTaskRunner } from '../model/rendered.js';
+import { taskCommand } from '../model/task-arguments.js';
 import { recorderUnit, taskKey, taskRuntimeDirectory, taskStep } from '../model/task-names.js';
 import type { TemplateContext } from '../template/context.js';
 import type { Renderer } from '../template/renderer.js';
@@ -25,9 +26,9 @@ export async function renderTaskRunner(
   const lines = (await renderer.text(taskRunner.settings, 'tasks.settings')).trimEnd();
   return {
     before: taskRunner.before,
-    settings: ({ command }) => [
+    settings: (task) => [
       lines,
-      `ExecStart=${execLine(['/bin/sh', '-c', 'exec "$@"', 'task', ...command])}`,
+      `ExecStart=${execLine(taskCommand(task, ['/bin/sh', '-c', 'exec "$@"', 'task', ...task.command]))}`,
     ],
   };
 }
@@ -87,6 +88,7 @@ function renderTask(
       'Type=oneshot',
       `TimeoutStartSec=${timeoutMs}ms`,
       'TimeoutStopSec=10',
+      ...(task.arguments ? [`StandardInput=file:${taskRuntimeDirectory}/${key}.args`] : []),
       `StandardOutput=file:${taskRuntimeDirectory}/${key}.pipe`,
       'StandardError=inherit',
       ...place.settings(task),
@@ -118,7 +120,11 @@ function renderTask(
       { type: 'unit', id: `${id}.schedule`, unit, enabled: true, state: 'started' },
     );
   }
-  const rest = { ...(version && { version }), ...(schedule !== undefined && { scheduledOn: nodes }) };
+  const rest = {
+    ...(task.arguments && { arguments: true }),
+    ...(version && { version }),
+    ...(schedule !== undefined && { scheduledOn: nodes }),
+  };
   return { steps, task: { name, timeoutMs, oldVersionWorks, units, ...rest } };
 }
 

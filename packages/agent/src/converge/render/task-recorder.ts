@@ -1,5 +1,15 @@
 import { taskOutputBytes } from '@shoal/common';
-import { taskRuntimeDirectory } from '../model/task-names.js';
+import { liveOutputDirectory, segmentBytes, taskRuntimeDirectory } from '../model/task-names.js';
+
+/** A shell function that stores its input in the directory $1. If that is full, the task must still be able to write. */
+export const writeSegments: string = `write_segments() {
+  n=0
+  while stdbuf -o0 head -c ${segmentBytes} > "$1/$n" && [ -s "$1/$n" ]; do
+    rm -f "$1/$((n - 4))"
+    n=$((n + 1))
+  done
+  [ -z "$(tail -c 1 | od -An)" ] || rm -rf "$1"
+}`;
 
 /**
  * The script that starts a task's unit and records the run, also without the agent. It is a unit of its own, because
@@ -12,6 +22,7 @@ umask 077
 mkdir -p "$directory" ${taskRuntimeDirectory} && cd "$directory" || exit
 note() { printf '%s\\n' "$@" >> "$run.run" && sync "$run.run" .; }
 finish() { note "$@" "ended=$(date +%s%3N)"; exit 0; }
+${writeSegments}
 
 run=$key.$id
 if [ "$id" = schedule ]; then
@@ -31,7 +42,11 @@ flock -n 9 || finish Result=overlap
 
 rm -f "$runtime.pipe"
 mkfifo -m 622 "$runtime.pipe" || finish Result=resources
-tail -c ${taskOutputBytes + 1} < "$runtime.pipe" > "$run.out" &
+if [ -e "$run.args" ]; then cat "$run.args"; fi > "$runtime.args" || finish Result=resources
+live=${liveOutputDirectory}/$run
+rm -rf "${liveOutputDirectory}/$key".*
+mkdir -p "$live"
+{ tee /dev/fd/7 < "$runtime.pipe" | write_segments "$live"; } 7>&1 | tail -c ${taskOutputBytes + 1} > "$run.out" &
 exec 8> "$runtime.pipe"
 outcome=Result=success
 if ! systemctl start "$unit" 2> /dev/null; then
@@ -40,5 +55,6 @@ if ! systemctl start "$unit" 2> /dev/null; then
 fi
 exec 8>&-
 wait
+: > "$runtime.args"
 finish "$outcome"
 `;

@@ -1,4 +1,10 @@
-import { type Logger, SerialQueue, type TaskClaim__Output, type TaskVerdict__Output } from '@shoal/common';
+import {
+  type Logger,
+  SerialQueue,
+  type TaskClaim__Output,
+  type TaskOutputPart,
+  type TaskVerdict__Output,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { showActivity } from '../../supervise/systemctl.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -7,7 +13,8 @@ import type { Discretion } from '../model/discretion.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedTask } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
-import { recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
+import { liveOutputDirectory, recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
+import { LiveOutput } from './live-output.js';
 import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
 import { isChosen, markChosen } from './turns.js';
 
@@ -29,6 +36,7 @@ const mostWaiting = 200;
 export class NodeTasks {
   readonly #options: NodeTasksOptions;
   readonly #files: RunFiles;
+  readonly #live = new LiveOutput(liveOutputDirectory);
   /** A run that is being started must not look lost. */
   readonly #queue = new SerialQueue();
   /** The result that the controller has, by id. */
@@ -64,18 +72,21 @@ export class NodeTasks {
   }
 
   /** Starts a task in force for an operator. Throws StepError. */
-  async startByHand(run: RunName): Promise<void> {
-    if (!this.#inForce().some((task) => taskKey(task) === taskKey(run)))
+  async startByHand(run: RunName, args: readonly string[]): Promise<void> {
+    const task = this.#inForce().find((one) => taskKey(one) === taskKey(run));
+    if (task === undefined)
       throw new StepError(`the node runs ${run.service} without this task, or not at all`);
-    await this.start(run, 'manual');
+    if (args.length > 0 && !task.arguments)
+      throw new StepError('the node runs a revision in which this task takes no arguments');
+    await this.start(run, 'manual', args);
   }
 
   /** The run is on disk first, so that it can't be forgotten. */
-  start(run: RunName, trigger: 'rollout' | 'manual'): Promise<void> {
+  start(run: RunName, trigger: 'rollout' | 'manual', args: readonly string[] = []): Promise<void> {
     const { clock, run: command } = this.#options.host;
     this.#beginLoops();
     return this.#queue.run(async () => {
-      await this.#files.begin(run, trigger, clock.now());
+      await this.#files.begin(run, trigger, clock.now(), args);
       const unit = recorderUnit(run, run.id);
       const { code } = await command(['systemctl', 'start', '--no-block', '--', unit], { timeoutMs: 60_000 });
       if (code !== 0 && code !== null) await this.#files.end(run, 'canceled', clock.now());
@@ -91,6 +102,13 @@ export class NodeTasks {
   /** Without secrets. */
   async output(run: RunName): Promise<string> {
     return this.#options.secrets.redactor.text(await this.#files.output(run));
+  }
+
+  /** The lines after a byte offset, by default the last ones, without secrets. Undefined if they aren't kept. */
+  async liveOutput(run: RunName, offset: number | undefined): Promise<TaskOutputPart | undefined> {
+    const hasEnded = (await this.#files.read(run))?.result !== 'running';
+    const part = await this.#live.read(run, offset, hasEnded);
+    return part && { ...part, text: this.#options.secrets.redactor.text(part.text) };
   }
 
   /** Resolves with whether the controller has the run as it is now. */
@@ -139,6 +157,10 @@ export class NodeTasks {
 
   async #collect(): Promise<void> {
     const runs = await this.#files.list();
+    await this.#live.prune(
+      runs.filter(({ result }) => result === 'running'),
+      this.#options.host.clock.now(),
+    );
     let isReachable = true;
     for (const [index, listed] of runs.entries()) {
       const later = runs.slice(index + 1).filter((other) => taskKey(other) === taskKey(listed));

@@ -1,6 +1,7 @@
 import { appendFile, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readIfExists, type TaskRun__Output, taskOutputBytes, writeFileAtomic } from '@shoal/common';
+import { shellWord } from '../model/task-arguments.js';
 import { type TaskName, taskKey } from '../model/task-names.js';
 
 /** A run of a task. */
@@ -69,8 +70,15 @@ export class RunFiles {
   }
 
   /** Durable when it resolves. */
-  async begin(run: RunName, trigger: 'rollout' | 'manual', at: number): Promise<void> {
+  async begin(
+    run: RunName,
+    trigger: 'rollout' | 'manual',
+    at: number,
+    args: readonly string[],
+  ): Promise<void> {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+    if (args.length > 0)
+      await writeFileAtomic(this.#path(run, `${run.id}.args`), args.map(shellWord).join(' '));
     await writeFileAtomic(this.#path(run, `${run.id}.run`), `trigger=${trigger}\nstarted=${at}\n`);
   }
 
@@ -80,7 +88,8 @@ export class RunFiles {
   }
 
   async remove(run: RunName): Promise<void> {
-    for (const ending of ['out', 'run']) await rm(this.#path(run, `${run.id}.${ending}`), { force: true });
+    for (const ending of ['args', 'out', 'run'])
+      await rm(this.#path(run, `${run.id}.${ending}`), { force: true });
   }
 
   /** While a task is paused, its timer starts nothing. */

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import {
   errorStatus,
   listed,
@@ -6,13 +5,16 @@ import {
   type TaskRunView,
   taskRunDetail,
   taskRunDuration,
+  taskRunTitle,
   taskWhenWords,
 } from '@shoal/common';
 import { Argument, type Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { formatTable } from '../../terminal/output/table.js';
 import { ago, localTime, type Palette, printable } from '../../terminal/output/text.js';
+import { followTask } from './follow-task.js';
 
 /** `shoal task`. */
 export function addTaskCommands(program: Command): void {
@@ -28,11 +30,12 @@ export function addTaskCommands(program: Command): void {
   task
     .command('show <service> <run>')
     .description('Show a run and its output')
-    .option('-f, --follow', 'Wait for its end; exits with 7 unless it succeeds')
+    .option('-f, --follow', 'Stream its output until it ends; exits with 7 unless it succeeds')
     .action(action(show));
   task
     .command('run <service> <task>')
-    .description('Run a task now and wait for it; exits with 7 unless it succeeds')
+    .argument('[arguments...]', 'After --: added to the command of a task with "arguments: true"')
+    .description('Run a task now and stream its output; exits with 7 unless it succeeds')
     .option('--node <name>', 'Run it on this node (default: one or each, as the task says)')
     .option('--no-wait', "Don't wait for its end")
     .action(action(run));
@@ -76,7 +79,7 @@ async function list(context: CommandContext, service: string | undefined): Promi
 function runsText(all: readonly TaskRunView[], paint: Palette): string {
   return formatTable(all, [
     { heading: 'RUN', cell: ({ id }) => id },
-    { heading: 'TASK', cell: ({ task }) => task },
+    { heading: 'TASK', cell: (one) => printable(taskRunTitle(one, 40)) },
     { heading: 'NODE', cell: ({ node }) => node || '-' },
     { heading: 'BY', cell: ({ trigger }) => trigger },
     { heading: 'STARTED', cell: ({ startedAt }) => localTime(startedAt) },
@@ -101,26 +104,34 @@ async function runs(
 }
 
 function runText({ run: one, output }: OperationOutput<'task.get'>, paint: Palette): string {
-  const { task, service, node, startedAt, id, durationMs } = one;
+  const { service, node, startedAt, id, durationMs } = one;
   const detail = taskRunDetail(one);
   return [
     output === '' ? '' : `${printable(output.trimEnd())}\n\n`,
-    `Task ${task} of ${service}${node && ` on ${node}`}: ${resultText(one, paint)}`,
+    `Task ${printable(taskRunTitle(one))} of ${service}${node && ` on ${node}`}: ${resultText(one, paint)}`,
     durationMs === null ? '' : ` after ${taskRunDuration(one)}`,
     `${detail && `: ${printable(detail)}`} (run ${id}, ${localTime(startedAt)})\n`,
   ].join('');
 }
 
-/** Sets the exit code unless it has succeeded. */
-function ended(context: CommandContext, service: string, id: string): Promise<OperationOutput<'task.get'>> {
-  return context.withClient(async (client) => {
-    for (; ; await pause(500)) {
-      const found = await client.call('task.get', { service, id });
-      if (found.run.result === 'running') continue;
-      if (found.run.result !== 'succeeded') process.exitCode = errorStatus.step_failed.exit;
-      return found;
-    }
-  });
+/** Prints output and result, unless JSON is wanted. Sets the exit code unless it has succeeded. */
+async function followRun(
+  context: CommandContext,
+  client: ControllerClient,
+  { service, id }: Pick<TaskRunView, 'service' | 'id'>,
+  prefix = '',
+): Promise<OperationOutput<'task.get'>> {
+  let separator = '';
+  const print = (text: string) => {
+    if (context.json || text === '') return;
+    const lines = printable(text).replace(/\n$/, '').split('\n');
+    context.print(lines.map((line) => `${prefix}${line}\n`).join(''));
+    separator = prefix === '' ? '\n' : '';
+  };
+  const found = await followTask((more) => client.call('task.get', { service, id, ...more }), print);
+  if (found.run.result !== 'succeeded') process.exitCode = errorStatus.step_failed.exit;
+  if (!context.json) context.print(separator + runText({ ...found, output: '' }, context.paint));
+  return found;
 }
 
 async function show(
@@ -129,20 +140,26 @@ async function show(
   id: string,
   { follow }: { readonly follow?: boolean },
 ): Promise<void> {
-  const found = await (follow
-    ? ended(context, service, id)
-    : context.withClient((client) => client.call('task.get', { service, id })));
-  context.show(found, () => runText(found, context.paint));
+  const found = await context.withClient((client) =>
+    follow ? followRun(context, client, { service, id }) : client.call('task.get', { service, id }),
+  );
+  context.show(found, () => (follow ? '' : runText(found, context.paint)));
 }
 
 async function run(
   context: CommandContext,
   service: string,
   task: string,
+  args: readonly string[],
   { node, wait }: { readonly node?: string; readonly wait: boolean },
 ): Promise<void> {
   const begun = await context.withClient((client) =>
-    client.call('task.run', { service, task, ...(node && { node }) }),
+    client.call('task.run', {
+      service,
+      task,
+      ...(node && { node }),
+      ...(args.length > 0 && { arguments: args }),
+    }),
   );
   if (!wait) return context.show(begun.runs, (all) => runsText(all, context.paint));
   context.progress(
@@ -152,9 +169,11 @@ async function run(
         5,
       )}. It continues if you press Ctrl-C.\n`,
   );
-  const all: OperationOutput<'task.get'>[] = [];
-  for (const { id } of begun.runs) all.push(await ended(context, service, id));
-  context.show(all, () => all.map((one) => runText(one, context.paint)).join('\n'));
+  const prefix = (one: TaskRunView) => (begun.runs.length > 1 ? `${one.node}: ` : '');
+  const all = await context.withClient((client) =>
+    Promise.all(begun.runs.map((one) => followRun(context, client, one, prefix(one)))),
+  );
+  context.show(all, () => '');
 }
 
 async function resolve(

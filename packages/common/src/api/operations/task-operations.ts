@@ -1,4 +1,5 @@
-import type { TaskRunView, TaskView } from '../views/task-views.js';
+import type { Integer } from '../../base/numbers.js';
+import type { TaskOutputPart, TaskRunView, TaskView } from '../views/task-views.js';
 import type { ListLimit, Name } from './inputs.js';
 
 /** The tasks of services, and their runs. */
@@ -19,8 +20,21 @@ export interface TaskOperations {
     };
     output: { runs: readonly TaskRunView[] };
   };
-  /** `output` is the end of what the run printed, once it has ended. */
-  'task.get': { input: { service: Name; id: Name }; output: { run: TaskRunView; output: string } };
+  /** `output` is the end of what the run has printed. With `offset`, it is empty until the run has ended. */
+  'task.get': {
+    input: {
+      service: Name;
+      id: Name;
+      /** To follow the output: 0, then the last `part.next`. @minimum 0 */
+      offset?: Integer;
+    };
+    output: {
+      run: TaskRunView;
+      output: string;
+      /** The lines after `offset`. Absent: the node is offline or too old, or doesn't have them. */
+      part?: TaskOutputPart;
+    };
+  };
   /** Responds when the runs have started. Follow them with `task.get`. */
   'task.run': {
     input: {
@@ -28,6 +42,8 @@ export interface TaskOperations {
       task: Name;
       /** Default: one node or each, as the task says. */
       node?: Name;
+      /** Added to the command of a task with `arguments: true`; up to 8 KiB in all. @maxItems 100 */
+      arguments?: readonly string[];
     };
     output: { runs: readonly TaskRunView[] };
   };

@@ -18,6 +18,15 @@ export interface TaskRunView {
   readonly detail: string;
   /** The task is for one node, but another one ran it in the same minute. Absent: no. */
   readonly doubled?: boolean;
+  /** What an operator added to the command. Absent: nothing. */
+  readonly arguments?: readonly string[];
+}
+
+/** Whole lines of a run's output. */
+export interface TaskOutputPart {
+  readonly text: string;
+  /** The offset from which to continue. */
+  readonly next: Integer;
 }
 
 /** A task of a service. */
@@ -32,4 +41,6 @@ export interface TaskView {
   /** Null without a schedule. */
   readonly nextAt: Timestamp | null;
   readonly lastRun: TaskRunView | null;
+  /** A run can be given arguments. Absent: no. */
+  readonly takesArguments?: boolean;
 }

@@ -68,7 +68,7 @@ export interface ProxyTarget {
 
 /** A task of a service, with its defaults. */
 export interface ManifestTask
-  extends Pick<TaskSpec, 'command' | 'schedule'>,
+  extends Pick<TaskSpec, 'command' | 'arguments' | 'schedule'>,
     Required<Pick<TaskSpec, 'timeZone' | 'nodes' | 'oldVersionWorks'>> {
   readonly name: string;
   readonly timeoutMs: number;

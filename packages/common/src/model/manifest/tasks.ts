@@ -26,6 +26,7 @@ export function compileTasks(
     const { command, schedule, timeZone = 'UTC', nodes = 'one', oldVersionWorks = false } = task;
     return {
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
+      ...(task.arguments && { arguments: true }),
       ...(schedule !== undefined && { schedule }),
       ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
     };

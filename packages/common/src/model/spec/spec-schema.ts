@@ -65,6 +65,7 @@ const task: JsonSchema = {
       expected: 'a list of the program and its arguments, such as [./shop, migrate]',
       items: { type: 'string', pattern: '^[^\\x00]*$', expected: 'a text; put numbers in quotes' },
     },
+    arguments: { type: 'boolean' },
     beforeRollout: { type: 'boolean' },
     oldVersionWorks: { type: 'boolean' },
     schedule: { type: 'string', maxLength: 500 },

@@ -29,6 +29,8 @@ export interface PlacementPolicy {
 /** A command that runs with a service's program, user, environment and files. Any task can be run by hand. */
 export interface TaskSpec {
   readonly command: readonly string[];
+  /** Operators can add arguments to the command when they run it. Default: false. */
+  readonly arguments?: boolean;
   /** Run it once in the cluster for each version of the service, before a node restarts with it. Default: false. */
   readonly beforeRollout?: boolean;
   /** The version before still works after it, so a failed rollout can be undone. Default: false. */

@@ -1,5 +1,5 @@
 import type { TaskRunView } from '@shoal/common';
-import { taskRunDetail, taskRunDuration } from '@shoal/common/words';
+import { taskRunDetail, taskRunDuration, taskRunTitle } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../../data/api/operations.js';
 import { absoluteTime } from '../../data/lib/time.js';
@@ -44,12 +44,12 @@ export function TaskRunDialog({ service, id, onClose }: RunProps): JSX.Element {
             <RunBadge run={data.run} /> {taskRunDetail(data.run)}
           </p>
           <p>
-            {data.run.task}
+            {taskRunTitle(data.run)}
             {data.run.node && ` on ${data.run.node}`}, {absoluteTime(data.run.startedAt)}
             {data.run.durationMs !== null && `, took ${taskRunDuration(data.run)}`}
           </p>
           {data.output !== '' && <pre class="output">{data.output}</pre>}
-          {data.run.result === 'running' && <p class="hint">Its output appears when it has ended.</p>}
+          {data.run.result === 'running' && data.output === '' && <p class="hint">No output yet.</p>}
         </>
       )}
       {mayResolve && <p>Check the data, then set the result.</p>}

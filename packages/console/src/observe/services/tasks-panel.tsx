@@ -1,5 +1,5 @@
 import type { TaskRunView, TaskView } from '@shoal/common';
-import { taskRunDetail, taskRunDuration, taskWhenWords } from '@shoal/common/words';
+import { taskRunDetail, taskRunDuration, taskRunTitle, taskWhenWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -8,6 +8,7 @@ import { usePoll } from '../../data/lib/use-poll.js';
 import { may } from '../../data/state/roles.js';
 import { useRights } from '../../data/state/session.js';
 import { FormDialog } from '../../ui/form-dialog.js';
+import { LinesField } from '../../ui/lines-field.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { type Column, Table } from '../../ui/table.js';
 import { RunBadge, TaskRunDialog } from './task-run-dialog.js';
@@ -17,6 +18,7 @@ const everyMs = 3000;
 /** The tasks of a service and their last runs; nothing if it has neither. */
 export function TasksPanel({ service }: { readonly service: string }): JSX.Element | null {
   const [starting, setStarting] = useState<TaskView>();
+  const [argumentLines, setArgumentLines] = useState('');
   const [shown, setShown] = useState<string>();
   const [limit, setLimit] = useState(8);
   const mayRun = may(useRights().role, 'operator');
@@ -36,13 +38,21 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
   const runButton: Column<TaskView> = {
     heading: 'Actions',
     cell: (task) => (
-      <button type="button" class="button" aria-label={`Run ${task.name}`} onClick={() => setStarting(task)}>
+      <button
+        type="button"
+        class="button"
+        aria-label={`Run ${task.name}`}
+        onClick={() => {
+          setArgumentLines('');
+          setStarting(task);
+        }}
+      >
         Run…
       </button>
     ),
   };
   const runColumns: Column<TaskRunView>[] = [
-    { heading: 'Task', kind: 'name', cell: ({ task }) => task },
+    { heading: 'Task', kind: 'name', cell: (run) => taskRunTitle(run, 24) },
     { heading: 'Started', cell: ({ startedAt }) => absoluteTime(startedAt) },
     { heading: 'Node', cell: ({ node }) => node || '–' },
     { heading: 'By', cell: ({ trigger }) => trigger },
@@ -66,7 +76,8 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
     },
   ];
   const start = async (task: string) => {
-    const { runs } = await call('task.run', { service, task });
+    const args = argumentLines.split('\n').filter((line) => line !== '');
+    const { runs } = await call('task.run', { service, task, ...(args.length > 0 && { arguments: args }) });
     setStarting(undefined);
     if (runs.length === 1) setShown(runs[0]?.id);
   };
@@ -113,6 +124,15 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
           <p>
             It starts now, on {starting.nodes} node of {service}.
           </p>
+          {starting.takesArguments && (
+            <LinesField
+              label="Arguments"
+              hint="One on each line, without quotes. Others can see them, so enter no secrets."
+              rows={4}
+              value={argumentLines}
+              onInput={setArgumentLines}
+            />
+          )}
         </FormDialog>
       )}
       {shown !== undefined && (

@@ -11,6 +11,7 @@ const needed = [
   'runsContainers',
   'takesLongSecrets',
   'runsApplications',
+  'streamsTasks',
   'runsLocalProxies',
 ] as const;
 
@@ -40,6 +41,8 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('blueprint or parameters', name));
     if (!session.can('runsLocalProxies') && service.addresses?.some(({ proxy }) => proxy))
       return new ShoalError('application-agent-too-old', text('local proxy', name));
+    if (!session.can('streamsTasks') && service.tasks?.some((task) => task.arguments))
+      return new ShoalError('application-agent-too-old', text('task with arguments', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));

@@ -150,7 +150,8 @@ export class Questions {
 
   /** Runs an action of a service, and returns how it ended. */
   action(request: ActionRequest, timeoutMs: number): Promise<ActionResult__Output> {
-    this.#checkRunsApplications();
+    this.#require('runsApplications');
+    if (request.taskArguments?.length || request.taskOutput) this.#require('streamsTasks');
     return this.#pending.request('actionResult', timeoutMs, (id) => ({ action: { ...request, id } }));
   }
 
@@ -159,7 +160,7 @@ export class Questions {
    * @throws ShoalError `failed_precondition`
    */
   async serviceFiles(service: string): Promise<readonly ServiceFileView[]> {
-    this.#checkRunsApplications();
+    this.#require('runsApplications');
     const { filesJson, error } = await this.#pending.request('serviceFilesResult', filesTimeoutMs, (id) => ({
       serviceFiles: { id, service },
     }));
@@ -181,7 +182,7 @@ export class Questions {
   }
 
   async #leftovers(service: string, purge: string[], timeoutMs: number): Promise<string> {
-    this.#checkRunsApplications();
+    this.#require('runsApplications');
     const { leftoversJson, error } = await this.#pending.request('leftoversResult', timeoutMs, (id) => ({
       leftovers: { id, service, purge },
     }));
@@ -189,8 +190,8 @@ export class Questions {
     throw new ShoalError('service-request-failed', `Can't purge ${service} on ${this.#node}: ${error}`);
   }
 
-  #checkRunsApplications(): void {
-    if (this.#abilities.has('runsApplications')) return;
+  #require(ability: Ability): void {
+    if (this.#abilities.has(ability)) return;
     throw new ShoalError('application-agent-too-old', `The agent on ${this.#node} is too old for this`, {
       hint: 'Upgrade it first: shoal upgrade',
     });

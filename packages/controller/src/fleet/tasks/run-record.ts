@@ -12,7 +12,7 @@ export interface RunRecord extends Omit<TaskRunView, 'doubled'> {
 
 /** The record of a run that begins `at`. Its node has certainly ended it a minute after its timeout. */
 export function begunRun(
-  run: Pick<RunRecord, 'id' | 'service' | 'task' | 'node' | 'trigger' | 'version'>,
+  run: Pick<RunRecord, 'id' | 'service' | 'task' | 'node' | 'trigger' | 'version' | 'arguments'>,
   timeoutMs: number,
   at: number,
 ): RunRecord {

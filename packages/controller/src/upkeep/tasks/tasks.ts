@@ -9,6 +9,7 @@ import {
   runsOn,
   ShoalError,
   scopeListHas,
+  type TaskOutputPart,
   type TaskRunView,
   type TaskView,
   utcTime,
@@ -38,6 +39,8 @@ export interface TasksComponents {
 /** The longest time between two runs: from one 29 February to the next. */
 const longestPauseMs = 8 * 366 * 24 * 3_600_000;
 const startTimeoutMs = 20_000;
+const outputTimeoutMs = 5000;
+const mostArgumentBytes = 8192;
 
 /** Shows tasks and their runs, and runs them for operators. `reach`: the caller's scope. */
 export class Tasks {
@@ -63,6 +66,7 @@ export class Tasks {
         nodes,
         nextAt,
         lastRun,
+        ...(task.arguments && { takesArguments: true }),
       };
     });
   }
@@ -89,21 +93,38 @@ export class Tasks {
 
   /** @throws ShoalError `not_found` */
   async get(input: OperationInput<'task.get'>, reach?: Reach): Promise<OperationOutput<'task.get'>> {
-    return {
-      run: this.#view(this.#record(input, reach)),
-      output: await this.#parts.taskRuns.output(input.id),
-    };
+    const { id, offset } = input;
+    const run = this.#view(this.#record(input, reach));
+    const output = await this.#parts.taskRuns.output(id);
+    if (offset === undefined && run.result !== 'running') return { run, output };
+    const part = await this.#liveOutput(run, offset).catch(() => undefined);
+    return offset === undefined
+      ? { run, output: part?.text ?? output }
+      : { run, output, ...(part && { part }) };
   }
 
-  /** @throws ShoalError `not_found`, `conflict`, `failed_precondition` */
+  /** The node is only asked while somebody looks, and nothing is stored. */
+  async #liveOutput(
+    { id, node, service, task }: TaskRunView,
+    offset?: number,
+  ): Promise<TaskOutputPart | undefined> {
+    const taskOutput = { run: id, ...(offset !== undefined && { offset }) };
+    const { output: text, nextOffset: next } = await this.#parts.nodes
+      .ask(node)
+      .action({ service, action: task, taskOutput }, outputTimeoutMs);
+    return next === undefined ? undefined : { text, next };
+  }
+
+  /** @throws ShoalError `invalid_input`, `not_found`, `conflict`, `failed_precondition` */
   async run(
-    { service, task: name, node }: OperationInput<'task.run'>,
+    { service, task: name, node, arguments: args = [] }: OperationInput<'task.run'>,
     reach?: Reach,
   ): Promise<TaskRunView[]> {
     const { taskRuns, rollouts, now } = this.#parts;
     const { tasks, content } = await this.#find(service, reach);
     const placed = this.#placed(service, content, reach);
     const task = named(tasks, service, name);
+    checkArguments(task, args);
     if (node !== undefined && !placed.some((one) => one.name === node))
       throw new ShoalError('node-service-unknown', `Node "${node}" doesn't run the service "${service}"`);
     const isOnEach = task.nodes === 'each';
@@ -130,7 +151,18 @@ export class Tasks {
         );
       const runs = chosen.map((on) => {
         const id = randomBytes(6).toString('hex');
-        return begunRun({ id, service, task: name, node: on, trigger: 'manual' }, task.timeoutMs, at);
+        return begunRun(
+          {
+            id,
+            service,
+            task: name,
+            node: on,
+            trigger: 'manual',
+            ...(args.length > 0 && { arguments: args }),
+          },
+          task.timeoutMs,
+          at,
+        );
       });
       for (const run of runs) await taskRuns.put(run);
       return runs;
@@ -145,7 +177,15 @@ export class Tasks {
     try {
       const asked = nodes
         .ask(run.node)
-        .action({ service: run.service, action: run.task, taskRun: run.id }, startTimeoutMs);
+        .action(
+          {
+            service: run.service,
+            action: run.task,
+            taskRun: run.id,
+            taskArguments: [...(run.arguments ?? [])],
+          },
+          startTimeoutMs,
+        );
       refusal = (await asked.catch(() => undefined))?.error ?? '';
     } catch (thrown) {
       refusal = messageOf(thrown);
@@ -243,6 +283,20 @@ export class Tasks {
       .filter((run) => isVisible(run, reach))
       .map((run) => ({ ...this.#view(run), ...(doubled.has(run.id) && { doubled: true }) }));
   }
+}
+
+function checkArguments(task: ServiceTask, args: readonly string[]): void {
+  const refused = (text: string, hint: string) =>
+    new ShoalError('task-arguments-invalid', `Task ${task.name} of ${task.service} ${text}`, { hint });
+  const bytes = Buffer.from(args.join(''));
+  if (args.length > 0 && !task.arguments)
+    throw refused('takes no arguments', 'To allow them, give the task "arguments: true" in the spec.');
+  if (bytes.length > mostArgumentBytes)
+    throw refused(
+      `takes up to ${mostArgumentBytes} bytes of arguments, found ${bytes.length}`,
+      'Put long texts into the parameter "files".',
+    );
+  if (bytes.includes(0)) throw refused("can't take an argument with a NUL character", 'Remove it.');
 }
 
 function isVisible({ node, service }: RunRecord, reach: Reach | undefined): boolean {

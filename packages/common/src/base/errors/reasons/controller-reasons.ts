@@ -417,6 +417,8 @@ export const controllerReasons = {
   'task-unknown': 'not_found',
   /** `shoal task runs SERVICE` lists those that are kept */
   'task-run-unknown': 'not_found',
+  /** the task needs `arguments: true`, and takes up to 8 KiB of text */
+  'task-arguments-invalid': 'invalid_input',
   /** wait for the run, or for the rollout */
   'task-in-progress': 'conflict',
   /** only a run that has ended with an unknown result can be resolved */

@@ -2003,6 +2003,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'Null without a schedule.',
       },
       lastRun: { anyOf: [{ $ref: '#/components/schemas/TaskRun' }, { type: 'null' }] },
+      takesArguments: { type: 'boolean', description: 'A run can be given arguments. Absent: no.' },
     },
     required: ['service', 'name', 'beforeRollout', 'schedule', 'timeZone', 'nodes', 'nextAt', 'lastRun'],
     additionalProperties: false,
@@ -2037,8 +2038,23 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: 'The task is for one node, but another one ran it in the same minute. Absent: no.',
       },
+      arguments: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'What an operator added to the command. Absent: nothing.',
+      },
     },
     required: ['id', 'service', 'task', 'node', 'trigger', 'result', 'startedAt', 'durationMs', 'detail'],
+    additionalProperties: false,
+  },
+  TaskOutputPart: {
+    description: "Whole lines of a run's output.",
+    type: 'object',
+    properties: {
+      text: { type: 'string' },
+      next: { type: 'integer', description: 'The offset from which to continue.' },
+    },
+    required: ['text', 'next'],
     additionalProperties: false,
   },
   HostRequirements: {
@@ -6076,19 +6092,33 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
   },
   'task.get': {
-    description: '`output` is the end of what the run printed, once it has ended.',
+    description:
+      '`output` is the end of what the run has printed. With `offset`, it is empty until the run has ended.',
     input: {
       type: 'object',
       properties: {
         service: { type: 'string', minLength: 1, maxLength: 200 },
         id: { type: 'string', minLength: 1, maxLength: 200 },
+        offset: {
+          type: 'integer',
+          description: 'To follow the output: 0, then the last `part.next`.',
+          minimum: 0,
+        },
       },
       required: ['service', 'id'],
       additionalProperties: false,
     },
     output: {
       type: 'object',
-      properties: { run: { $ref: '#/components/schemas/TaskRun' }, output: { type: 'string' } },
+      properties: {
+        run: { $ref: '#/components/schemas/TaskRun' },
+        output: { type: 'string' },
+        part: {
+          $ref: '#/components/schemas/TaskOutputPart',
+          description:
+            "The lines after `offset`. Absent: the node is offline or too old, or doesn't have them.",
+        },
+      },
       required: ['run', 'output'],
       additionalProperties: false,
     },
@@ -6105,6 +6135,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           minLength: 1,
           maxLength: 200,
           description: 'Default: one node or each, as the task says.',
+        },
+        arguments: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'Added to the command of a task with `arguments: true`; up to 8 KiB in all.',
+          maxItems: 100,
         },
       },
       required: ['service', 'task'],

@@ -14,6 +14,11 @@ export interface ActionResult {
    * It didn't start, because another action of the service is running.
    */
   'isBusy'?: (boolean);
+  /**
+   * For `task_output`: where to continue. Absent: the node doesn't have the output.
+   */
+  'nextOffset'?: (number | string | Long);
+  '_nextOffset'?: "nextOffset";
 }
 
 export interface ActionResult__Output {
@@ -28,4 +33,9 @@ export interface ActionResult__Output {
    * It didn't start, because another action of the service is running.
    */
   'isBusy': (boolean);
+  /**
+   * For `task_output`: where to continue. Absent: the node doesn't have the output.
+   */
+  'nextOffset'?: (number);
+  '_nextOffset'?: "nextOffset";
 }

@@ -90,6 +90,10 @@ export interface Hello {
    * The agent understands `ControllerMessage.pool`.
    */
   'reportsPools'?: (boolean);
+  /**
+   * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
+   */
+  'streamsTasks'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -100,6 +104,7 @@ export interface Hello {
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
+  '_streamsTasks'?: "streamsTasks";
   '_runsLocalProxies'?: "runsLocalProxies";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
@@ -194,6 +199,10 @@ export interface Hello__Output {
    * The agent understands `ControllerMessage.pool`.
    */
   'reportsPools'?: (boolean);
+  /**
+   * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
+   */
+  'streamsTasks'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -204,6 +213,7 @@ export interface Hello__Output {
   '_runsContainers'?: "runsContainers";
   '_takesLongSecrets'?: "takesLongSecrets";
   '_runsApplications'?: "runsApplications";
+  '_streamsTasks'?: "streamsTasks";
   '_runsLocalProxies'?: "runsLocalProxies";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
