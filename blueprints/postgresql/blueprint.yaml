@@ -36,16 +36,28 @@ parameters:
     additionalProperties:
       type: object
       properties:
-        password: { type: string, minLength: 1, description: Password of the user with the database's name }
+        password:
+          type: string
+          minLength: 1
+          secret: true
+          description: Password of the user with the database's name
         secondPassword:
           type: string
           minLength: 1
+          secret: true
           description: Password of the user NAME-2, who acts as the first user. Alternate between them to rotate passwords
+        extensions:
+          type: array
+          maxItems: 50
+          items:
+            type: string
+            pattern: "^[a-z][a-z0-9_-]{0,62}$"
+            expected: an extension's name, such as pg_trgm
+          description: Extensions to create in it, with those that they need. Removing one here doesn't drop it
       required: [password]
       additionalProperties: false
-    secret: true
     default: {}
-    description: Databases by name. Each belongs to a user of the same name. Removing one here keeps its data
+    description: Databases by name. Each belongs to a user of the same name. Removing one disables that user's login, and keeps its data
   clients:
     type: array
     items:
@@ -214,7 +226,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program revocation.py ledger.py provision.py fence.py
+  #program revocation.py ledger.py provision.py extensions.py logins.py fence.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -504,6 +516,11 @@ actions:
   - name: backups
     description: List the backups
     command: ["{{ command }}", backups]
+  - name: disable-login
+    description: Disable the login of a removed database's users
+    command: ["{{ command }}", disable-login]
+    parameters: [{ name: database, description: The removed database, required: true }]
+    node: primary
   - name: rebuild
     description: Replace a replica's data with a new copy
     command: ["{{ command }}", rebuild]

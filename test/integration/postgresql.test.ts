@@ -57,6 +57,21 @@ t.test("a repository's keys as plain text are warned about", async (t) => {
   );
 });
 
+t.test("a database's passwords are secrets, and its extensions aren't", async (t) => {
+  const spec = await checked(
+    '[a]',
+    'databases: { shop: { password: x, secondPassword: y, extensions: [uuid-ossp] } }',
+  );
+  t.same(
+    (await secretWarnings(spec, blueprints)).map((text) => text.split(' ')[0]),
+    ['password', 'secondPassword'].map((key) => `services.db.params.databases.shop.${key}`),
+  );
+  await t.rejects(
+    checked('[a]', 'databases: { shop: { password: x, extensions: ["a; b"] } }'),
+    /such as pg_trgm/,
+  );
+});
+
 t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
   const { status, stderr } = python([join(root, 'test/integration/postgresql-judge.py')], 'postgresql');
   t.equal(status, 0, stderr);

@@ -46,10 +46,11 @@ def login(address: str) -> dict[str, Any]:
 class Server:
     """One server. The connection is kept until it fails. Not for several threads."""
 
-    def __init__(self, name: str = host.NAME, address: str | None = None, patience: float = TIMEOUT_SECONDS) -> None:
+    def __init__(self, name: str = host.NAME, address: str | None = None, patience: float = TIMEOUT_SECONDS, database: str = "postgres") -> None:
         self.name = name
         self.address = address
         self._patience = patience
+        self._database = database
         self._connection: Connection | None = None
 
     def query(self, statement: Any, *values: Any) -> list[tuple[Any, ...]]:
@@ -110,7 +111,7 @@ class Server:
             # Its writes must not wait for a replica that stands still.
             options = "-c synchronous_commit=local -c default_transaction_read_only=off"
             self._connection = psycopg2.connect(
-                dbname="postgres", application_name="shoal", options=options, connection_factory=Connection, **where
+                dbname=self._database, application_name="shoal", options=options, connection_factory=Connection, **where
             )
             self._connection.autocommit = True
             self._connection.patience = self._patience

@@ -16,6 +16,8 @@ class Ledger:
     nodes: dict[str, str] = field(default_factory=dict)
     # What the server has; empty during a change.
     applied: str = ""
+    # Databases that existed before the ledger, and that no version has listed since.
+    unlisted: list[str] = field(default_factory=list)
 
     def in_force(self) -> str | None:
         """The newest version that a node still has."""

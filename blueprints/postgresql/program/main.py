@@ -6,6 +6,7 @@ from argparse import ArgumentParser
 
 import commands
 import host
+import logins
 import membership
 import provision
 import reverts
@@ -62,6 +63,8 @@ def parser() -> ArgumentParser:
     backup = command("backup", "Make a backup now", lambda given: commands.back_up(given.full))
     backup.add_argument("--full", action="store_true", help="copy everything, not only the changes")
     listing = command("backups", "List the backups", lambda given: commands.list_backups(given.json))
+    disable = command("disable-login", "Disable the login of a removed database's users", lambda given: logins.disable(given.database))
+    disable.add_argument("database", help="the removed database")
     rebuild = command("rebuild", "Replace this replica's data with a new copy", lambda _: commands.rebuild())
     rebuild.add_argument("--yes", action="store_true", required=True, help="confirm that this node's data is deleted")
     for one in (status, listing):

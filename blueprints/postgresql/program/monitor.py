@@ -7,6 +7,7 @@ from threading import Thread
 
 import backups
 import host
+import logins
 import membership
 import postmaster
 import provision
@@ -236,6 +237,7 @@ class Monitor:
                 certain += [
                     is_read_only and "the database is read-only, because default_transaction_read_only is on",
                     own.is_primary and read_only_names and f"default_transaction_read_only is on for the database {read_only_names}",
+                    own.is_primary and logins.warning(self._inspector),
                 ]
                 passing += [
                     own.is_primary and is_alone and "no replica confirms writes, so there is no failover",

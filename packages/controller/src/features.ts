@@ -1,4 +1,5 @@
 import { counts } from './changes/counts/feature.js';
+import { databases } from './changes/databases/feature.js';
 import { git } from './changes/git/feature.js';
 import { images } from './changes/images/feature.js';
 import { routes } from './changes/routes/feature.js';
@@ -60,6 +61,7 @@ export const features = new FeatureList<Given>()
   .add(systemUpdates)
   .add(serviceControl)
   .add(tasks)
+  .add(databases)
   .add(backups)
   .add(controllerChanges)
   .add(packages)

@@ -39,6 +39,7 @@ import type { Vault } from '../records/vault/vault.js';
 import { openAttachments, previewAttachments } from './attachments.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
+import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import { unknownDigest } from './images/image-pins.js';
 import type { Losses } from './losses.js';
 import { knownRefusal, planNode } from './plan-node.js';
@@ -191,6 +192,7 @@ export class SpecPlanner {
         ...pins.warnings,
         ...places.warnings,
         ...forSecrets.warnings,
+        ...removedDatabaseWarnings(running, content),
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...unguardedWays(balancersOf(content, nodes.places())).map(({ text }) => text),

@@ -88,6 +88,7 @@ export const keys = {
   maintenanceRuns: 'maintenance/',
   maintenanceRun: (id: number): string => `maintenance/${numberKey(id)}`,
   maintenanceNodes: (id: number): string => `maintenance-nodes/${numberKey(id)}/`,
+  databases: 'databases',
   taskRuns: 'task-runs/',
   taskRun: (id: string): string => `task-runs/${id}`,
   taskOutput: (id: string): string => `task-output/${id}`,

@@ -1,0 +1,27 @@
+import { type Actor, byController } from '../../base/callers/actor.js';
+import { feature } from '../../records/feature/feature.js';
+import { DatabaseLogins, type DatabaseLoginsDeps } from './database-logins.js';
+import { disableAction } from './removed-databases.js';
+
+interface Deps extends Omit<DatabaseLoginsDeps, 'disable'> {
+  readonly operations: () => {
+    call(name: string, input: object, actor: Actor, signal: AbortSignal): Promise<unknown>;
+  };
+}
+
+export const databases = feature({
+  name: 'databases',
+  open(deps: Deps) {
+    const logins = new DatabaseLogins({
+      ...deps,
+      // As an operation, it gets an audit record.
+      async disable({ service, name }) {
+        const input = { name: service, action: disableAction, parameters: { database: name } };
+        await deps
+          .operations()
+          .call('service.run', input, { ...byController, role: 'operator' }, new AbortController().signal);
+      },
+    });
+    return { parts: {}, serving: logins, notices: () => logins.notices() };
+  },
+});
