@@ -333,7 +333,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
-    [lab('together/together-guards.')],
+    [lab('together/together-guards. deploy/deploy-surge.')],
   ),
   subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),

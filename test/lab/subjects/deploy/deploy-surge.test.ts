@@ -90,7 +90,7 @@ t.test('a broken release gets no request, and the old process is never touched',
   underTraffic(t, ['v2 8080'], async () => {
     const pid = await web.mainPid('shoal-app-shop');
     t.match(await release('v3', 500), /^7: .*GET \/.*500/);
-    t.match(await release('v4', 200, '8080'), /^7: .*must listen on port 8081.*in use/);
+    t.match(await release('v4', 200, '8080'), /^7: .*must listen on port 8081.*last output: cannot listen/);
     t.equal(await web.mainPid('shoal-app-shop'), pid);
   }),
 );

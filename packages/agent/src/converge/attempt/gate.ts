@@ -149,7 +149,10 @@ const longestQuote = 300;
 /** The last line that looks like an error, or else the last line, to end a sentence with. */
 function lastWords(lines: readonly string[]): string {
   const said = lines.map((line) => line.trim()).filter((line) => line !== '' && line.length <= longestQuote);
-  const line = said.findLast((text) => /error|fatal|emerg|fail|cannot|can't|refused|in use/i.test(text));
-  const quoted = line ?? said.at(-1);
+  const errors = said.filter((text) => /error|fatal|emerg|fail|cannot|can't|refused|in use/i.test(text));
+  // systemd adds these after any exit, and they don't name its cause.
+  const isSummary = (text: string): boolean =>
+    /\.service: (Failed with result 'exit-code'|Main process exited)/.test(text);
+  const quoted = errors.findLast((text) => !isSummary(text)) ?? errors.at(-1) ?? said.at(-1);
   return quoted === undefined ? '' : `; last output: ${quoted}`;
 }
