@@ -95,8 +95,12 @@ export interface RenderedSelinux extends RenderedBase {
 
 export interface RenderedDownload extends RenderedBase, Owner {
   readonly type: 'download';
-  /** http or https. */
+  /** http or https; empty with `upload`. */
   readonly url: string;
+  /** They can be secret. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The reference to a file on the controller. */
+  readonly upload?: string;
   /** In hex, lower case. */
   readonly sha256: string;
   readonly path: string;
