@@ -1,8 +1,8 @@
 import type { BigIntStats } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { markerOf } from '../files/safe-path.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
-import { markerOf } from '../steps/archive.js';
 import { rpmDatabase } from '../steps/dnf.js';
 
 /** A path that the result of a step's check depends on. */

@@ -19,6 +19,11 @@ const kernelTrees = ['/proc', '/sys', '/dev'];
 /** The kernel's own limit. */
 const mostLinks = 40;
 
+/** Path of the note that an archive step leaves in its directory. */
+export function markerOf(directory: string): string {
+  return join(directory, '.shoal-archive');
+}
+
 /**
  * Throws a StepError if a step would touch the kernel's trees or the agent's data, or would follow a symbolic
  * link that belongs to neither root nor the agent's user.
@@ -60,15 +65,16 @@ async function refuseUnsafe(path: string, { dataDir, own, shared = own }: PathGu
 
 /**
  * Resolves the links in a path one by one, as far as it exists. Throws a StepError with `path` for a link
- * whose owner could redirect the agent.
+ * whose owner could redirect the agent, or that leads out of an unpacked archive.
  */
 export async function resolveDirectory(directory: string, path: string): Promise<string> {
   const own = process.getuid?.();
   const rest = parts(directory);
   let at = '/';
+  const archives = new Set<string>();
   for (let links = 0; ; ) {
     const part = rest.shift();
-    if (part === undefined) return at;
+    if (part === undefined) break;
     const next = part === '..' ? dirname(at) : join(at, part);
     const stat = await statOf(next);
     if (!stat?.isSymbolicLink()) {
@@ -81,10 +87,15 @@ export async function resolveDirectory(directory: string, path: string): Promise
       );
     }
     if (++links > mostLinks) throw new StepError(`unsafe path: ${path} goes through too many links`);
+    for (let above = at; above !== '/'; above = dirname(above))
+      if ((await statOf(markerOf(above))) !== undefined) archives.add(above);
     const target = await readlink(next);
     rest.unshift(...parts(target));
     if (target.startsWith('/')) at = '/';
   }
+  const left = [...archives].find((archive) => !isWithin(at, archive));
+  if (left === undefined) return at;
+  throw new StepError(`unsafe path: ${path} goes through a link that leads out of the archive in ${left}`);
 }
 
 /** Whether a path is a directory or below it. */

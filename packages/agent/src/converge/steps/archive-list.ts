@@ -1,6 +1,7 @@
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedArchive } from '../model/rendered.js';
+import { ArchiveLinks } from './archive-links.js';
 
 /** What an archive's listing contains. */
 export interface ArchiveContents {
@@ -15,17 +16,20 @@ interface ArchiveEntry {
   readonly kind: string;
   readonly bytes: number;
   readonly name: string;
+  /** What a hard link is another name for. */
+  readonly original?: string | undefined;
 }
 
 const listTimeoutMs = 10 * 60_000;
 
 /**
  * Reads the list of an archive's contents without unpacking it. Throws a StepError if it is too large, has
- * paths outside of the directory, or contains anything but files, directories and links.
+ * paths outside of the directory or below a link, or contains anything but files, directories and links.
  */
 export async function listArchive(step: RenderedArchive, ask: RunCommand): Promise<ArchiveContents> {
   const { source, format, maxBytes, maxEntries } = step;
   const refused = new AbortController();
+  const links = new ArchiveLinks(step.strip);
   const unread: string[] = [];
   let contents: ArchiveContents = { entries: 0, bytes: 0 };
   let problem: string | undefined;
@@ -40,10 +44,12 @@ export async function listArchive(step: RenderedArchive, ask: RunCommand): Promi
     if (contents.entries > maxEntries) problem = `it has more than ${maxEntries} entries (maxEntries)`;
     else if (contents.bytes > maxBytes) problem = `it unpacks to more than ${maxBytes} bytes (maxBytes)`;
     else problem = faultOf(entry);
+    links.add(entry.name, entry.kind === 'l', entry.original);
     if (problem !== undefined) refused.abort();
   };
   const command = listCommand(step);
   const result = await ask(command, { timeoutMs: listTimeoutMs, signal: refused.signal, onLine });
+  problem ??= links.fault();
   if (problem !== undefined) throw new StepError(`${source} was rejected: ${problem}`);
   needProgram(step, result.missing);
   const failure = failureOf(command[0] ?? '', result, listTimeoutMs);
@@ -71,10 +77,11 @@ function listCommand({ source, format }: RenderedArchive): readonly string[] {
 
 /** `-rw-r--r-- 0/0   3 2026-11-21 18:47:12 "a/b" -> "c"` */
 function parseTarLine(line: string): ArchiveEntry | undefined {
-  const match = /^(\S)\S{9}\S? +\d+\/\d+ +(\d+)(?:,\d+)? +\S+ +\S+ "((?:[^"\\]|\\.)*)"(?: .*)?$/.exec(line);
+  const match =
+    /^(\S)\S{9}\S? +\d+\/\d+ +(\d+)(?:,\d+)? +\S+ +\S+ "((?:[^"\\]|\\.)*)"(?:[^"]*"(.*)"| .*)?$/.exec(line);
   if (match === null) return undefined;
-  const [, kind = '', bytes, name = ''] = match;
-  return { kind, bytes: Number(bytes), name };
+  const [, kind = '', bytes, name = '', target] = match;
+  return { kind, bytes: Number(bytes), name, original: kind === 'h' ? target : undefined };
 }
 
 /** `-rw-r--r--  3.0 unx        3 tx stor 26-Nov-21 18:47 a/b` */
@@ -85,9 +92,11 @@ function parseZipLine(line: string): ArchiveEntry | undefined {
   return { kind, bytes: Number(bytes), name };
 }
 
-function faultOf({ kind, name }: ArchiveEntry): string | undefined {
+function faultOf({ kind, name, original = '' }: ArchiveEntry): string | undefined {
   if (!['-', 'd', 'l', 'h'].includes(kind)) return `${name} is not a file, directory or link`;
   if (name.startsWith('/')) return `${name} is an absolute path`;
+  if (original.startsWith('/') || original.split('/').includes('..'))
+    return `${name} is a hard link to a file outside`;
   return name.split(/[/\\]/).includes('..') ? `${name} is outside the directory` : undefined;
 }
 

@@ -16,6 +16,7 @@ import { type Test, t } from 'tap';
 import type { RenderedArchive } from '../model/rendered.js';
 import { archiveHandler } from './archive.js';
 import { testContext } from './context.test.support.js';
+import { checkStep } from './run-step.js';
 
 /** Directories for the archive's content, the archive and what it is unpacked to. */
 function scene(t: { testdir(): string }) {
@@ -106,6 +107,12 @@ t.test('an archive is unpacked as a whole, and another one takes its place', asy
   t.same(readdirSync(join(path, '..')), []);
 });
 
+t.test('files without a time get the present one', async (t) => {
+  const { content, context, path } = scene(t);
+  await archiveHandler.apply(stepOf(tar(content, 'one.tar', '--mtime=@0', '.'), path), context);
+  t.ok(statSync(join(path, 'web-1.0/bin/web')).mtimeMs > 1000);
+});
+
 t.test('a zip archive is unpacked', { skip: needs('zip') }, async (t) => {
   const { content, context, path } = scene(t);
   symlinkSync('bin/web', join(content, 'web-1.0', 'current'));
@@ -124,6 +131,47 @@ t.test('a directory that holds something else is not touched', async (t) => {
     message: /isn't empty and wasn't created by an archive step/,
   });
 });
+
+for (const format of ['tar', 'zip'])
+  t.test(
+    `links in a ${format} archive can point outside, and nothing changes there`,
+    { skip: format === 'zip' && needs('zip') },
+    async (t) => {
+      const { root, content, context, path } = scene(t);
+      const python = join(root, 'python');
+      writeFileSync(python, 'interpreter');
+      chmodSync(python, 0o777);
+      const links = {
+        python3: python,
+        python: 'python3',
+        up: '../..',
+        '.shoal-archive': python,
+        own: 'web-1.0',
+      };
+      for (const [name, target] of Object.entries(links)) symlinkSync(target, join(content, name));
+      const before = statSync(python).ctimeMs;
+      const step = stepOf(format === 'zip' ? zip(content, 'a.zip') : tar(content, 'a.tar', '.'), path);
+      const undo = await archiveHandler.prepareUndo(step, context);
+      await archiveHandler.apply(step, context);
+      t.equal(readFileSync(join(path, 'python'), 'utf8'), 'interpreter');
+
+      const later = (name: string) =>
+        checkStep({ type: 'directory', id: 'later', path: join(path, name), mode: 0o700 }, context);
+      await t.rejects(later('up/new'), { message: /goes through a link that leads out of the archive/ });
+      await t.rejects(later('up'), { message: /isn't a directory/ });
+      await t.resolves(later('own/new'));
+      await archiveHandler.undo(undo, context);
+      t.equal(statSync(python).ctimeMs, before);
+    },
+  );
+
+/** A tar archive of content in which `l` is a symbolic link to the program's directory, and twins are hard links. */
+function linked(content: string, ...options: string[]): string {
+  symlinkSync(join(content, 'web-1.0/bin'), join(content, 'l'));
+  linkSync(join(content, 'l'), join(content, 'l-twin'));
+  linkSync(join(content, 'web-1.0/bin/web'), join(content, 'twin'));
+  return tar(content, 'a.tar', ...options);
+}
 
 type Fault = readonly [RegExp, (content: string) => string, Partial<RenderedArchive>?];
 
@@ -148,12 +196,25 @@ t.test(
         /: \.\.\/content\/web-1\.0\/bin\/ is outside the directory$/,
         (content) => tar(content, 'a.tgz', '../content/web-1.0/bin'),
       ],
+      [/: l\/web is below the link l\. Pack either/, (content) => linked(content, 'l', './l//web')],
+      [/: l\/web is below the link l\./, (content) => linked(content, 'l/web', 'l')],
       [
-        /the link l points outside the directory$/,
-        (content) => {
-          symlinkSync('../../etc', join(content, 'l'));
-          return tar(content, 'a.tar', 'l');
-        },
+        /: l is both a link and a file or directory/,
+        (content) => linked(content, '--no-recursion', 'l', 'l/.'),
+      ],
+      [
+        /: l\/web is below the link l\./,
+        (content) => linked(content, '--transform=s,^l$,a/l,;s,^l/,b/l/,', 'l', 'l/web'),
+        { strip: 1 },
+      ],
+      [/: l-twin\/web is below the link l-twin\./, (content) => linked(content, 'l', 'l-twin', 'l-twin/web')],
+      [
+        /: l\/web is below the link l\./,
+        (content) => linked(content, '--transform=s,.*,l/web,RS', 'l', 'web-1.0', 'twin'),
+      ],
+      [
+        /: twin is a hard link to a file outside$/,
+        (content) => linked(content, '--transform=s,.*,../web,RS', 'web-1.0', 'twin'),
       ],
       [
         /: p is not a file, directory or link$/,
@@ -195,13 +256,11 @@ t.test(
 t.test('so is a zip archive', { skip: needs('zip') }, async (t) => {
   await expectRefused(t, [
     [
-      /the link web-1\.0\/l points outside the directory$/,
+      /: l\/web is below the link l\./,
       (content) => {
-        // Neither of the two leads out by its own text.
-        mkdirSync(join(content, 'web-1.0/p/q'), { recursive: true });
-        symlinkSync('../..', join(content, 'web-1.0/p/q/r'));
-        symlinkSync('p/q/r/../..', join(content, 'web-1.0/l'));
-        return zip(content, 'a.zip');
+        symlinkSync(join(content, 'web-1.0/bin'), join(content, 'l'));
+        execFileSync('zip', ['--quiet', '--symlinks', '../a.zip', 'l', 'l/web'], { cwd: content });
+        return join(content, '../a.zip');
       },
     ],
     [/it unpacks to more than 10 bytes \(maxBytes\)$/, (content) => zip(content, 'a.zip'), { maxBytes: 10 }],

@@ -8,6 +8,7 @@ import { checksumOf } from '../files/checksum.js';
 import { statOf } from '../files/disk.js';
 import { lookUp } from '../files/ownership.js';
 import { needDirectory } from '../files/replace.js';
+import { markerOf } from '../files/safe-path.js';
 import type { RenderedArchive } from '../model/rendered.js';
 import { type ArchiveContents, listArchive } from './archive-list.js';
 import { settleUnpacked } from './unpacked.js';
@@ -27,11 +28,6 @@ interface Marker {
   readonly source: string;
   readonly sha256: string;
   readonly strip: number;
-}
-
-/** Path of this note. */
-export function markerOf(directory: string): string {
-  return join(directory, '.shoal-archive');
 }
 
 const unpackTimeoutMs = 30 * 60_000;
@@ -82,6 +78,8 @@ export const archiveHandler: StepHandler<RenderedArchive, ArchiveUndo> = {
       await settleUnpacked(staged, step, await lookUp(step, context.ask));
       await needCreated(step, staged);
       const marker: Marker = { source: step.source, sha256, strip: step.strip };
+      // The archive may have a file or a link of this name.
+      await rm(markerOf(staged), { recursive: true, force: true });
       await writeFile(markerOf(staged), JSON.stringify(marker), { mode: 0o644, flag: 'wx' });
       await chmod(staged, 0o755);
       // After a power cut, the marker must not exist without the files.

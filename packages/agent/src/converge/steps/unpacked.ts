@@ -1,8 +1,7 @@
-import { chmod, chown, lstat, readdir } from 'node:fs/promises';
+import { chmod, chown, lstat, readdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StepError } from '../../host/step-error.js';
 import type { Ownership } from '../files/ownership.js';
-import { isWithin, resolveDirectory } from '../files/safe-path.js';
 
 /** Limits for the contents of an archive. */
 export interface UnpackedLimits {
@@ -12,23 +11,25 @@ export interface UnpackedLimits {
 
 /**
  * Checks what was unpacked, independent of the archive's listing, and sets its owner. Throws a StepError for
- * links to the outside, devices, and contents over the limits. Only the owner gets write access, and set-id
- * bits are removed.
+ * hard links to the outside, devices, and contents over the limits. Only the owner gets write access, and set-id
+ * bits are removed. Symbolic links can point anywhere, and are never followed.
  */
 export async function settleUnpacked(root: string, limits: UnpackedLimits, owner: Ownership): Promise<void> {
-  const top = await resolveDirectory(root, root);
   const files = new Files(limits);
+  const now = new Date();
   const settle = async (path: string): Promise<void> => {
     const stat = await lstat(path);
     const shown = path.slice(root.length + 1);
     // Links stay with the agent: their owner could redirect later steps.
-    if (stat.isSymbolicLink()) return refuseLinkOut(path, top, shown);
+    if (stat.isSymbolicLink()) return;
     if (stat.isFile()) files.add(shown, stat);
     else if (!stat.isDirectory()) {
       throw new StepError(`the archive was rejected: ${shown} is not a file, directory or link`);
     }
     if (owner.uid !== -1 || owner.gid !== -1) await chown(path, owner.uid, owner.gid);
     await chmod(path, (stat.mode & 0o755) | (stat.isDirectory() ? 0o700 : 0o600));
+    // Reproducible archives have no times. Web servers would give a changed file of the same size the same ETag.
+    if (stat.mtimeMs <= 1000) await utimes(path, now, now);
     if (!stat.isDirectory()) return;
     for (const name of await readdir(path)) await settle(join(path, name));
   };
@@ -64,10 +65,4 @@ class Files {
     if (outside !== undefined)
       throw new StepError(`the archive was rejected: ${outside.shown} is a hard link to a file outside`);
   }
-}
-
-async function refuseLinkOut(path: string, top: string, shown: string): Promise<void> {
-  const real = await resolveDirectory(path, shown);
-  if (!isWithin(real, top))
-    throw new StepError(`the archive was rejected: the link ${shown} points outside the directory`);
 }
