@@ -43,6 +43,37 @@ parameters:
     expected: a package's version
     default: ""
     description: Exactly this version of the package; empty, any
+  packages:
+    type: array
+    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
+    uniqueItems: true
+    maxItems: 100
+    default: []
+    examples: [[python3-venv, libpq5]]
+    description: Packages that it needs, such as a runtime and libraries
+  prepare:
+    type: array
+    items: { type: string, expected: "a text; put numbers in quotes" }
+    expected: a list of the program and its arguments, such as [npm, ci]
+    default: []
+    examples: [[npm, ci]]
+    description: Command that each node runs once in a new release's directory, while the old version serves
+  prepareTimeout:
+    type: string
+    pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
+    expected: a length of time such as 90s, 5m or 1h
+    default: 15m
+    description: Time limit of `prepare`
+  assetPaths:
+    type: array
+    items:
+      type: string
+      pattern: '^(\./)?\.?[\w@][\w.@+-]*(/\.?[\w@][\w.@+-]*)*/?$'
+      expected: a directory in the release, such as dist/assets
+    maxItems: 20
+    default: []
+    examples: [[dist/assets]]
+    description: Directories with hashed files. Those of the previous release stay available in them
   command:
     type: array
     basic: true
@@ -93,6 +124,12 @@ parameters:
     expected: a path such as /healthz
     default: ""
     description: Path on `port` that answers 2xx or 3xx; empty, the port only has to accept connections
+  startTimeout:
+    type: string
+    pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
+    expected: a length of time such as 90s, 5m or 1h
+    default: 1m
+    description: A change is rolled back if the program isn't healthy within this time
   user:
     type: string
     pattern: "^([a-z_][a-z0-9_-]{0,31})?$"
@@ -120,15 +157,14 @@ parameters:
     description: Signal for shoal service reload; empty, a reload is a restart
   stopSignal:
     type: string
-    enum: [SIGTERM, SIGQUIT, SIGINT]
+    enum: [SIGTERM, SIGQUIT, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH]
     default: SIGTERM
-    description: Signal for a graceful stop
-  stopTimeout:
-    type: string
-    pattern: "^(([1-8]?[0-9]|90)s|1m)$"
-    expected: a length of time from 0s to 90s
-    default: 30s
-    description: Time from the stop signal until SIGKILL
+    description: Signal for a graceful stop. The main process gets it first
+  #include shared/systemd/stop-timeout.yaml
+  signalAll:
+    type: boolean
+    default: false
+    description: Send the stop signal to all of its processes at once
   logFormat:
     type: string
     enum: [logfmt, json, combined, plain]
@@ -147,12 +183,16 @@ parameters:
 variables:
   unit: shoal-app-{{ service.name }}.service
   surgeUnit: shoal-surge-{{ service.name }}.service
+  prepareUnit: shoal-prepare-{{ service.name }}.service
   unitFile: /etc/systemd/system/{{ unit }}
   account: "{% if params.user == '' %}app-{{ service.name }}{% else %}{{ params.user }}{% endif %}"
   config: /etc/shoal-app/{{ service.name }}
   home: /var/lib/shoal-app/{{ service.name }}
   releases: /opt/shoal-app/{{ service.name }}
-  release: "{{ releases }}/{{ params.sha256 | downcase | slice: 0, 16 }}"
+  # Another `prepare` makes another release, so that the running one stays as it is.
+  release: |-
+    {{ releases }}/{{ params.sha256 | downcase | slice: 0, 16 }}
+    {%- if params.prepare.size > 0 %}{{ params.prepare | json | append: account | sha256 | slice: 0, 8 }}{% endif -%}
   format: |-
     #include fragments/format.liquid
   program: |-
@@ -188,6 +228,7 @@ steps:
     name: "{{ params.package }}"
     version: "{{ params.packageVersion }}"
     when: params.package != ''
+  - { id: packages, type: package, name: "{{ params.packages }}" }
 
   - id: old-releases
     type: exec
@@ -228,6 +269,8 @@ steps:
     when: params.stripDirectory
 
   - { id: config, type: directory, path: "{{ config }}" }
+  #include fragments/prepare-steps.yaml
+  - { id: stop-script, type: file, path: "{{ config }}/stop.sh", template: stop.sh.liquid }
   - id: environment
     type: file
     path: "{{ config }}/environment"
@@ -254,10 +297,13 @@ steps:
         refuse() { echo "$1"; exit 1; }
         bytes() { od -An -tx1 -j"$2" -N"$3" "$1" 2> /dev/null | tr -d ' '; }
         case $0 in /*) file=$0 ;; *) file=$(command -v "$0") || refuse "$0 isn't installed. Set \"package\", or write ./$0 for a downloaded file" ;; esac
+        [ -e "$file" ] || [ ! -L "$file" ] || refuse "$file is a link to $(readlink -m "$file"), which this host doesn't have. Install it with \"packages\", or build with \"prepare\""
         [ -f "$file" ] || refuse "$file doesn't exist. The download has: $(ls "$2" 2> /dev/null | head -n 20 | tr '\n' ' ')"
         runuser -u "$1" -- test -x "$file" || refuse "$file isn't executable for the user $1"
         case $(bytes "$file" 0 4) in
-        2321*) ;;
+        2321*)
+          interpreter=$(head -c 256 "$file" | sed -n '1s/^#![[:blank:]]*\(\/[^[:blank:]]*\).*/\1/p')
+          [ -e "${interpreter:-/}" ] || refuse "The first line of $file names $interpreter, which this host doesn't have. Install it with \"packages\". Create a virtualenv with \"prepare\", because it can't be moved" ;;
         7f454c46) [ "$(bytes "$file" 18 2)" = "$(bytes /bin/sh 18 2)" ] || refuse "$file is for another processor; this host has $(uname -m)" ;;
         *) refuse "$file is no program for Linux. For an archive, set \"format\"" ;;
         esac
@@ -267,16 +313,15 @@ steps:
 
 process:
   unit: "{{ unit }}"
+  stopTimeout: "{{ params.stopTimeout }}"
 
 tasks:
   version: [sha256, package, packageVersion]
   before: unit
   # A run has its own copy of the files, at the same path. Those of the process go when it restarts.
   settings: |
-    RuntimeDirectory=%N
-    TemporaryFileSystem=/run/shoal-app
-    BindPaths=/run/%N:/run/shoal-app/{{ service.name }}
-    #include fragments/sandbox.liquid
+    #include fragments/own-files.liquid
+    #include fragments/sandbox.liquid prefix=""
 
 ports:
   - { name: http, port: "{{ params.port }}" }
@@ -285,11 +330,12 @@ ports:
 # At the address that load balancers use: a program that only listens on 127.0.0.1 isn't healthy.
 health:
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ host }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
-  deadline: 1m
+  deadline: "{{ params.startTimeout }}"
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.
 drain:
   settle: 5s
+  from: environment
   surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
 
 logs:

@@ -1,5 +1,5 @@
 name: container
-version: 1.1.0
+version: 1.2.0
 description: Runs any image with podman
 
 parameters:
@@ -234,12 +234,7 @@ parameters:
     enum: ["", SIGTERM, SIGQUIT, SIGINT, SIGUSR1, SIGUSR2, SIGWINCH]
     default: ""
     description: Signal for a graceful stop; empty, the image's
-  stopTimeout:
-    type: string
-    pattern: "^(([1-8]?[0-9]|90)s|1m)$"
-    expected: a length of time from 0s to 90s
-    default: 30s
-    description: Time from the stop signal until SIGKILL
+  #include shared/systemd/stop-timeout.yaml
   logFormat:
     type: string
     enum: [plain, json, combined]

@@ -24,11 +24,12 @@ export async function stopServices(options: AgentConfigSources): Promise<string[
       // Child processes have ended with the agent.
       supervised && supervisor === 'systemd' && process.unit !== undefined ? [process.unit, ...units] : units,
     );
+    const stopTimeoutMs = Math.max(0, ...state.current.services.map(({ process }) => process.stopTimeoutMs));
     const stopped: string[] = [];
     for (const unit of new Set(units)) {
       const { found, file } = await showUnit(runCommand, unit);
       if (!found) continue;
-      await changeUnit(runCommand, 'stop', unit);
+      await changeUnit(runCommand, 'stop', unit, { stopTimeoutMs });
       if (file === 'enabled') await changeUnit(runCommand, 'disable', unit);
       stopped.push(unit);
     }

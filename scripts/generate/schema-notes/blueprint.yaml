@@ -105,7 +105,7 @@ steps[].dropin.unit: { description: The unit; a template., examples: [nginx.serv
 steps[].dropin.name: Name of the drop-in without .conf.
 steps[].dropin.notify: { description: What a change asks of the service's process., default: restart }
 steps[].package.type: A package is installed.
-steps[].package.name: The package's name.
+steps[].package.name: The package's name, or a parameter with a list of names.
 steps[].package.version: "Exact version. Default: any installed one, else the newest."
 steps[].package.manager: "Default: dnf on Red Hat's family, otherwise apt. yum means dnf."
 steps[].selinux.type: SELinux allows what the service needs.
@@ -167,7 +167,7 @@ process.container.startTimeout: Replaces health.deadline.
 process.container.reloadCheck: Command in the container that tests changed files before reloadSignal is sent.
 process.container.reloadSignal: SIGHUP, SIGUSR1 or SIGUSR2. Without it, changed files and secrets restart the container.
 process.container.stopSignal: "Signal for a graceful stop. Default: the image's."
-process.container.stopTimeout: { description: Then SIGKILL; at most 90s., default: 30s }
+process.container.stopTimeout: { description: Then SIGKILL; at most 24h., default: 30s }
 process.unit: { description: Supervisor systemd; a template., examples: [nginx.service] }
 process.command: "Supervisor process: program and arguments, each a template; stays in the foreground."
 process.environment: "Supervisor process: environment variables, each a template."
@@ -227,6 +227,7 @@ health.deadline: { description: A gate fails when health isn't reached in that t
 drain: Requests are led away before the service is disturbed.
 drain.on: { description: "What disturbs the service: a restart, or any change.", default: restart }
 drain.quiet: { description: How long there must have been no request., default: 1s }
+drain.from: Id of the first step that can disturb the process. Those before it run without a drain.
 drain.settle: { description: "Shortest wait: balancers learn of it in that time.", default: 3s }
 drain.timeout: { description: After that long it goes on in spite of requests., default: 30s }
 drain.handOver: Command that passes this node's work to others before a restart or removal. If it fails, so does the change.

@@ -1,4 +1,5 @@
 import { uptime } from 'node:os';
+import { usualStopMs } from '@shoal/common';
 import { type CommandOptions, failureOf, isReal, type RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
 import { askUnit, systemdSocket, type WantedProperties } from './systemd-bus.js';
@@ -110,10 +111,13 @@ export async function changeUnit(
   run: RunCommand,
   verb: string,
   unit: string,
-  options: Pick<CommandOptions, 'onLine' | 'onSpawn'> = {},
+  options: Pick<CommandOptions, 'onLine' | 'onSpawn'> & { readonly stopTimeoutMs?: number } = {},
 ): Promise<void> {
-  const result = await run(['systemctl', verb, '--', unit], { timeoutMs: changeTimeoutMs, ...options });
-  const failure = failureOf(`systemctl ${verb} ${unit}`, result, changeTimeoutMs);
+  const { stopTimeoutMs = 0, ...listeners } = options;
+  // A start also waits for a stop that is in progress.
+  const timeoutMs = changeTimeoutMs + (stopTimeoutMs > usualStopMs ? stopTimeoutMs : 0);
+  const result = await run(['systemctl', verb, '--', unit], { timeoutMs, ...listeners });
+  const failure = failureOf(`systemctl ${verb} ${unit}`, result, timeoutMs);
   if (failure === undefined) return;
   throw new StepError(failure, [...result.lines, ...(await journalOf(run, unit))]);
 }

@@ -107,7 +107,7 @@ export class SystemdSupervisor implements Supervisor {
     // The start limit also refuses starts on request. After a stop, the failure stays visible.
     if (active === 'failed' && verb !== 'stop')
       await this.#run(['systemctl', 'reset-failed', '--', unit], { timeoutMs: 60_000 });
-    await changeUnit(this.#run, verb, unit);
+    await changeUnit(this.#run, verb, unit, { stopTimeoutMs: spec.stopTimeoutMs });
     this.#listener.processChanged(spec.service);
   }
 }

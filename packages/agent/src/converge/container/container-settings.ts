@@ -15,8 +15,7 @@ import type { Renderer } from '../template/renderer.js';
 /** All other fields end up in the unit, in `ps` or in `podman inspect`. */
 const confidential = ['registry', 'secrets', 'secretEnvironment', 'files'];
 
-/** A restart must end within the agent's time limit for systemctl. */
-const longestStop = '90s';
+const longestStop = '24h';
 
 /** Where a container finds its secrets. */
 export const secretsDirectory = '/run/secrets';

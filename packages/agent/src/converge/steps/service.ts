@@ -1,3 +1,4 @@
+import { formatDuration, usualStopMs } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { expectNewWorkers } from '../adopt/workers.js';
 import { Superseded } from '../context/signals.js';
@@ -48,6 +49,9 @@ export const serviceHandler: StepHandler<RenderedServiceStep, ServiceUndo> = {
     // A container has the new files even if its check refuses them, so a rollback must reload it again.
     if (action === 'reload' && context.service.process.container !== undefined)
       await context.saveApplied(whileReloading(wanted(context)));
+    const { stopTimeoutMs } = context.service.process;
+    if ((action === 'restart' || action === 'stop') && stopTimeoutMs > usualStopMs)
+      context.output(`the process has up to ${formatDuration(stopTimeoutMs)} to finish its work`);
     if (action !== 'none')
       await unlessSuperseded(context.supervisor[action](context.service.process), action, context);
     await context.saveApplied(wanted(context));

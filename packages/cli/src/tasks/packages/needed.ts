@@ -1,6 +1,7 @@
 import {
   addressReferences,
   type Blueprint,
+  compileSteps,
   evaluateCondition,
   type PackageStep,
   type Params,
@@ -19,9 +20,9 @@ export async function neededPackages(blueprint: Blueprint, service: ServiceSpec)
   );
   const words: string[] = service.reachableFrom === 'balancers' ? ['nftables'] : [];
   if (addressReferences(service, { get: () => blueprint }).some(({ via }) => via)) words.push('haproxy');
-  for (const step of blueprint.steps) {
-    if (step.type !== 'package' || (step.manager ?? 'apt') !== 'apt') continue;
-    for (const params of variants) {
+  for (const params of variants) {
+    for (const step of compileSteps(blueprint, params)) {
+      if (step.type !== 'package' || (step.manager ?? 'apt') !== 'apt') continue;
       if (await mayRun(step, params)) words.push(await wordOf(step, params));
     }
   }
@@ -39,7 +40,8 @@ async function mayRun({ when }: PackageStep, params: Params): Promise<boolean> {
   );
 }
 
-async function wordOf({ name, version = '' }: PackageStep, params: Params): Promise<string> {
+async function wordOf({ id, name: written, version = '' }: PackageStep, params: Params): Promise<string> {
+  const name = await renderTemplate(written, id, { params });
   const exact = await renderTemplate(version, name, { params }).catch((cause: unknown) => {
     throw new ShoalError(
       'package-command-impossible',

@@ -1,6 +1,7 @@
 import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { containerSchema } from '../containers/container-schema.js';
+import { durationOrParameter } from './parameter-reference.js';
 import { command, environment, identifier, stepSchema } from './step-schema.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
@@ -39,7 +40,7 @@ const process: JsonSchema = {
     environment,
     reloadSignal: { type: 'string', enum: ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] },
     stopSignal: { type: 'string', enum: ['SIGTERM', 'SIGQUIT', 'SIGINT'] },
-    stopTimeout: durationSchema,
+    stopTimeout: durationOrParameter,
   },
   additionalProperties: false,
 };
@@ -86,7 +87,7 @@ const health: JsonSchema = {
     timeout: durationSchema,
     healthyFor: durationSchema,
     provedByTraffic: { type: 'boolean' },
-    deadline: durationSchema,
+    deadline: durationOrParameter,
   },
   required: ['url'],
   additionalProperties: false,
@@ -96,6 +97,7 @@ const drain: JsonSchema = {
   type: 'object',
   properties: {
     on: { type: 'string', enum: ['restart', 'change'] },
+    from: identifier,
     quiet: durationSchema,
     settle: durationSchema,
     timeout: durationSchema,

@@ -124,6 +124,8 @@ export interface DrainDefinition {
    * `traffic`, only `settle` is used.
    */
   readonly quiet?: Duration;
+  /** Id of the first step that can disturb the running process. Default: the first step. */
+  readonly from?: string;
   /** Minimum wait, until all load balancers know. Default: `3s`. */
   readonly settle?: Duration;
   /** Maximum wait. After that, the change continues anyway. Default: `30s`. */

@@ -56,6 +56,9 @@ export async function checkBlueprint(document: YamlDocument, blueprint: Blueprin
   }
   checkActions(blueprint, report);
   checkTaskRunner(blueprint, report);
+  const { from } = blueprint.drain ?? {};
+  if (from !== undefined && !blueprint.steps.some(({ id }) => id === from))
+    report(['drain', 'from'], `expected the id of a step, found "${from}"`);
   for (const member of templated) {
     for (const { path, text } of textsOf(blueprint[member], [member])) {
       for (const message of await checkText(path, text, blueprint)) report(path, message);

@@ -1,6 +1,7 @@
 import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { adoptablePrograms } from '../adoption/found-program.js';
+import { durationOrParameter } from './parameter-reference.js';
 import { ownerPattern, packagePattern } from './step.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
@@ -51,7 +52,7 @@ function step(type: string, properties: JsonSchema, required: readonly string[])
       type: { type: 'string', const: type },
       id: identifier,
       when: text,
-      timeout: durationSchema,
+      timeout: durationOrParameter,
       ...properties,
     },
     required: ['type', 'id', ...required],

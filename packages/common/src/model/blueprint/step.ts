@@ -12,6 +12,8 @@ interface StepBase {
   readonly when?: string;
   /** Time limit for checking, applying and undoing the step, each. Default: `defaultStepTimeout`. */
   readonly timeout?: Duration;
+  /** Only in manifests: it comes before `drain.from`, so it doesn't disturb the running process. */
+  readonly isPreparation?: true;
 }
 
 /** Permissions of a file or directory. */

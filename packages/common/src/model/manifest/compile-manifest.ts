@@ -14,11 +14,13 @@ import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
 import { mainPort, withBackendPort } from './backend-ports.js';
+import { compileSteps } from './compile-steps.js';
 import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from './manifest.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from './resolve-params.js';
 import { compileTasks } from './tasks.js';
+import { compileExtraTime, withDuration } from './time-limits.js';
 
 /** The input for a manifest. */
 export interface ManifestSources {
@@ -128,6 +130,7 @@ function compileService(
   const { params, secrets, proxies } = given;
   const certificates = certificateReferences(blueprint, params);
   const signingKeys = signingKeyReferences(blueprint, params);
+  const extraTimeMs = compileExtraTime(blueprint, params);
   return {
     name,
     blueprint: blueprint.name,
@@ -144,12 +147,13 @@ function compileService(
       : {}),
     ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
     variables: blueprint.variables ?? {},
-    steps: blueprint.steps,
-    process: blueprint.process,
+    steps: compileSteps(blueprint, params),
+    process: withDuration(blueprint.process, 'stopTimeout', params),
+    ...(extraTimeMs > 0 && { extraTimeMs }),
     ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
     ...(blueprint.replaces === undefined ? {} : { replaces: blueprint.replaces }),
     ...(blueprint.follows === undefined ? {} : { follows: blueprint.follows }),
-    health: blueprint.health ?? null,
+    health: blueprint.health ? withDuration(blueprint.health, 'deadline', params) : null,
     ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
     metrics: blueprint.metrics ?? [],
     logs: blueprint.logs ?? [],

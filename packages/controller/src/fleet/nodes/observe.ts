@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ManifestService, ShoalError } from '@shoal/common';
+import { extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import {
   type InstanceChange,
@@ -108,6 +108,8 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     good: target?.good ?? 0,
     attempt: target?.attempt ?? 0,
   };
+  const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]);
+  if (extraTimeMs > 0) observed.extraTimeMs = extraTimeMs;
   if (measured?.retry !== undefined) observed.retry = measured.retry;
   if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined) {
     // Older agents report nothing while they wait for a service's health.

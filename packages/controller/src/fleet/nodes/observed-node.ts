@@ -51,6 +51,8 @@ export interface ObservedNode {
   readonly lastEvent?: LastEvent;
   /** What it is retrying; absent: nothing. */
   readonly retry?: RetryView;
+  /** See `extraTimeOf`; for its services before and after the change. Absent: none. */
+  readonly extraTimeMs?: number;
   /** Whether none of its services is unhealthy. */
   readonly healthy: boolean;
   /** Whether it runs, or will run, a service that the rollout changes. */

@@ -3,6 +3,7 @@ import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { refusalAfterTask, withTaskRules } from './after-task.js';
 import { updateNodes } from './batches.js';
+import { withExtraTime } from './extra-time.js';
 import { nodeNames } from './node-names.js';
 import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
@@ -175,7 +176,10 @@ function judge(
   }
   const hasEnded = isRolloutEnded(state.status);
   if (node.status === 'offered' || (hasEnded && node.status === 'offline')) {
-    const known = keepRetrying(node, seen, { at, nodeDeadlineMs: state.policy.nodeDeadlineMs });
+    const known = keepRetrying(withExtraTime(node, seen, at), seen, {
+      at,
+      nodeDeadlineMs: state.policy.nodeDeadlineMs,
+    });
     const failure = refusal ?? failureOf(known, seen, state, at);
     if (failure === null) return known;
     // During a rollout, a failure has consequences for all nodes, which are decided later. A node that

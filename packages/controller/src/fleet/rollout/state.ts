@@ -34,6 +34,8 @@ export interface RolloutNode {
    * What it is retrying, and until when that doesn't count against it (ms since the epoch); absent: nothing.
    */
   readonly retry?: RetryView & { readonly until: number };
+  /** The deadline that `withExtraTime` last set. */
+  readonly extendedTo?: number;
   /** See `RolloutNodeView.evidence`. */
   readonly evidence?: readonly EvidenceView[];
 }
@@ -199,7 +201,7 @@ export function failureAt(
 
 /** The failure of a node that didn't finish in time, with what it was waiting for. */
 export function deadlineFailure(
-  { presence, lastEvent }: ObservedNode,
+  { presence, lastEvent, extraTimeMs }: ObservedNode,
   nodeDeadlineMs: number,
   { retry }: Pick<RolloutNode, 'retry'>,
 ): FailureView {
@@ -215,7 +217,10 @@ export function deadlineFailure(
     return failure('', `It lost its connection and didn't reconnect within ${limit} of the offer`);
   if (retry !== undefined)
     return failure(retry.service, `It still failed after ${retry.attempt - 1} attempts: ${retry.message}`);
-  const late = `It didn't finish within ${limit} (rollout.nodeDeadline)`;
+  const extra = extraTimeMs
+    ? ` and ${Math.round(extraTimeMs / 1000)} s for the timeouts of its services`
+    : '';
+  const late = `It didn't finish within ${limit} (rollout.nodeDeadline)${extra}`;
   return failure(lastEvent?.service ?? '', `${late}. ${whereItWas(lastEvent)}`);
 }
 

@@ -1,5 +1,6 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
+import { withExtraTime } from './extra-time.js';
 import { PeerTurns } from './peer-turns.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
@@ -61,8 +62,13 @@ function judgeUndo(
   seen: ObservedNode,
   { at, policy }: { at: number; policy: RolloutState['policy'] },
 ): RolloutNode {
+  // A failed node returns too, and `settlement` waits for it.
+  if (before.status === 'failed') return seen.settled ? before : withExtraTime(before, seen, at);
   if (!isReturning(before)) return before;
-  const node = keepRetrying(before, seen, { at, nodeDeadlineMs: policy.nodeDeadlineMs });
+  const node = keepRetrying(withExtraTime(before, seen, at), seen, {
+    at,
+    nodeDeadlineMs: policy.nodeDeadlineMs,
+  });
   if (runs(seen, seen.back)) return { ...node, status: 'undone', endedAt: at };
   const failure = failureAt(node, seen, seen.back, node.previous);
   if (failure !== null) return { ...node, status: 'failed', endedAt: at, failure };
@@ -88,7 +94,8 @@ function judgeUndo(
 export function judgeUndoing(state: RolloutState, { at, nodes: observed }: Observation): RolloutState {
   let changed = false;
   const nodes = state.nodes.map((node) => {
-    const seen = node.status === 'undoing' ? observed.get(node.node) : undefined;
+    const isOpen = node.status === 'undoing' || (node.status === 'failed' && state.status === 'undoing');
+    const seen = isOpen ? observed.get(node.node) : undefined;
     const next = seen === undefined ? node : judgeUndo(node, seen, { at, policy: state.policy });
     changed ||= next !== node;
     return next;

@@ -59,8 +59,10 @@ function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
 function wait(turn: Turn, why: string): RunNode {
   const { run, node, sight } = turn;
   if (node.deadline === null) return { ...node, deadline: sight.elapsed + run.timeoutMs };
-  if (sight.elapsed < node.deadline) return node;
-  return fail(turn, `timed out after ${formatDuration(run.timeoutMs)}: ${why}`, false);
+  // Services stop and start while it works, and a reboot can follow a long stop.
+  const extraMs = node.status === 'working' ? (sight.extraTimeMs?.(node.node) ?? 0) : 0;
+  if (sight.elapsed < node.deadline + extraMs) return node;
+  return fail(turn, `timed out after ${formatDuration(run.timeoutMs + extraMs)}: ${why}`, false);
 }
 
 function start(turn: Turn): RunNode {

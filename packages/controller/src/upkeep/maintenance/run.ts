@@ -51,6 +51,8 @@ export interface Sight {
   readonly definitions: (
     node: string,
   ) => readonly Pick<ManifestService, 'name' | 'peers' | 'quorum' | 'health'>[];
+  /** See `extraTimeOf`. Default: none. */
+  readonly extraTimeMs?: (node: string) => number;
   /** See `BalancerGate.problem`. */
   readonly trafficProblem: (run: Run, node: RunNode) => string | null;
 }
