@@ -27,7 +27,8 @@ export class HostMaintenance {
       const pinned = () => converger.pinnedPackages();
       const system = isRedHat() ? new DnfSystem(pinned) : new AptSystem(dataDir, pinned);
       this.updates = new UpdateWatch(system, clock, changed);
-      handlers['system-update'] = new UpdateTask(system, this.updates);
+      const processes = () => converger.inForce().services.map(({ process }) => process);
+      handlers['system-update'] = new UpdateTask(system, this.updates, processes);
     }
     const checks = new ServiceChecks({ converger, traffic: telemetry.traffic, clock });
     const redact = (text: string) => secrets.redactor.text(text);

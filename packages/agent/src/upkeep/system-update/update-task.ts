@@ -1,6 +1,9 @@
 import { listed } from '@shoal/common';
+import { runCommand } from '../../host/command.js';
+import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { TaskContext, TaskHandler } from '../maintenance/task-handler.js';
 import type { HostSystem } from './host-system.js';
+import { afterLongStops } from './long-stops.js';
 import type { UpdateWatch } from './update-watch.js';
 
 /**
@@ -10,8 +13,14 @@ import type { UpdateWatch } from './update-watch.js';
 export class UpdateTask implements TaskHandler {
   readonly #system: HostSystem;
   readonly #watch: Pick<UpdateWatch, 'look'>;
+  readonly #processes: () => readonly ProcessSpec[];
 
-  constructor(system: HostSystem, watch: Pick<UpdateWatch, 'look'>) {
+  constructor(
+    system: HostSystem,
+    watch: Pick<UpdateWatch, 'look'>,
+    processes: () => readonly ProcessSpec[] = () => [],
+  ) {
+    this.#processes = processes;
     this.#system = system;
     this.#watch = watch;
   }
@@ -36,8 +45,10 @@ export class UpdateTask implements TaskHandler {
       const why = await this.#whyReboot(task);
       if (why !== '') {
         await task.save({ bootId });
-        task.progress(`rebooting, because ${why}`);
-        await this.#system.reboot(task);
+        await afterLongStops(this.#processes(), runCommand, task, () => {
+          task.progress(`rebooting, because ${why}`);
+          return this.#system.reboot(task);
+        });
         task.signal.throwIfAborted();
       }
     }

@@ -59,10 +59,18 @@ function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
 function wait(turn: Turn, why: string): RunNode {
   const { run, node, sight } = turn;
   if (node.deadline === null) return { ...node, deadline: sight.elapsed + run.timeoutMs };
-  // Services stop and start while it works, and a reboot can follow a long stop.
-  const extraMs = node.status === 'working' ? (sight.extraTimeMs?.(node.node) ?? 0) : 0;
-  if (sight.elapsed < node.deadline + extraMs) return node;
-  return fail(turn, `timed out after ${formatDuration(run.timeoutMs + extraMs)}: ${why}`, false);
+  if (sight.elapsed < node.deadline) return node;
+  return fail(turn, `timed out after ${formatDuration(run.timeoutMs)}: ${why}`, false);
+}
+
+/** Renews the deadline while its services may still be stopping or starting, so that time is left for a reboot. */
+function withExtraTime(turn: Turn): Turn {
+  const { run, node, sight } = turn;
+  const { status, deadline, startedAt } = node;
+  if (status !== 'working' || deadline === null || deadline - sight.elapsed > run.timeoutMs / 2) return turn;
+  const extraMs = sight.extraTimeMs?.(node.node) ?? 0;
+  if (extraMs === 0 || sight.at > (startedAt ?? 0) + run.timeoutMs + extraMs) return turn;
+  return { ...turn, node: { ...node, deadline: sight.elapsed + run.timeoutMs } };
 }
 
 function start(turn: Turn): RunNode {
@@ -93,9 +101,9 @@ function proceed(turn: Turn): RunNode {
   if (state === 'failed') return fail(turn, message, node.status === 'working' && problem === undefined);
   if (state === 'skipped') return { ...end(turn, 'skipped', message), touched: false };
   if (state === 'unchanged') return end(turn, isUndoing ? 'undone' : 'unchanged', message);
-  if (state !== 'done') return wait(turn, message);
+  if (state !== 'done') return wait(withExtraTime(turn), message);
   if (node.status === 'preparing') return startWork(turn);
-  if (problem !== undefined) return wait(turn, problem);
+  if (problem !== undefined) return wait(withExtraTime(turn), problem);
   if (node.status === 'working') return enter(turn, 'checking', message);
   const traffic = sight.trafficProblem(run, node);
   if (traffic === null) return wait(turn, "its load balancers don't answer");
