@@ -43,7 +43,7 @@ const slowParts = {
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-|outside-debian|guards-container|outage-switchover': async () =>
+  'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'routes-login': () => script('programs/oauth2-proxy.mjs', '--install'),
   'routes-login|guards-directory': async () => {

@@ -421,7 +421,7 @@ export const subjects: readonly Subject[] = [
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
-    [lab('apps/'), integration('apps-control. apps-addresses.')],
+    [lab('apps/ deploy/deploy-tasks.'), integration('apps-control. apps-addresses.')],
   ),
   subject(
     [

@@ -34,6 +34,7 @@ import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
 import { useWrites } from '../records/vault/secrets.js';
 import type { Attached } from './attachments.js';
 import type { Creations } from './creations.js';
+import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { Losses } from './losses.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
@@ -141,7 +142,9 @@ export class Commits {
     const losses = input.confirmed
       ? []
       : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, mayRevert);
-    const warnings = [...creation.warnings, ...places.warnings, ...losses];
+    const running = active === 0 ? undefined : await this.#parts.manifests.content(active);
+    const removed = removedDatabaseWarnings(running, content);
+    const warnings = [...creation.warnings, ...places.warnings, ...losses, ...removed];
     const { number: revision, specHash, createdAt: at } = record;
     const created = allStaged([creation.staged({ actor, revision, at }), keySets]);
     const audit = auditWrite({
