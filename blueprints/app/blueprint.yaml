@@ -124,6 +124,12 @@ parameters:
     expected: a path such as /healthz
     default: ""
     description: Path on `port` that answers 2xx or 3xx; empty, the port only has to accept connections
+  healthHost:
+    type: string
+    pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"
+    expected: a host name such as shop.example
+    default: ""
+    description: Host header of the health check; empty, the names of its virtual hosts, then the node's address
   startTimeout:
     type: string
     pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
@@ -329,6 +335,7 @@ ports:
 
 # At the address that load balancers use: a program that only listens on 127.0.0.1 isn't healthy.
 health:
+  host: "{{ params.healthHost }}"
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ host }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
   deadline: "{{ params.startTimeout }}"
 

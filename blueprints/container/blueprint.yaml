@@ -208,6 +208,12 @@ parameters:
     expected: a path such as /healthz
     default: ""
     description: Path on `port` that answers 2xx or 3xx; empty, the port only has to accept connections
+  healthHost:
+    type: string
+    pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"
+    expected: a host name such as shop.example
+    default: ""
+    description: Host header of the health check; empty, the names of its virtual hosts, then the node's address
   healthCommand:
     type: array
     items: { type: string }
@@ -327,6 +333,7 @@ ports:
       {% endfor %}
 
 health:
+  host: "{{ params.healthHost }}"
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ checked }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.

@@ -105,6 +105,7 @@ export { divergence } from './logs/traffic/chance.js';
 export * from './logs/traffic/intended.js';
 export * from './logs/traffic/judge.js';
 export * from './logs/traffic/rehearsal.js';
+export * from './logs/traffic/static-files.js';
 export * from './logs/traffic/window.js';
 export * from './model/adoption/found-program.js';
 export * from './model/blueprint/action.js';
@@ -168,6 +169,7 @@ export { enclosingJoin, encodeSecret, withJoined } from './model/references/join
 export { proxyTarget } from './model/references/local-proxy.js';
 export { proxyPort } from './model/references/proxy-port.js';
 export * from './model/routing/balancers.js';
+export * from './model/routing/forwarding.js';
 export * from './model/routing/intended-changes.js';
 export { readBalancerParams } from './model/routing/read-params.js';
 export * from './model/routing/sites.js';

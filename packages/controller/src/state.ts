@@ -237,7 +237,10 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     rollouts,
     manifests,
   });
-  const changedAnswers = config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn';
+  const strictness = {
+    changedAnswers: config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn',
+    brokenAnswers: config.apply.brokenAnswers ?? cluster.brokenAnswers ?? 'warn',
+  };
   const maintenance: Maintenance = new Maintenance({
     ...parts,
     nodes,
@@ -245,7 +248,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     rollouts,
     manifests,
     queue,
-    changedAnswers,
+    strictness,
     askBalancers: (service, period) => watcher.atBalancers(rollouts.head.active, service, period),
   });
   const watcher: Watcher = new Watcher({
@@ -253,7 +256,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     manifests,
     rollouts,
     queue,
-    changedAnswers,
+    strictness,
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,

@@ -216,6 +216,7 @@ addresses:
   examples: ["https://{{ host }}:{{ params.listenPort }}/admin"]
 health: When the service counts as healthy. Without it any change counts as a good one.
 health.url: "GET answers 2xx or 3xx; a template."
+health.host: "The Host header; a template. With this key, the check sends the headers of the service's load balancers; if it is empty, also their names."
 health.probes: Further URLs that must answer during a gate.
 health.primary: "A URL that only answers 2xx or 3xx on the primary. { address: SERVICE } leads to that node."
 health.interval: { description: Time between two checks., default: 2s }

@@ -34,6 +34,7 @@ blueprints:
   { description: "Directories of blueprints besides the built-in ones.", examples: [[/etc/shoal/blueprints]] }
 apply: What happens to changes of the spec.
 apply.unconfirmed: "For an unconfirmed change that removes running services or reverts changes of others: `stop` refuses it, `warn` continues. Default: `stop`; `warn` in clusters that are older than this setting."
+apply.brokenAnswers: "For a change after which visitors can't use answers with 2xx, such as an empty page: `stop` fails it, `warn` continues. Default: `stop`; `warn` in clusters that were created without this setting."
 apply.changedAnswers: "For a change after which answers move from 2xx to 3xx or 4xx: `stop` fails it, `warn` continues. Default: `stop`; `warn` in clusters that are older than this setting."
 images: Images of containers.
 images.allowedRegistries:

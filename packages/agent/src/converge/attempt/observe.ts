@@ -7,6 +7,7 @@ import {
   type Judgment,
   judge,
   noRequests,
+  withoutMissingFiles,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -83,12 +84,13 @@ function judgeSince(
   since: number,
   name: string,
   before: TrafficWindow,
-  { host, traffic }: Pick<AttemptContext, 'host' | 'traffic'>,
+  { journal, host, traffic }: Pick<AttemptContext, 'journal' | 'host' | 'traffic'>,
   rules: GateRules,
 ): Judgment & { readonly requests: number } {
   const ms = host.clock.elapsed() - since;
   const now = host.clock.now();
-  const after = traffic.window(name, now - ms, now) ?? noRequests;
+  const logged = traffic.window(name, now - ms, now) ?? noRequests;
+  const after = journal.begin.gate?.pooled?.includes(name) ? withoutMissingFiles(logged) : logged;
   return { ...judge(before, { ...after, ms }, rules), requests: after.requests };
 }
 
@@ -108,6 +110,8 @@ export interface Observed {
   /** The figures, as a sentence. */
   readonly text: string;
   readonly isEnough: boolean;
+  /** For how long it was watched. */
+  readonly ms?: number;
   readonly warning?: string | undefined;
 }
 
@@ -155,7 +159,8 @@ export async function observe(
     if (judgment.verdict === 'fail') throw new StepError(judgment.reason);
     const passed = (text: string, requests: number): Observed => {
       progress.event(name, gateStep, 'done', text);
-      return { text, isEnough: requests >= Math.max(1, rules.minRequests), warning: judgment.warning };
+      const ms = Math.round(clock.elapsed() - since);
+      return { text, ms, isEnough: requests >= Math.max(1, rules.minRequests), warning: judgment.warning };
     };
     if (judgment.verdict === 'pass') return passed(judgment.reason, judgment.requests);
     const tooEarlyMs = health.healthy ? since + leastShare * rules.observeMs - clock.elapsed() : lookMs;

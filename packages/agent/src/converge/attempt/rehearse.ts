@@ -8,12 +8,14 @@ import {
   type Compared,
   differenceOf,
   isRefused,
+  isSlow,
   judgeRehearsal,
   type RehearsalResult,
   type Rehearsed,
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
 import { send } from '../rehearsal/send.js';
+import { Visitor } from '../rehearsal/visitor.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** How the old version of a service answered. */
@@ -28,7 +30,7 @@ const atOnce = 4;
 /** No more requests are started after this time, milliseconds. */
 const longestMs = 10_000;
 /** How long worse replies are tried again, milliseconds: a program may need a moment, and no client waits if it is drained. */
-const patienceMs = { drained: 8000, usual: 1500 } as const;
+const patienceMs = { drained: 8000, usual: 1500, slow: 10_000 } as const;
 const againMs = 500;
 
 type Parts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
@@ -48,16 +50,18 @@ export function rehearsalOf(
 /** Records how the old version answers, once. Call it before the service is touched. */
 export async function noteOldAnswers(service: RenderedService, attempt: Parts): Promise<void> {
   const { journal, host } = attempt;
-  const { stages = [], paths = [] } = rehearsalOf(service, attempt) ?? {};
+  const { stages = [], paths = [], excluded } = rehearsalOf(service, attempt) ?? {};
   if (stages.length === 0 || journal.oldAnswers(service.name) !== undefined) return;
   const old = host.state.current.services.find(({ name }) => name === service.name);
   const wanted = paths.flatMap((path) => stages.map((stage) => ({ stage, ...path })));
-  const requests = await inTurns(wanted, attempt, async ({ stage, host = '', path = '/', pending }) => ({
-    question: { origin: stage.after, host, path },
+  const visitor = new Visitor(excluded);
+  const requests = await inTurns(wanted, longestMs, attempt, async ({ stage, pending, ...request }) => {
+    const given = { host: '', path: '/', ...request, origin: stage.before };
     // Whatever answers in the place of a new service isn't its old version.
-    before: old === undefined ? { status: 0, ms: 0 } : await send({ origin: stage.before, host, path }),
-    isPending: pending === true,
-  }));
+    const { question, reply } =
+      old === undefined ? { question: given, reply: { status: 0, ms: 0 } } : await visitor.explore(given);
+    return { question: { ...question, origin: stage.after }, before: reply, isPending: pending === true };
+  });
   const answers = { requests, backends: await readBackends(old?.metrics ?? []) };
   await journal.append({ kind: 'answers', service: service.name, answers });
 }
@@ -101,10 +105,14 @@ async function compare(
 ): Promise<Compared[]> {
   const { journal, host, signals } = attempt;
   const rules = gateRules(journal.begin.gate, false, service);
-  const end = host.clock.elapsed() + patienceMs[isDrained ? 'drained' : 'usual'];
-  return inTurns(requests, attempt, async (request) => {
+  const visitor = new Visitor(
+    journal.begin.gate?.rehearsals?.find((one) => one.service === service)?.excluded,
+  );
+  const begun = host.clock.elapsed();
+  return inTurns(requests, longestMs + patienceMs.slow, attempt, async (request) => {
     for (let tries = 1; ; tries += 1) {
-      const compared = { ...request, after: await send(request.question) };
+      const compared = { ...request, after: await visitor.visit(request.question, request.before) };
+      const end = begun + patienceMs[isSlow(compared) ? 'slow' : isDrained ? 'drained' : 'usual'];
       // A redirect or a 404 is no sign of a program that is still starting.
       const isSettled = differenceOf(compared) === 'changed' || host.clock.elapsed() >= end;
       if (!isRefused(compared, rules) || (tries > 1 && isSettled)) return compared;
@@ -149,10 +157,11 @@ async function closedPort(service: RenderedService, attempt: Parts): Promise<str
 /** Works on a few items at a time. Those for which the time doesn't last are left out. */
 async function inTurns<Item, Result>(
   items: readonly Item[],
+  ms: number,
   { host: { clock }, signals }: Parts,
   work: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
-  const end = clock.elapsed() + longestMs;
+  const end = clock.elapsed() + ms;
   const results: Result[] = [];
   for (let first = 0; first < items.length && clock.elapsed() < end; first += atOnce) {
     throwIfStopped(signals);

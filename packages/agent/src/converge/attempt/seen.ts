@@ -1,4 +1,4 @@
-import type { ServiceEvidence__Output } from '@shoal/common';
+import { isFileRoute, type ServiceEvidence__Output } from '@shoal/common';
 import type { RenderedService } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { originsOf } from '../rehearsal/origins.js';
@@ -28,6 +28,9 @@ export function seenOf(
   const own = servesHttp ? { found, gaps } : withoutHttp(health !== null);
   const texts = (all: readonly (string | undefined)[]): string[] => all.filter((text) => text !== undefined);
   const watched = observed === undefined ? '' : observed.isEnough ? 'enough' : 'few';
+  const hasFiles = journal.trafficBefore(name)?.routes?.some((route) => isFileRoute(route.name));
+  const needsReview =
+    watched === 'enough' && journal.begin.gate?.pooled?.includes(name) && (isRestarted || hasFiles);
   return {
     service: name,
     found: texts(own.found),
@@ -36,6 +39,7 @@ export function seenOf(
     traffic: servesHttp || health === null ? watched : 'none',
     restarted: isRestarted,
     lastingSteps: journal.lastingSteps(name),
+    ...(needsReview && { reviewMs: observed?.ms ?? 0 }),
   };
 }
 

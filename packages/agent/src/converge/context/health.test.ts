@@ -43,3 +43,26 @@ t.test('a service can give a reason and a warning', async (t) => {
     warning: 'x'.repeat(500),
   });
 });
+
+t.test("a check asks with the load balancers' names, and at last without them", async (t) => {
+  // The path has the statuses for a.example, for b.example, and for a request without the headers.
+  const address = await serve(t, ({ headers, url = '' }, response) => {
+    const index = headers['x-forwarded-proto'] === 'https' ? (headers.host === 'a.example' ? 1 : 2) : 3;
+    response.writeHead(Number(url.split('/')[index])).end();
+  });
+  const forwarded = ['a.example', 'b.example'].map((host) => ({ host, 'x-forwarded-proto': 'https' }));
+  const check = (path: string, more = {}) =>
+    probeHealth({ url: `http://${address}${path}`, timeoutMs: 30_000, forwarded, ...more });
+  const refused = /with Host a.example: answered 400$/;
+  t.match(await check('/200/400/400'), { healthy: true, warning: undefined });
+  t.match(await check('/400/200/400'), { healthy: true, warning: refused });
+  t.match(await check('/400/400/200'), { healthy: true, warning: refused });
+  t.match(await check('/403/403/200'), { healthy: true, warning: undefined }, 'hidden from clients');
+  t.match(await check('/400/400/400'), { healthy: false, detail: refused });
+  t.match(await check('/500/500/301'), { healthy: false, detail: /answered 500$/ }, 'it forces HTTPS');
+  t.match(await check('/400/200/400', { host: 'c.example' }), {
+    healthy: true,
+    detail: /c.example/,
+    warning: undefined,
+  });
+});

@@ -1,7 +1,7 @@
 import { get as getHttp, type IncomingMessage, type RequestOptions } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { connect, type NetConnectOpts } from 'node:net';
-import { LongTimer } from '@shoal/common';
+import { LongTimer, plainAddress, type RequestHeaders } from '@shoal/common';
 import type { RenderedHealth } from '../model/rendered.js';
 
 /** Result of one health check. */
@@ -14,7 +14,9 @@ export interface HealthResult {
 }
 
 /** Runs a health check. */
-export type Probe = (health: Pick<RenderedHealth, 'url' | 'command' | 'timeoutMs'>) => Promise<HealthResult>;
+export type Probe = (
+  health: Pick<RenderedHealth, 'url' | 'command' | 'timeoutMs' | 'host' | 'forwarded'>,
+) => Promise<HealthResult>;
 
 const longestText = 500;
 const encrypted = { agent: false, rejectUnauthorized: false } as const;
@@ -29,26 +31,58 @@ const plain: RequestOptions = {
  * healthy. Certificates aren't verified: the service is contacted by address, and only has to answer.
  * The headers Shoal-Reason and Shoal-Warning explain the answer. `tcp://HOST:PORT` only has to accept a
  * connection.
+ *
+ * It asks with each set of `forwarded` headers, and at last without any, until an answer is healthy. So no change of a
+ * load balancer's names makes a service unhealthy that answers at its address.
  */
-export const probeHealth: Probe = ({ url, timeoutMs }) =>
-  new Promise((resolve) => {
-    const answer = (healthy: boolean, what: string) => resolve({ healthy, detail: `GET ${url}: ${what}` });
-    let parsed: URL;
-    try {
-      parsed = new URL(url);
-    } catch {
-      return answer(false, 'invalid URL');
-    }
-    if (parsed.protocol === 'tcp:') return resolve(probePort(parsed, timeoutMs));
-    const [get, options] = parsed.protocol === 'https:' ? [getHttps, encrypted] : [getHttp, plain];
-    const request = get(parsed, options, (response) => {
+export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] }) => {
+  const parsed = URL.parse(url);
+  if (parsed === null) return { healthy: false, detail: `GET ${url}: invalid URL` };
+  if (parsed.protocol === 'tcp:') return probePort(parsed, timeoutMs);
+  const client = plainAddress(parsed.hostname);
+  let first: Answer | undefined;
+  for (const headers of host === undefined ? forwarded : withHost(forwarded, host)) {
+    const answer = await ask(url, { ...headers, 'x-forwarded-for': client, 'x-real-ip': client }, timeoutMs);
+    first ??= answer;
+    if (answer.result.healthy) return resultOf(first, answer);
+    if (answer.status === 0) break;
+  }
+  const direct = await ask(url, host === undefined ? {} : { host }, timeoutMs);
+  return resultOf(first ?? direct, direct);
+};
+
+interface Answer {
+  /** 0: there was none. */
+  readonly status: number;
+  readonly result: HealthResult;
+}
+
+function withHost(forwarded: readonly RequestHeaders[], host: string): RequestHeaders[] {
+  const headers = forwarded.find((one) => one['host'] === host) ?? forwarded[0];
+  return headers === undefined ? [] : [{ ...headers, host, 'x-forwarded-host': host }];
+}
+
+function resultOf(first: Answer, last: Answer): HealthResult {
+  // A program that forces HTTPS redirects other requests, however broken it is.
+  if (!last.result.healthy || (first.status >= 500 && last.status >= 300)) return first.result;
+  // With 401, 403 or 404, it may just hide this path from clients.
+  const hurtsClients = first.status === 400 || first.status === 421 || first.status >= 500;
+  return hurtsClients ? { warning: first.result.detail, ...last.result } : last.result;
+}
+
+function ask(url: string, headers: RequestHeaders, timeoutMs: number): Promise<Answer> {
+  return new Promise((resolve) => {
+    const name = `GET ${url}${headers['host'] === undefined ? '' : ` with Host ${headers['host']}`}`;
+    const [get, options] = /^https:/i.test(url.trim()) ? [getHttps, encrypted] : [getHttp, plain];
+    const request = get(url, { ...options, headers }, (response) => {
       const status = response.statusCode ?? 0;
       const warning = textOf(response, 'shoal-warning');
-      resolve({
+      const result = {
         healthy: status >= 200 && status < 400,
-        detail: textOf(response, 'shoal-reason') ?? `GET ${url}: answered ${status}`,
+        detail: textOf(response, 'shoal-reason') ?? `${name}: answered ${status}`,
         ...(warning === undefined ? {} : { warning }),
-      });
+      };
+      resolve({ status, result });
       response.destroy();
     });
     const timer = new LongTimer(
@@ -57,9 +91,10 @@ export const probeHealth: Probe = ({ url, timeoutMs }) =>
     );
     request.on('close', () => timer.clear());
     request.on('error', (error: NodeJS.ErrnoException) => {
-      answer(false, error.code ?? error.message);
+      resolve({ status: 0, result: { healthy: false, detail: `${name}: ${error.code ?? error.message}` } });
     });
   });
+}
 
 /** Node.js reads headers as Latin-1, but services write UTF-8. */
 function textOf({ headers }: IncomingMessage, name: string): string | undefined {

@@ -32,6 +32,7 @@ t.test('what is asked for completes the defaults', (t) => {
     maxLatencyIncrease: 0.5,
     minRequests: 20,
     changedAnswers: 'warn',
+    brokenAnswers: 'warn',
     accepted: [],
     intended: [],
   });

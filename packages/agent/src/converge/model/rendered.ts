@@ -250,6 +250,10 @@ export interface RenderedHealth {
   readonly url: string;
   /** Runs on the host instead of a request to `url`. Only containers have it. */
   readonly command?: readonly string[];
+  /** The Host header. Absent: one of `forwarded`, or the URL's. */
+  readonly host?: string;
+  /** See `ManifestService`. */
+  readonly forwarded?: readonly Readonly<Record<string, string>>[];
   /** Only used by gates. */
   readonly probes?: readonly string[];
   /** A URL that only answers on the primary. */

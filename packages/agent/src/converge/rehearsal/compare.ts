@@ -1,12 +1,15 @@
 import {
   acceptWords,
+  brokenAnswersHint,
   farSlower,
   type GateRules,
   isBelowAny,
   isIntended,
   listed,
   outcomeOf,
+  rehearsalAddress,
 } from '@shoal/common';
+import { type Defect, defectsOf } from './defects.js';
 import type { Question, Reply } from './send.js';
 
 /** A request of a rehearsal, with the old version's reply. */
@@ -45,9 +48,38 @@ export function differenceOf({ before, after }: Compared): 'broken' | 'changed' 
 
 /** Whether this difference fails the change. */
 export function isRefused(one: Compared, rules: GateRules): boolean {
-  const difference = one.isPending ? undefined : differenceOf(one);
+  if (one.isPending) return false;
+  const difference = differenceOf(one);
+  // A page that wasn't served before is no worse for a defect.
+  if (difference === undefined)
+    return rules.brokenAnswers === 'stop' && isAnswered(one.before) && defectOf(one, rules) !== undefined;
   if (difference !== 'changed') return difference === 'broken';
   return rules.changedAnswers === 'stop' && !mayChange(one, rules);
+}
+
+/** Whether a reply may only be worse because the program is still warming up. */
+export function isSlow({ before, after }: Compared): boolean {
+  const isLate = after.assets?.some(({ isLate }) => isLate) || after.body?.end === 'stalled';
+  return isLate || after.ms / 1000 > farSlower(before.ms / 1000);
+}
+
+/** The first defect of a reply that isn't intended. */
+function defectOf({ question, before, after }: Compared, rules: GateRules): Defect | undefined {
+  const isAccepted = ({ asset }: Defect): boolean =>
+    isBelowAny(rules.accepted, question.path) ||
+    (asset !== undefined &&
+      (isBelowAny(rules.accepted, asset) || isIntended(rules.intended, question.host, asset)));
+  return defectsOf(before, after).find((defect) => defect.isError || !isAccepted(defect));
+}
+
+/** Leaves out files that are gone, and that only the old version's pages name. */
+function withoutRetired(all: readonly Compared[]): Compared[] {
+  const old = new Set(all.flatMap(({ before }) => before.names ?? []));
+  const current = new Set(all.flatMap(({ after }) => after.names ?? []));
+  return all.filter(({ question: { path }, before, after }) => {
+    const isGone = after.status === 404 || after.status === 410 || after.names !== undefined;
+    return !(isGone && before.names === undefined && old.has(path) && !current.has(path));
+  });
 }
 
 /** An access rule explains a redirect, a 401 or a 403, but no 404. */
@@ -57,16 +89,33 @@ function mayChange({ question: { host, path }, after: { status } }: Compared, ru
 }
 
 /** Judges the replies of the new version. */
-export function judgeRehearsal(all: readonly Compared[], rules: GateRules): RehearsalResult {
+export function judgeRehearsal(compared: readonly Compared[], rules: GateRules): RehearsalResult {
+  const all = withoutRetired(compared);
   const refused = all.filter((one) => isRefused(one, rules));
-  if (refused.length > 0) return { problem: differences(refused) };
+  if (refused.length > 0) return { problem: differences(refused, rules) };
   const isAccepted = (one: Compared): boolean =>
     one.after.isMaintenance ?? (differenceOf(one) === 'changed' && mayChange(one, rules));
-  const worse = all.filter((one) => differenceOf(one) !== undefined && !isAccepted(one));
-  const warning = worse.length === 0 ? {} : { warning: differences(worse) };
+  const worse = all.filter((one) => (differenceOf(one) ?? defectOf(one, rules)) && !isAccepted(one));
+  const couldStop = worse.some((one) => isRefused(one, { ...rules, brokenAnswers: 'stop' }));
+  const hint = couldStop ? `. ${brokenAnswersHint}` : '';
+  const warning = worse.length === 0 ? {} : { warning: differences(worse, rules) + hint };
   const good = all.filter((one) => isAccepted(one) || (!worse.includes(one) && isAnswered(one.after)));
-  if (good.length > 0) return { found: `rehearsal: ${listed(replies(good), 3)}`, ...warning };
-  return { gap: `no rehearsed request was served (${listed(replies(all), 3)})`, ...warning };
+  if (good.length === 0)
+    return { gap: `no rehearsed request was served (${listed(replies(all), 3)})`, ...warning };
+  const seen = listed(replies(good), 3);
+  if (!good.every(({ after }) => isRedirect(after))) return { found: `rehearsal: ${seen}`, ...warning };
+  const cause = good.some(ignoresHeaders) ? `, because ${untrustedWords}` : '';
+  return { found: `rehearsal: saw only redirects (${seen})${cause}`, ...warning };
+}
+
+const untrustedWords = `the service seems to ignore X-Forwarded-Proto from ${rehearsalAddress}`;
+
+function ignoresHeaders({ question, after }: Compared): boolean {
+  return after.wantsHttps === true && question.headers?.['x-forwarded-proto'] === 'https';
+}
+
+function isRedirect({ status }: Reply): boolean {
+  return status < 400 && outcomeOf(status) === 'refused';
 }
 
 function isAnswered({ status }: Reply): boolean {
@@ -88,15 +137,21 @@ function nameOf({ host, path }: Question): string {
   return `GET ${host}${path}`;
 }
 
-function differences(worse: readonly Compared[]): string {
-  const texts = worse.map(({ question, before, after }) => {
+function differences(worse: readonly Compared[], rules: GateRules): string {
+  const defect = (one: Compared) => (differenceOf(one) === undefined ? defectOf(one, rules) : undefined);
+  const texts = worse.map((one) => {
+    const { question, before, after } = one;
     const name = `${nameOf(question)} at ${question.origin}`;
+    if (differenceOf(one) === undefined) return `${name} ${defect(one)?.text}`;
     if (after.status === 0) return `${name} got no answer (${after.error}), ${before.status} before`;
     if (after.status === before.status) return `${name} took ${after.ms} ms, ${before.ms} ms before`;
-    return `${name} was answered with ${after.status}, ${before.status} before`;
+    const cause = ignoresHeaders(one) ? `: ${untrustedWords}` : '';
+    return `${name} was answered with ${after.status}, ${before.status} before${cause}`;
   });
-  const canAccept = worse.every((one) => differenceOf(one) === 'changed');
-  const hint = canAccept ? `. ${acceptWords(worse.map(({ question }) => question.path))}` : '';
+  const canAccept = worse.every((one) => differenceOf(one) !== 'broken' && !defect(one)?.isError);
+  const hint = canAccept
+    ? `. ${acceptWords(worse.map((one) => defect(one)?.asset ?? one.question.path))}`
+    : '';
   const more = texts.length > 1 ? ` (${texts.length} rehearsed requests got worse)` : '';
   return `${texts[0]}${more}${hint}`;
 }

@@ -1,7 +1,8 @@
 import { get as getHttp } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { isIP } from 'node:net';
-import { rehearsalAddress } from '@shoal/common';
+import { type ProxiedRoute, type RequestHeaders, rehearsalAddress } from '@shoal/common';
+import { type Body, readBody } from './read-body.js';
 
 /** A request of a rehearsal. */
 export interface Question {
@@ -10,6 +11,23 @@ export interface Question {
   /** Empty: the origin's. */
   readonly host: string;
   readonly path: string;
+  /** For these three, see `RehearsedPath`. */
+  readonly headers?: RequestHeaders;
+  readonly publicPath?: string;
+  readonly routes?: readonly Partial<ProxiedRoute>[];
+  /** The old version only believed `headers` from 127.0.0.1. */
+  readonly mayUseLocalhost?: true;
+}
+
+/** A script or stylesheet of a page. */
+export interface Asset {
+  readonly kind: string;
+  readonly path: string;
+  readonly isEmpty: boolean;
+  /** It didn't arrive in time, or not at all. */
+  readonly isLate: boolean;
+  /** Why a browser can't use it: `was answered with 404`. */
+  readonly fault?: string;
 }
 
 /** What came back. */
@@ -22,32 +40,63 @@ export interface Reply {
   readonly error?: string;
   /** It is a load balancer's maintenance page. */
   readonly isMaintenance?: true;
+  /** It redirects to the same path with HTTPS. */
+  readonly wantsHttps?: true;
+  /** Only with 2xx. */
+  readonly body?: Body;
+  /** Only for a page: what it needs from the service, and the paths of all files that it names there. */
+  readonly assets?: readonly Asset[];
+  readonly names?: readonly string[];
+}
+
+/** A reply, with the parts that must not be stored. */
+export interface Answer extends Reply {
+  readonly html?: string;
+  /** Only for a redirect. */
+  readonly location?: string;
 }
 
 const answerMs = 5000;
 /** A connection on this host takes no time, unless a container's network or a firewall drops the address. */
 const connectMs = 300;
-/** How long the rest of an answer is read, milliseconds. Programs log an error if nobody reads it. */
-const readMs = 1000;
+/** How long a body is read, milliseconds. One that the old version ended has more time, so that chance decides nothing. */
+const readMs = { usual: 2000, expected: 5000 } as const;
 
 /**
  * GET on a new connection, without credentials, and without following redirects. It comes from `rehearsalAddress`
- * where that address can connect.
+ * where that address can connect, and where the service believes its headers. `before`: the old version's reply.
  */
-export async function send(question: Question): Promise<Reply> {
-  const marked = await get(question, rehearsalAddress);
-  return (marked.isConnected ? marked : await get(question, undefined)).reply;
+export async function send(question: Question, before?: Reply): Promise<Answer> {
+  const bodyMs = readMs[before?.body?.end === 'complete' ? 'expected' : 'usual'];
+  const isSecure = question.headers?.['x-forwarded-proto'] === 'https';
+  let result = await get(question, rehearsalAddress, bodyMs);
+  // Without a local address, it comes from the node's own, like the requests of a load balancer on this node.
+  for (const address of question.mayUseLocalhost ? [undefined, '127.0.0.1'] : [undefined]) {
+    if (result.isConnected && !(isSecure && result.reply.wantsHttps)) break;
+    const next = await get(question, address, bodyMs);
+    if (next.isConnected || !result.isConnected) result = next;
+  }
+  return result.reply;
 }
 
 function get(
-  { origin, host, path }: Question,
+  { origin, host, path, publicPath = path, headers = {} }: Question,
   localAddress: string | undefined,
-): Promise<{ readonly reply: Reply; readonly isConnected: boolean }> {
+  bodyMs: number,
+): Promise<{ readonly reply: Answer; readonly isConnected: boolean }> {
   return new Promise((resolve) => {
     const begun = performance.now();
     let isConnected = false;
-    const end = (reply: Omit<Reply, 'ms'>): void =>
-      resolve({ reply: { ...reply, ms: Math.round(performance.now() - begun) }, isConnected });
+    let answeredAt: number | undefined;
+    const end = (reply: Omit<Answer, 'ms'>): void =>
+      resolve({
+        reply: { ...reply, ms: Math.round((answeredAt ?? performance.now()) - begun) },
+        isConnected,
+      });
+    const client = 'x-forwarded-proto' in headers && {
+      'x-forwarded-for': rehearsalAddress,
+      'x-real-ip': rehearsalAddress,
+    };
     const name = host.replace(/:\d+$/, '');
     const request = (origin.startsWith('https:') ? getHttps : getHttp)(origin, {
       path,
@@ -56,7 +105,13 @@ function get(
       // As for health checks: the service is contacted by its address.
       rejectUnauthorized: false,
       servername: isIP(name) !== 0 || name.startsWith('[') ? '' : name,
-      headers: { 'user-agent': 'Shoal-Rehearsal', accept: '*/*', ...(host && { host }) },
+      headers: {
+        'user-agent': 'Shoal-Rehearsal',
+        accept: '*/*',
+        ...headers,
+        ...client,
+        ...(host && { host }),
+      },
       maxHeaderSize: 65_536,
     });
     let timer: NodeJS.Timeout | undefined;
@@ -72,14 +127,26 @@ function get(
       }),
     );
     request.on('response', (response) => {
-      const isMaintenance = response.statusCode === 503 && response.headers['shoal-maintenance'] === 'on';
-      end({ status: response.statusCode ?? 0, ...(isMaintenance && { isMaintenance }) });
-      limit(readMs);
-      response.on('error', () => {}).resume();
+      answeredAt = performance.now();
+      clearTimeout(timer);
+      const { statusCode: status = 0 } = response;
+      // Also for other statuses: programs log an error if nobody reads it.
+      const reading = readBody(response, bodyMs);
+      if (status < 300) return void reading.then(({ html, ...body }) => end({ status, body, html }));
+      const isMaintenance = status === 503 && response.headers['shoal-maintenance'] === 'on';
+      const location = status < 400 ? response.headers.location : undefined;
+      const url = URL.parse(location ?? '');
+      const wantsHttps = url?.protocol === 'https:' && [path, publicPath].includes(url.pathname + url.search);
+      end({
+        status,
+        ...(isMaintenance && { isMaintenance }),
+        ...(location && { location }),
+        ...(wantsHttps && { wantsHttps }),
+      });
     });
-    request.on('error', (error: NodeJS.ErrnoException) =>
-      end({ status: 0, error: error.code ?? error.message }),
-    );
+    request.on('error', (error: NodeJS.ErrnoException) => {
+      if (answeredAt === undefined) end({ status: 0, error: error.code ?? error.message });
+    });
     request.on('close', () => clearTimeout(timer));
   });
 }

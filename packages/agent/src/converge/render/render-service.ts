@@ -116,6 +116,8 @@ export async function renderService(
   const proxies = localProxies(service);
   return {
     ...parts,
+    // Not in the digest: another name at a load balancer is no change of this service.
+    ...(parts.health && service.forwarded && { health: { ...parts.health, forwarded: service.forwarded } }),
     ...(proxies.length === 0 ? {} : { localProxies: proxies }),
     ...(actions.length === 0 ? {} : { actions }),
     ...(ports === undefined ? {} : { ports }),
@@ -236,8 +238,12 @@ async function renderHealth(health: HealthCheck | null, renderer: Renderer): Pro
   const { probes, primary } = health;
   const url = await renderer.text(health.url, 'health.url');
   if (url === '') return null;
+  const host = await renderer.text(health.host ?? '', 'health.host');
+  if (!/^[\w.:[\]-]*$/.test(host))
+    throw new StepError('health.host must be a host name, with or without a port');
   return {
     url,
+    ...(host && { host }),
     ...(probes === undefined
       ? {}
       : { probes: (await renderer.words(probes, 'health.probes')).flatMap(linesOf) }),

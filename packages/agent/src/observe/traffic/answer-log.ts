@@ -1,6 +1,7 @@
-import { outcomeOf, type RouteAnswers, routeName, type TrafficWindow } from '@shoal/common';
+import { outcomeOf, type RouteAnswers, routeName, type TrafficWindow, typeKinds } from '@shoal/common';
 import { bucketCount, bucketOf, noLatencies } from '@shoal/common/latency-buckets';
 import { backendsOfRequest } from './backends-of-request.js';
+import { HashedFiles } from './hashed-files.js';
 import { NumberedNames } from './numbered-names.js';
 import type { LoggedRequest } from './request-of-line.js';
 import { routeOfPath } from './route-of-path.js';
@@ -16,10 +17,14 @@ export interface AnswerPeriod {
 
 /** 1.5 MB. Above 430 requests a second, it holds less than five minutes. */
 const mostEntries = 2 ** 17;
-/** Second; backend and route; flag, status and latency bucket. */
+/** Second; backend and route; flags, status, kind of body and latency bucket. */
 const entryWords = 3;
 /** One backend's part of a request that went to several. The whole request has another entry. */
 const retried = 1 << 30;
+/** The client didn't get a hashed file. */
+const missing = 1 << 29;
+/** By their numbers in an entry. */
+const bodyKinds = [undefined, 'empty', 'truncated', 'abandoned', ...typeKinds] as const;
 
 function answerWord({ status, seconds }: Pick<LoggedRequest, 'status' | 'seconds'>): number {
   return (status << 16) | (seconds === undefined ? bucketCount : bucketOf(seconds));
@@ -34,6 +39,7 @@ export class AnswerLog {
   #lostUntil = 0;
   readonly #backends = new NumberedNames(10_000);
   readonly #routes: NumberedNames;
+  readonly #files = new HashedFiles();
 
   /** `shown`: how to show a name, without secrets. */
   constructor(shown: (name: string) => string) {
@@ -44,7 +50,10 @@ export class AnswerLog {
   add(request: LoggedRequest, at: number): void {
     const { status, seconds, path, method = '', host = '' } = request;
     const second = Math.floor(at / 1000 - Math.floor(seconds ?? 0));
-    const plain = path === undefined ? undefined : routeOfPath(path);
+    const miss = this.#files.miss(request);
+    const result = (miss === undefined ? 0 : missing) | (bodyKinds.indexOf(request.body) << 12);
+    // Each release replaces such files, so that says nothing about their route.
+    const plain = path === undefined || miss === 'replaced' ? undefined : routeOfPath(path);
     const isServed = outcomeOf(status) === 'served';
     const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
     const calls = backendsOfRequest(request);
@@ -52,9 +61,12 @@ export class AnswerLog {
     for (const call of calls) {
       const number = this.#backends.number(call.backend, second, true);
       if (calls.length === 1 && call.seconds === seconds) backend = number;
-      else this.#put(second, (number << 16) | route, retried | answerWord(call));
+      else if (call === calls.at(-1))
+        this.#put(second, (number << 16) | route, retried | result | answerWord(call));
+      // The client never saw a 404 after which another backend was asked.
+      else this.#put(second, (number << 16) | (call.status === 404 ? 0 : route), retried | answerWord(call));
     }
-    this.#put(second, (backend << 16) | route, answerWord(request));
+    this.#put(second, (backend << 16) | route, result | answerWord(request));
   }
 
   /** Counts these routes even if they are never served. `at`: milliseconds since the epoch. */
@@ -102,12 +114,17 @@ export class AnswerLog {
   }
 }
 
+type RouteCounts = Record<Exclude<keyof RouteAnswers, 'name' | 'bodies'>, number> & {
+  bodies?: Record<string, number>;
+};
+
 /** Adds up the entries of one period. */
 class Sum {
   readonly #since: number;
   readonly #until: number;
   readonly #counts = { requests: 0, errors: 0, latency: noLatencies() };
-  readonly #routes = new Map<number, { -readonly [K in Exclude<keyof RouteAnswers, 'name'>]: number }>();
+  readonly #routes = new Map<number, RouteCounts>();
+  #missingFiles = 0;
 
   /** Seconds since the epoch. */
   constructor(since: number, until: number) {
@@ -118,22 +135,33 @@ class Sum {
   add(second: number, route: number, answer: number): void {
     if (second < this.#since || second >= this.#until) return;
     const counts = this.#counts;
-    const status = answer >>> 16;
-    const bucket = answer & 0xffff;
+    const status = (answer >>> 16) & 0x3ff;
+    const body = bodyKinds[(answer >>> 12) & 0xf];
+    const bucket = answer & 0xfff;
     const outcome = outcomeOf(status);
     counts.requests += 1;
     if (outcome === 'failed') counts.errors += 1;
     if (bucket < bucketCount) counts.latency[bucket] = (counts.latency[bucket] ?? 0) + 1;
-    if (route === 0 || outcome === undefined) return;
+    if (answer & missing) this.#missingFiles += 1;
+    if (route === 0 || (outcome ?? body) === undefined) return;
     const answers = this.#routes.get(route) ?? { served: 0, refused: 0, failed: 0, status: 0 };
     this.#routes.set(route, answers);
-    answers[outcome] += 1;
+    if (body !== undefined) {
+      answers.bodies ??= {};
+      answers.bodies[body] = (answers.bodies[body] ?? 0) + 1;
+    }
+    if (outcome !== undefined) answers[outcome] += 1;
     if (outcome === 'refused') answers.status = status;
   }
 
   window(names: NumberedNames): TrafficWindow {
     const ms = Math.max(0, Math.round((this.#until - this.#since) * 1000));
     const routes = [...this.#routes].map(([number, answers]) => ({ name: names.name(number), ...answers }));
-    return { ms, ...this.#counts, routes };
+    return {
+      ms,
+      ...this.#counts,
+      routes,
+      ...(this.#missingFiles > 0 && { missingFiles: this.#missingFiles }),
+    };
   }
 }

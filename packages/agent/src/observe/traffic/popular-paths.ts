@@ -1,4 +1,4 @@
-import type { PopularPath__Output } from '@shoal/common';
+import { isHashedFile, type PopularPath__Output } from '@shoal/common';
 import { backendsOfRequest } from './backends-of-request.js';
 import { copied } from './clean-name.js';
 import type { LoggedRequest } from './request-of-line.js';
@@ -55,7 +55,8 @@ export class PopularPaths {
       for (const [key, one] of this.#candidates) if (!isPopular(one, now)) this.#candidates.delete(key);
     }
     if (this.#candidates.size >= mostCandidates || !/^[\w.:[\]-]{0,260}$/.test(host)) return undefined;
-    if (!isPlainPath(path) || this.#shown(host + path) !== host + path) return undefined;
+    if (!isPlainPath(path) || isHashedFile(path) || this.#shown(host + path) !== host + path)
+      return undefined;
     const port = Number(backendsOfRequest(request).at(-1)?.backend.split(':').at(-1)) || 0;
     const candidate = { host: copied(host), path: copied(path), port, clients: [], requests: 0, seenAt: now };
     this.#candidates.set(candidate.host + candidate.path, candidate);

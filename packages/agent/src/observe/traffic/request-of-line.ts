@@ -1,4 +1,12 @@
-import { jsonObject, type ParserName, parseLine, type TrafficFields, timeOfMembers } from '@shoal/common';
+import {
+  type BodyKind,
+  jsonObject,
+  type ParserName,
+  parseLine,
+  type TrafficFields,
+  timeOfMembers,
+} from '@shoal/common';
+import { bodyKindOf } from './body-of-line.js';
 
 /** A request from a line of an access log. Texts are as in the log. */
 export interface LoggedRequest {
@@ -22,6 +30,7 @@ export interface LoggedRequest {
   /** HAProxy tried other backends first, which it doesn't log. */
   readonly isRedispatched?: boolean;
   readonly client?: string | undefined;
+  readonly body?: BodyKind | undefined;
 }
 
 /** Value of the field that marks rejected requests. */
@@ -69,14 +78,21 @@ function request(
   const { status, seconds, refused } = fields;
   const code = numberOf(member(status));
   if (code === undefined || code < 100 || code > 599) return undefined;
-  const took = seconds === undefined ? undefined : numberOf(member(seconds));
+  // The wait of a request that was held during a restart says nothing about the backend.
+  const isHeld = numberOf(member('held')) !== undefined;
+  const took = seconds === undefined || isHeld ? undefined : numberOf(member(seconds));
+  const ended = textOf(member('ended'));
+  // HAProxy logs 400 or 503 for a client that left before the answer began, where nginx logs 499.
+  const answered = ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
+  const method = textOf(member('method'));
+  const contentType = textOf(member('contentType'));
   return {
     at,
-    status: code,
+    status: answered,
     seconds: took === undefined || took < 0 ? undefined : took,
     isRefused: refused !== undefined && member(refused) === refusedWord,
     isMaintenance: refused !== undefined && member(refused) === 'maintenance',
-    method: textOf(member('method')),
+    method,
     host: textOf(member('host')),
     path: textOf(member(fields.path ?? 'path')),
     backend: textOf(member(fields.backend ?? 'upstream')),
@@ -84,6 +100,20 @@ function request(
     backendSeconds: textOf(member('upstreamDuration')),
     isRedispatched: textOf(member('retries'))?.startsWith('+') === true,
     client: textOf(member(fields.client ?? 'client')),
+    body:
+      contentType === undefined
+        ? undefined
+        : bodyKindOf({
+            method,
+            status: answered,
+            seconds: took,
+            contentType,
+            ended,
+            announced: numberOf(member('contentLength')),
+            received: numberOf(textOf(member('upstreamBytes'))?.split(' ').at(-1)),
+            sent: numberOf(member('bytes')),
+            completed: textOf(member('completed')),
+          }),
   };
 }
 

@@ -104,8 +104,15 @@ export class Traffic implements TrafficReader {
   window(service: string, since: number, until: number): TrafficWindow | undefined {
     const observed = this.#services.get(service);
     if (observed === undefined) return undefined;
-    const [{ routes = [] } = {}] = observed.answers.windows([{ backend: '', since, until }], this.#now());
-    return { ...observed.recent.window(since, until), ...(routes.length > 0 && { routes }) };
+    const [{ routes = [], missingFiles } = {}] = observed.answers.windows(
+      [{ backend: '', since, until }],
+      this.#now(),
+    );
+    return {
+      ...observed.recent.window(since, until),
+      ...(routes.length > 0 && { routes }),
+      ...(missingFiles && { missingFiles }),
+    };
   }
 
   /** Counts the routes of an earlier window again. A new agent doesn't know that they were served. */

@@ -91,6 +91,6 @@ t.test('after a restart, only answers that are far slower count', (t) => {
   };
   const restarted = gateRules({ observeMs: 10_000, adapts: true }, true);
   t.equal(judge(taking(60_000, 0.01), taking(10_000, 0.3), restarted).verdict, 'pass');
-  t.equal(judge(taking(60_000, 0.01), taking(10_000, 0.8), restarted).verdict, 'fail');
+  t.equal(judge(taking(60_000, 0.01), taking(15_000, 0.8), restarted).verdict, 'fail');
   t.end();
 });

@@ -5,17 +5,17 @@ import { isIntended } from './intended.js';
 import { type RouteAnswers, sumOfRoutes, type TrafficWindow } from './window.js';
 
 /** A route's requests before and after a change. */
-interface Pair {
+export interface Pair {
   readonly before: RouteAnswers;
   readonly after: RouteAnswers;
 }
 
 /** Fewer bad answers on a route may be one client's. */
-const leastBad = 5;
+export const leastBad: number = 5;
 /** The share of a route's requests that must have turned bad. */
 const leastRise = 0.2;
 /** See `riseOf`. High, because many routes are looked at again and again. */
-const leastCertainty = 20;
+export const leastCertainty: number = 20;
 /** With fewer requests, other routes don't show how many clients there are. */
 const leastWitnesses = 20;
 
@@ -84,7 +84,8 @@ function hasRisen({ before, after }: Pair, kind: 'refused' | 'failed'): boolean 
   return has.bad / has.all - had.bad / had.all >= leastRise && riseOf(had, has) >= leastCertainty;
 }
 
-function pairsOf(before: TrafficWindow | undefined, { routes = [] }: TrafficWindow): Pair[] {
+/** The routes that had requests before the change. */
+export function pairsOf(before: TrafficWindow | undefined, { routes = [] }: TrafficWindow): Pair[] {
   const now = new Map(routes.map((route) => [route.name, route]));
   return (before?.routes ?? []).map((route) => ({
     before: route,
@@ -92,7 +93,8 @@ function pairsOf(before: TrafficWindow | undefined, { routes = [] }: TrafficWind
   }));
 }
 
-function together(name: string, pairs: readonly Pair[]): Pair {
+/** Several routes as one. */
+export function together(name: string, pairs: readonly Pair[]): Pair {
   const sum = (side: keyof Pair): RouteAnswers =>
     sumOfRoutes(
       name,
@@ -110,7 +112,8 @@ function hostOf({ before: { name } }: Pair): string {
   return name.replace(/\/.*/, '').replace(/^.* /, '');
 }
 
-function pathOf({ before: { name } }: Pair): string {
+/** The path in a route's name. */
+export function pathOf({ before: { name } }: Pair): string {
   return name.includes('/') ? name.slice(name.indexOf('/')) : '/';
 }
 

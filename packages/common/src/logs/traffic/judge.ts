@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/config/duration.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
 import { riseOf } from './chance.js';
+import { abandonedRoute, brokenBodies } from './judge-bodies.js';
 import { changedAnswers, failedRoute } from './judge-routes.js';
 import { above, quantile, total } from './latency-buckets.js';
 import type { TrafficWindow } from './window.js';
@@ -22,7 +23,9 @@ export interface GateRules {
   readonly minRequests: number;
   /** What follows if answers move from 2xx to 3xx or 4xx. */
   readonly changedAnswers: 'stop' | 'warn';
-  /** Paths at and below which that is intended. */
+  /** What follows if a visitor can't use answers that have a good status. */
+  readonly brokenAnswers: 'stop' | 'warn';
+  /** Paths at and below which either is intended. */
   readonly accepted: readonly string[];
   /** The service's changed access rules and maintenance pages. */
   readonly intended: readonly IntendedAnswers[];
@@ -49,6 +52,7 @@ export function gateRules(
     maxLatencyIncrease: Number(policy?.maxLatencyIncrease ?? gateDefaults.maxLatencyIncrease),
     minRequests: policy?.minRequests ?? gateDefaults.minRequests,
     changedAnswers: policy?.changedAnswers === 'stop' ? 'stop' : 'warn',
+    brokenAnswers: policy?.brokenAnswers === 'stop' ? 'stop' : 'warn',
     accepted: policy?.accepted ?? [],
     intended,
   };
@@ -75,23 +79,36 @@ const leastCertainty = 11;
  * faster than requests that succeed, so a repair would seem to be slow.
  */
 const mostFailing = 0.05;
+/** A program that starts slowly is watched for up to this long, milliseconds, to see if it stays slow. */
+const warmUpMs = 15_000;
 
 /**
  * Compares the traffic since a change with that before it (undefined: unknown). Fails as soon as the result
  * is certain, that is, even if all requests that are still expected succeed.
  */
 export function judge(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): Judgment {
+  const mayWarmUp = rules.observeMs > 0 && after.ms < warmUpMs;
+  const slow = latencyProblem(before, after, rules);
   const problem =
     errorProblem(before, after, rules) ??
-    latencyProblem(before, after, rules) ??
+    (mayWarmUp && rules.adapts && !rules.comparesLatency ? undefined : slow) ??
     // An operator who allows that many errors doesn't expect single routes to be held to less.
     (rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined);
   if (problem !== undefined) return { verdict: 'fail', reason: problem };
-  const warning = changedAnswers(before, after, rules);
-  if (warning !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: warning };
-  if (after.ms < timeFor(before, after, rules)) return { verdict: 'watch', ...(warning && { warning }) };
+  const changed = changedAnswers(before, after, rules);
+  if (changed !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: changed };
+  const abandoned = abandonedRoute(before, after, rules);
+  const broken = brokenBodies(before, after, rules) ?? (mayWarmUp ? undefined : abandoned);
+  if (broken !== undefined && rules.brokenAnswers === 'stop') return { verdict: 'fail', reason: broken };
+  const warning = changed ?? (broken && `${broken}. ${brokenAnswersHint}`);
+  if ((mayWarmUp && (slow ?? abandoned)) || after.ms < timeFor(before, after, rules))
+    return { verdict: 'watch', ...(warning && { warning }) };
   return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
 }
+
+/** Ends a warning about answers that a visitor can't use. */
+export const brokenAnswersHint: string =
+  'To refuse such changes, set "apply: { brokenAnswers: stop }" in controller.yaml';
 
 /** Whether so few requests arrive that the longest default time wouldn't bring enough. */
 export function isIdle(before: TrafficWindow | undefined, rules: GateRules): boolean {
@@ -198,18 +215,20 @@ function toCome(
 
 /** The figures of a change that passed, as a sentence. */
 export function described(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): string {
-  const { requests } = after;
+  const { requests, errors, missingFiles = 0 } = after;
   const time = watched(after);
-  if (requests === 0) return `no requests in ${time}, so there is nothing to compare`;
+  const missing = missingFiles > 0 ? `; requests for hashed files that weren't found: ${missingFiles}` : '';
+  if (requests === 0) return `no requests in ${time}, so there is nothing to compare${missing}`;
   if (requests < rules.minRequests)
-    return `only ${requests} requests in ${time}, too few to compare (minimum ${rules.minRequests})`;
+    return `only ${requests} requests in ${time}, too few to compare (minimum ${rules.minRequests})${missing}`;
   const p95 = quantile(after.latency, 0.95);
   const usual = before === undefined ? undefined : quantile(before.latency, 0.95);
   const latency =
     p95 === undefined
       ? ''
       : `, 95 % within ${milliseconds(p95)}${usual === undefined ? '' : ` (${milliseconds(usual)} before)`}`;
-  return `${requests} requests in ${time}, ${percent(errorRate(after))} failed (${rateBefore(before)} before)${latency}`;
+  const failed = missing ? `${errors} with 5xx` : `${percent(errorRate(after))} failed`;
+  return `${requests} requests in ${time}, ${failed} (${rateBefore(before)} before)${latency}${missing}`;
 }
 
 function errorRate(window: TrafficWindow | undefined): number {

@@ -1,5 +1,11 @@
 import { type LatencyCounts, merge, noLatencies } from './latency-buckets.js';
 
+/** The media types that the gate distinguishes. */
+export const typeKinds = ['html', 'json', 'xml', 'text', 'other'] as const;
+
+/** What a client got as the body. `truncated`: the service broke off. `abandoned`: the client gave up waiting. */
+export type BodyKind = (typeof typeKinds)[number] | 'empty' | 'truncated' | 'abandoned';
+
 /** How the requests for one route were answered. */
 export interface RouteAnswers {
   /** As `routeName` makes it. */
@@ -9,6 +15,8 @@ export interface RouteAnswers {
   readonly failed: number;
   /** The status of the last refused request; 0: there was none. */
   readonly status: number;
+  /** Counts by `BodyKind`. Only the logs of load balancers show it. */
+  readonly bodies?: Readonly<Record<string, number>>;
 }
 
 /** The requests that a service answered in a period. Plain data. */
@@ -18,6 +26,8 @@ export interface TrafficWindow {
   readonly requests: number;
   /** Answered with 500 to 599. */
   readonly errors: number;
+  /** Requests for files with hashed names that got a 404 or a page instead. */
+  readonly missingFiles?: number;
   /** Latencies of the requests that have one. */
   readonly latency: LatencyCounts;
   /** Only routes that were served lately, so a scanner's guesses aren't among them. Absent: unknown. */
@@ -59,17 +69,25 @@ export function sumOfWindows(
       routes.set(route.name, known === undefined ? route : sumOfRoutes(route.name, [known, route]));
     }
   }
-  return routes.size === 0 ? sum : { ...sum, routes: [...routes.values()] };
+  const missingFiles = windows.reduce((count, window) => count + (window.missingFiles ?? 0), 0);
+  return {
+    ...sum,
+    ...(missingFiles > 0 && { missingFiles }),
+    ...(routes.size > 0 && { routes: [...routes.values()] }),
+  };
 }
 
 /** Several routes as one. */
 export function sumOfRoutes(name: string, routes: readonly RouteAnswers[]): RouteAnswers {
   const sum = { name, served: 0, refused: 0, failed: 0, status: 0 };
+  const bodies: Record<string, number> = {};
   for (const route of routes) {
     sum.served += route.served;
     sum.refused += route.refused;
     sum.failed += route.failed;
     sum.status = route.status || sum.status;
+    for (const [kind, count] of Object.entries(route.bodies ?? {}))
+      bodies[kind] = (bodies[kind] ?? 0) + count;
   }
-  return sum;
+  return Object.keys(bodies).length === 0 ? sum : { ...sum, bodies };
 }

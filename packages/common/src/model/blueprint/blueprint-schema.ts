@@ -81,6 +81,7 @@ const health: JsonSchema = {
   type: 'object',
   properties: {
     url: text,
+    host: { type: 'string' },
     probes: { type: 'array', items: text, maxItems: 20 },
     primary: text,
     interval: durationSchema,

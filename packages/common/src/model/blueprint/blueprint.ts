@@ -95,6 +95,8 @@ export interface HealthCheck {
    * times.
    */
   readonly probes?: readonly string[];
+  /** Template: the Host header. With this key, the check asks like the service's load balancers; if empty, with their names. */
+  readonly host?: string;
   /** Template. A URL that only returns 2xx or 3xx on the primary. `{ address: SERVICE }` leads to that node. */
   readonly primary?: string;
   /** Default `2s`. */

@@ -8,6 +8,9 @@ import { certificateReferences } from '../certificates/certificate-references.js
 import { addressesAmong } from '../references/address-references.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
+import { balancerParamsOf } from '../routing/balancers.js';
+import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
+import type { BalancerParams } from '../routing/sites.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
@@ -46,6 +49,11 @@ export function compileManifest(sources: ManifestSources): Manifest {
   const services: ManifestService[] = [];
   // Other nodes don't need it, and keep their content hash.
   const users = mayOverflowTags(servicesOn(spec, node)) ? usersByService(spec, blueprints) : undefined;
+  let balancers: readonly BalancerParams[] | undefined;
+  const forwardedTo = (service: string) => {
+    balancers ??= balancerParamsOf(sources);
+    return healthHeaders(proxiedSites(service, balancers));
+  };
   for (const name of orderServices(spec.services)) {
     const service = spec.services[name];
     if (service === undefined || !runsOn(service, node)) continue;
@@ -61,11 +69,15 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
     const tasks = compileTasks(service, blueprint, images);
     const firewall = firewallOf(name, spec, blueprints);
+    // Without a path, the check only connects, and the manifest needn't change with the names.
+    const forwarded =
+      blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(firewall && { firewall }),
+      ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
     });

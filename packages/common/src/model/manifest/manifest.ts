@@ -14,6 +14,7 @@ import type {
   TaskRunner,
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
+import type { RequestHeaders } from '../routing/forwarding.js';
 import type { NodeSelector, Params, TaskSpec } from '../spec/spec.js';
 
 /** A secret in a service's parameters: its path in `params`, its name and version. */
@@ -131,6 +132,8 @@ export interface ManifestService {
   /** Absent: nothing. */
   readonly follows?: FollowDefinition;
   readonly health: HealthCheck | null;
+  /** The headers that its load balancers send, for each of their names. Only with `health.host`. */
+  readonly forwarded?: readonly RequestHeaders[];
   /** Absent: the service isn't drained. */
   readonly drain?: DrainDefinition;
   readonly metrics: readonly MetricSource[];

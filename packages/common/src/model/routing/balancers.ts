@@ -6,6 +6,7 @@ import {
   type NodePlace,
   type ParamLayer,
   paramLayers,
+  resolveEachLayer,
   resolveLayers,
   runsOn,
 } from '../manifest/resolve-params.js';
@@ -45,6 +46,15 @@ export function balancersOf({ spec, blueprints }: SpecContent, nodes: readonly N
       const params = readBalancerParams(resolveLayers(blueprint, layers).params);
       return params === undefined ? [] : { service, blueprint, nodes: names, params };
     });
+  });
+}
+
+/** The parameters of all load balancers, with each of their overrides, wherever they run. */
+export function balancerParamsOf({ spec, blueprints }: SpecContent): BalancerParams[] {
+  return Object.values(spec.services).flatMap((service) => {
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined || !isBalancer(blueprint)) return [];
+    return resolveEachLayer(blueprint, service).flatMap(({ params }) => readBalancerParams(params) ?? []);
   });
 }
 

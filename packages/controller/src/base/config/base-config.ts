@@ -56,7 +56,11 @@ export interface BaseConfig {
   };
   /** Directories of blueprints besides the built-in ones. */
   readonly blueprints: readonly string[];
-  readonly apply: { readonly unconfirmed?: 'stop' | 'warn'; readonly changedAnswers?: 'stop' | 'warn' };
+  readonly apply: {
+    readonly unconfirmed?: 'stop' | 'warn';
+    readonly changedAnswers?: 'stop' | 'warn';
+    readonly brokenAnswers?: 'stop' | 'warn';
+  };
   /** `allowedRegistries`: hosts, with their ports, as in the names of images. Default: all. */
   readonly images?: { readonly allowedRegistries?: readonly string[] };
   readonly log: { readonly level: string };
@@ -152,7 +156,11 @@ const schema = {
     rotateOnRemoval: { type: 'boolean' },
   }),
   blueprints: { type: 'array', items: text },
-  apply: section({ unconfirmed: { enum: ['stop', 'warn'] }, changedAnswers: { enum: ['stop', 'warn'] } }),
+  apply: section({
+    unconfirmed: { enum: ['stop', 'warn'] },
+    changedAnswers: { enum: ['stop', 'warn'] },
+    brokenAnswers: { enum: ['stop', 'warn'] },
+  }),
   images: section({
     allowedRegistries: {
       type: 'array',

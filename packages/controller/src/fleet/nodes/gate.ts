@@ -23,14 +23,17 @@ export function observationMs({ gate, nodeDeadline }: RolloutPolicy, batch: numb
   return Math.min(usual, Math.round(parseDuration(nodeDeadline ?? defaultNodeDeadline) / 10));
 }
 
+/** The controller's settings of these names in `apply`. Default: `warn`. */
+export type Strictness = Readonly<Partial<Record<'changedAnswers' | 'brokenAnswers', 'stop' | 'warn'>>>;
+
 /**
  * The gate for a rollout, for a node that catches up, and for maintenance. The agent fills in missing values.
- * `changedAnswers`: the controller's setting. `batch`: see `observationMs`.
+ * `batch`: see `observationMs`.
  */
-export function gateOf(policy: RolloutPolicy, changedAnswers: 'stop' | 'warn', batch?: number): GatePolicy {
+export function gateOf(policy: RolloutPolicy, strictness: Strictness, batch?: number): GatePolicy {
   const { accept = [], observe, maxErrorRateIncrease, maxLatencyIncrease, minRequests } = policy.gate ?? {};
   return {
-    changedAnswers,
+    ...strictness,
     keepsAvailable: policy.strategy !== 'all-at-once',
     accepted: [...accept],
     observeMs: observationMs(policy, batch),

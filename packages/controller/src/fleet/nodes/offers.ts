@@ -115,7 +115,7 @@ export class Offers {
     return offeredGate(target ?? {}, () => {
       const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
-      return (target && this.#gate(target, manifest)) ?? gateOf(policy, 'warn', target?.batch);
+      return (target && this.#gate(target, manifest)) ?? gateOf(policy, {}, target?.batch);
     });
   }
 

@@ -43,7 +43,7 @@ export async function findCause(trouble: Trouble, parts: CausesComponents): Prom
     const others = await judgeOthers(
       needed,
       names,
-      { ...trouble, rules: { ...rules, changedAnswers: 'warn' } },
+      { ...trouble, rules: { ...rules, changedAnswers: 'warn', brokenAnswers: 'warn' } },
       parts,
     );
     if (others.includes('bad')) return `${needed}, which it needs, answers badly too`;
@@ -70,8 +70,12 @@ async function judgeOthers(
   { questions, topology, now }: CausesComponents,
 ): Promise<('good' | 'bad')[]> {
   const periods = names.slice(0, mostAsked).map((node) => ({ node, since, until: now() }));
-  const own = await questions.atNodes(service, periods);
-  const reading = own.seenBy === '' ? await questions.atBalancers(topology, service, periods) : own;
+  // Only load balancers see broken bodies, and which 404s reached a client.
+  const pooled = await questions.atBalancers(topology, service, periods);
+  const isSeen = [...(pooled?.windows.values() ?? [])].some(
+    ({ requests }) => requests >= rules.minRequests / 2,
+  );
+  const reading = isSeen ? pooled : await questions.atNodes(service, periods);
   return [...(reading?.windows.values() ?? [])]
     .filter(({ requests }) => requests >= rules.minRequests / 2)
     .map((after) => trafficProblem(before, after, { ...rules, observeMs: 0, minRequests: 1 }))

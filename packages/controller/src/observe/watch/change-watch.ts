@@ -10,7 +10,7 @@ import {
   type Rehearsal__Output,
   ShoalError,
 } from '@shoal/common';
-import { gateOf, isGateOff } from '../../fleet/nodes/gate.js';
+import { gateOf, isGateOff, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
 import {
@@ -39,8 +39,7 @@ export interface ChangeWatchComponents {
   readonly rehearsals: readonly Rehearsal__Output[];
   /** Where access rules and maintenance pages differ from those in the traffic that is compared with. */
   readonly intended: readonly ChangedBalancer[];
-  /** The controller's setting `apply.changedAnswers`. */
-  readonly changedAnswers: 'stop' | 'warn';
+  readonly strictness: Strictness;
   /** When nodes last ran a good revision, if that was before their turn. */
   readonly goodUntil: ReadonlyMap<string, number>;
   readonly now: () => number;
@@ -72,20 +71,21 @@ export class ChangeWatch {
     services: readonly string[] = [],
   ): GatePolicy {
     if (policy.isUndo) return { observeMs: 0 };
-    const { topology, rehearsals, changedAnswers } = this.#parts;
+    const { topology, rehearsals, strictness } = this.#parts;
     const intended = this.#parts.intended.filter(({ nodes }) => nodes.includes(node));
     // Agents of version 0.1 count the answers of a maintenance page as errors.
     const isOld = this.#parts.nodes.connection(node)?.can('givesEvidence') === false;
     const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
     if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
     const rollout = topology.content.spec.rollout ?? {};
-    const gate = gateOf(rollout, changedAnswers, batch);
+    const gate = gateOf(rollout, strictness, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
     return {
       ...gate,
       keepsAvailable: policy.strategy !== 'all-at-once',
       accepted: [...(gate.accepted ?? []), ...(policy.accept ?? [])],
       intended: intended.map(intendedAnswers),
+      pooled: services.filter((service) => topology.httpPools(service).length > 0),
       rehearsals: rehearsals
         .filter(({ service }) => services.includes(service))
         .map((one) => ({ ...one, drains: one.drains && mayDrain })),
@@ -251,7 +251,11 @@ export class ChangeWatch {
         restarts: restartsOf(node, service, this.#parts),
         isFresh: status === 'offered',
         poolWarning: isNewBackend ? undefined : '',
-        finding: { state: 'fine', since: changedAt, text: '' },
+        finding: {
+          state: 'fine',
+          since: changedAt - (status === 'offered' ? (own?.reviewMs ?? 0) : 0),
+          text: '',
+        },
       };
     });
   }

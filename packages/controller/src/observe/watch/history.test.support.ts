@@ -9,6 +9,9 @@ export interface Fault {
   /** Answered with 404: of all routes, or with `route` of the least used one. */
   readonly refused?: number;
   readonly route?: true;
+  /** Clients give up on them, or their bodies break off. */
+  readonly abandoned?: number;
+  readonly truncated?: number;
   /** A factor. */
   readonly latency?: number;
 }
@@ -24,12 +27,15 @@ const spread = [-1.5, -0.5, 0.3, 1, 1.5, 2, 2.8].map((z, index) => ({
 /**
  * Plays a change under random traffic: 0.5 to 300 requests a second on up to 8 routes, with usual errors and refusals.
  * Four in ten histories have a scanner, which may guess IDs; in four in ten the clients go home; one in twenty has a
- * second of errors. Returns the second at which the change is refused, or undefined.
+ * second of errors. Clients give up on up to 15 % of a route's requests, and up to 1 % break off. In one of five
+ * histories, up to all clients give up for one to five seconds.
+ *
+ * Returns the second at which the change is refused, or undefined.
  */
 export function play(seed: number, fault: Fault = {}, requestsPerSecond?: number): number | undefined {
   const traffic = record(seeded(seed), fault, requestsPerSecond);
   const before = traffic(0, beforeSeconds);
-  const rules = gateRules({ observeMs: 10_000, adapts: true, changedAnswers: 'stop' });
+  const rules = gateRules({ observeMs: 10_000, adapts: true, changedAnswers: 'stop', brokenAnswers: 'stop' });
   let second = 1;
   for (; ; second += 1) {
     const { verdict } = judge(before, traffic(beforeSeconds, beforeSeconds + second), rules);
@@ -61,6 +67,8 @@ function record(
     name: random() < 0.4 ? `GET /r${index}/{id}` : `GET /r${index}`,
     weight: 1 / (index + 1),
     refused: oneOf([0, 0, 0.02, 0.2]),
+    abandoned: oneOf([0, 0.005, 0.03, 0.15]),
+    truncated: oneOf([0, 0, 0.001, 0.01]),
   }));
   const weights = routes.reduce((sum, { weight }) => sum + weight, 0);
   const [failed, median, sigma] = [oneOf([0, 0, 0.001, 0.005, 0.02]), between(0.002, 0.2), between(0.3, 0.8)];
@@ -77,11 +85,16 @@ function record(
     left: oneOf([0, 0.1, 0.5]),
   };
   const blipAt = random() < 0.05 ? anySecond() : -1;
+  const impatience = {
+    at: random() < 0.2 ? anySecond() : -99,
+    seconds: between(1, 5),
+    share: between(0.2, 1),
+  };
   const buckets = [1, drift * (fault.latency ?? 1)].map((factor) =>
     spread.map(({ z }) => bucketOf(median * factor * Math.exp(sigma * z))),
   );
-  // Running totals: three for each route, the scanner's other requests, and latencies before and after.
-  const [scanned, timed] = [3 * routes.length, 3 * routes.length + 1];
+  // Running totals: five for each route, the scanner's other requests, and latencies before and after.
+  const [scanned, timed] = [5 * routes.length, 5 * routes.length + 1];
   const totals = [new Float64Array(timed + 2 * spread.length)];
   for (let second = 0; second < beforeSeconds + afterSeconds; second += 1) {
     const row = Float64Array.from(totals[second] ?? []);
@@ -93,16 +106,29 @@ function record(
     const isAfter = second >= beforeSeconds;
     const now = rate * (1 - (1 - home.left) * Math.min(1, Math.max(0, (second - home.at) / home.seconds)));
     const failing = (second === blipAt ? 0.2 : failed) + ((isAfter && fault.failed) || 0);
+    const isImpatient = second >= impatience.at && second < impatience.at + impatience.seconds;
     let all = 0;
     for (const [index, route] of routes.entries()) {
       const isHit = isAfter && (!fault.route || index === routes.length - 1);
       const served = (1 - route.refused) * (1 - ((isHit && fault.refused) || 0));
-      const shares = [served * (1 - failing), (1 - served) * (1 - failing), failing];
+      const abandoned = Math.max(
+        isImpatient ? impatience.share : route.abandoned,
+        (isHit && fault.abandoned) || 0,
+      );
+      const truncated = (1 - abandoned) * (route.truncated + ((isHit && fault.truncated) || 0));
+      const good = served * (1 - failing);
+      const shares = [
+        good * (1 - abandoned - truncated),
+        (1 - served) * (1 - failing),
+        failing,
+        good * abandoned,
+        good * truncated,
+      ];
       for (const [kind, share] of shares.entries())
-        all += count(3 * index + kind, (now * share * route.weight) / weights);
+        all += count(5 * index + kind, (now * share * route.weight) / weights);
     }
     if (second >= scan.at && second < scan.at + scan.seconds)
-      count(guessed < 0 ? scanned : 3 * guessed + 1, scan.rate);
+      count(guessed < 0 ? scanned : 5 * guessed + 1, scan.rate);
     for (const [index, { share }] of spread.entries())
       count(timed + (isAfter ? spread.length : 0) + index, all * share);
     totals.push(row);
@@ -110,11 +136,13 @@ function record(
   return (since, until) => {
     const of = (index: number): number => (totals[until]?.[index] ?? 0) - (totals[since]?.[index] ?? 0);
     const answers = routes.map(({ name }, index): RouteAnswers => {
+      const bodies = { html: of(5 * index), abandoned: of(5 * index + 3), truncated: of(5 * index + 4) };
       return {
         name,
-        served: of(3 * index),
-        refused: of(3 * index + 1),
-        failed: of(3 * index + 2),
+        bodies,
+        served: bodies.html + bodies.truncated,
+        refused: of(5 * index + 1),
+        failed: of(5 * index + 2),
         status: 404,
       };
     });
@@ -124,7 +152,10 @@ function record(
     // A scanner's requests are answered at once.
     latency[0] = of(scanned);
     const errors = answers.reduce((sum, route) => sum + route.failed, 0);
-    const requests = answers.reduce((sum, route) => sum + route.served + route.refused, errors + of(scanned));
+    const requests = answers.reduce(
+      (sum, route) => sum + route.served + route.refused + (route.bodies?.['abandoned'] ?? 0),
+      errors + of(scanned),
+    );
     return { ms: (until - since) * 1000, requests, errors, latency, routes: answers };
   };
 }

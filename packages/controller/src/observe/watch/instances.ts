@@ -5,6 +5,7 @@ import {
   type ServiceStatusView,
   sumOfWindows,
   type TrafficWindow,
+  withoutMissingFiles,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { NodeQuestions, Period, Reading } from './ask-nodes.js';
@@ -62,6 +63,8 @@ const windowMs = 60_000;
 /** A service that is unhealthy for this long has a problem, ms. */
 const unhealthyMs = 10_000;
 const mostWitnesses = 5;
+/** Missing files are counted on so many nodes of a service. */
+const mostCounted = 100;
 /** So many instances of a service are examined for other causes; the others share the result. */
 const mostExamined = 3;
 
@@ -75,9 +78,10 @@ export async function lookAt(
   const at = now();
   const sinceOf = ({ finding }: Instance): number => Math.min(at, Math.max(finding.since, at - windowMs));
   const periods = instances.map((one) => ({ node: one.node, since: sinceOf(one), until: at }));
-  const [pooled, witnesses] = await Promise.all([
+  const [pooled, witnesses, missingFiles] = await Promise.all([
     questions.atBalancers(topology, service, periods),
     askWitnesses(service, instances, parts),
+    countMissingFiles(service, instances, parts),
   ]);
   const isPooled = pooled !== undefined && pooled.seenBy !== '';
   const reading = isPooled ? pooled : await questions.atNodes(service, periods);
@@ -87,7 +91,8 @@ export async function lookAt(
   const causes: (string | undefined)[] = [];
   for (const instance of instances) {
     const { node, before, isFresh } = instance;
-    const after = reading.windows.get(node);
+    const logged = reading.windows.get(node);
+    const after = logged && pooled && !isPooled ? withoutMissingFiles(logged) : logged;
     const isOut = isOutOfUse(instance, parts);
     const others = isOut ? undefined : witnesses(node);
     const rules = rulesNow(instance);
@@ -119,9 +124,28 @@ export async function lookAt(
       ...pooled,
       before,
       after: pooled.windows.get(node),
+      missingFiles,
       isStarving: after !== undefined && isStarving(before, after, others),
     };
   }
+}
+
+/** During the turn of the nodes in progress. All nodes count, because old versions are asked for new files too. */
+async function countMissingFiles(
+  service: string,
+  instances: readonly Instance[],
+  { questions, topology, nodes, now }: LookComponents,
+): Promise<number> {
+  const starts = instances.filter(({ isFresh }) => isFresh).map(({ startedAt }) => startedAt);
+  if (starts.length === 0) return 0;
+  const period = { since: Math.min(...starts), until: now() };
+  const places = topology.nodesOf(service, nodes.places()).slice(0, mostCounted);
+  const reading = await questions.atBalancers(
+    topology,
+    service,
+    places.map(({ name }) => ({ node: name, ...period })),
+  );
+  return [...(reading?.windows.values() ?? [])].reduce((sum, { missingFiles = 0 }) => sum + missingFiles, 0);
 }
 
 function rulesNow({ rules, isFresh, before }: Instance): GateRules {

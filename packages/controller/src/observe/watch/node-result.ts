@@ -29,18 +29,24 @@ export interface Known {
         readonly before: TrafficWindow | undefined;
         readonly after: TrafficWindow | undefined;
         readonly isStarving: boolean;
+        /** See `TrafficWindow`; on all nodes of the service, since this one's turn began. */
+        readonly missingFiles?: number;
       };
 }
 
 /** The evidence for a change; undefined: its load balancers have to see more of it first. */
 export function evidenceOf(known: Known): EvidenceView | undefined {
   const { service, own, finding } = known;
-  const pooled = own?.traffic === 'enough' ? {} : atBalancers(known);
+  const pooled = own?.traffic === 'enough' && !own.reviewMs ? {} : atBalancers(known);
   if (finding.state !== 'fine' || pooled === undefined) return undefined;
-  const found = [...(own?.found ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
+  // Of two views of the same requests, the load balancers' is what clients got.
+  const ownFound = own?.found.filter((text) => pooled.found === undefined || !text.startsWith('traffic: '));
+  const found = [...(ownFound ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
   const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
   const aboutAnswers = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
-  const warning = [aboutAnswers, known.poolWarning].filter(Boolean).join('; ');
+  const warning = [aboutAnswers, missingWords(known.pooled?.missingFiles), known.poolWarning]
+    .filter(Boolean)
+    .join('; ');
   // A rehearsal can show that a change is bad, but says nothing of other requests.
   const verified = pooled.found !== undefined || own?.traffic === 'enough' || own?.traffic === 'none';
   const text = (verified ? found : [...gaps.filter(Boolean), ...found]).join('; ');
@@ -54,6 +60,11 @@ export function evidenceOf(known: Known): EvidenceView | undefined {
   };
 }
 
+function missingWords(count = 0): string {
+  if (count === 0) return '';
+  return `${count} of the requests for hashed files got a 404 or a page instead. Keep the previous release's files available, in an app with assetPaths`;
+}
+
 function atBalancers({
   own,
   rules,
@@ -61,13 +72,13 @@ function atBalancers({
   pooled,
 }: Known): { found?: string; gap?: string; warning?: string | undefined } | undefined {
   if (pooled === undefined || rules.observeMs === 0) return {};
-  const { before, after, seenBy, gap } = pooled;
+  const { before, after, seenBy, gap, missingFiles = 0 } = pooled;
   if (after === undefined) return gap === '' && ms < starvedMs ? undefined : { gap };
   // The node has watched its own log for the time, or no requests are to be expected.
   const isOver = rules.adapts || own?.traffic === 'few';
   if (isOver && before?.ms !== 0 && isIdle(before, rules) && after.requests === 0)
     return { gap: `${seenBy} sent it no requests` };
-  const judgment = judge(before, after, rules);
+  const judgment = judge(before, { ...after, missingFiles }, rules);
   const isEnough = after.requests >= rules.minRequests;
   const longestMs = Math.max(2 * rules.observeMs, starvedMs) + starvedMs;
   if (ms < longestMs && (judgment.verdict !== 'pass' || pooled.isStarving)) return undefined;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   isBelowAny,
+  isHashedFile,
   type PopularPath__Output,
   type Rehearsal__Output,
   resolveEachLayer,
@@ -9,12 +10,17 @@ import {
 import { isGateOff } from '../../fleet/nodes/gate.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 import type { NodeQuestions } from './ask-nodes.js';
+import { ProxiedRequests } from './rehearsed-paths.js';
 import type { Topology } from './topology.js';
 
 /** What is known of a service's clients. */
 export interface Clients {
   /** The most requested first. */
   readonly paths: readonly PopularPath__Output[];
+  /** The paths are from the log of a load balancer, before any rewriting. */
+  readonly arePublic?: boolean;
+  /** The name that most of them ask a load balancer for. */
+  readonly host?: string | undefined;
   /** Load balancers send it requests, or that isn't known. */
   readonly arePooled: boolean;
 }
@@ -42,17 +48,29 @@ export function planRehearsal(
     return undefined;
   const isBalancer =
     next.pools.some(({ balancer }) => balancer === service) || 'backends' in blueprint.parameters;
+  const healthHost = own.params?.['healthHost'];
+  const usualHost = (typeof healthHost === 'string' && healthHost) || clients.host;
+  const requests = new ProxiedRequests(next.sites(service), usualHost ?? '');
+  const chosen = ['/', ...(Object.hasOwn(added, service) ? (added[service] ?? []) : [])];
+  const learned = distinct(
+    clients.paths.filter(({ path }) => !isBelowAny(exclude, path) && !isHashedFile(path)),
+  );
+  const routes = isBalancer ? resolveEachLayer(blueprint, own).flatMap(({ params }) => routesOf(params)) : [];
   const wanted = [
-    { host: '', path: '/' },
-    ...(Object.hasOwn(added, service) ? (added[service] ?? []) : []).map((path) => ({ host: '', path })),
-    ...distinct(clients.paths.filter(({ path }) => !isBelowAny(exclude, path))).slice(0, mostLearned),
-    ...(isBalancer ? resolveEachLayer(blueprint, own).flatMap(({ params }) => routesOf(params)) : []),
+    ...chosen.map((path) => requests.ofService({ host: '', path })),
+    ...learned
+      .slice(0, mostLearned)
+      .map((page) => (clients.arePublic ? requests.ofClient(page) : requests.ofService(page))),
+    ...requests.routes(),
+    ...routes.map((page) => requests.ofService(page)),
   ];
   const pending = old !== undefined && awaitsBackends(service, old, next);
   const paths = distinct(wanted)
-    .filter(({ path }) => !isBelowAny(exclude, path))
-    .map(({ host, path }) => ({ host, path, pending }));
-  return paths.length === 0 ? undefined : { service, paths, backendPorts, drains: clients.arePooled };
+    .filter(({ path, publicPath }) => !isBelowAny(exclude, path) && !isBelowAny(exclude, publicPath))
+    .map((request) => ({ ...request, pending }));
+  return paths.length === 0
+    ? undefined
+    : { service, paths, backendPorts, drains: clients.arePooled, excluded: [...exclude] };
 }
 
 /** Asks the nodes of the running revision about a service's clients. */
@@ -72,6 +90,8 @@ export async function askAboutClients(
   return {
     // Its own log has the paths as they arrive, after any rewriting.
     paths: own.paths.length > 0 ? own.paths : (pooled?.paths ?? []),
+    arePublic: own.paths.length === 0,
+    host: pooled?.paths[0]?.host,
     arePooled: pooled !== undefined && (isUsed || pooled.seenBy === ''),
   };
 }

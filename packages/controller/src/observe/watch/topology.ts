@@ -1,10 +1,20 @@
-import { type Pool, poolsOf, runsOn, type ServiceSpec } from '@shoal/common';
+import {
+  type BalancerParams,
+  balancerParamsOf,
+  type Pool,
+  type ProxiedSite,
+  poolsOf,
+  proxiedSites,
+  runsOn,
+  type ServiceSpec,
+} from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 
 /** How the services of a revision depend on each other. */
 export class Topology {
   readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
   readonly pools: readonly Pool[];
+  #balancers: readonly BalancerParams[] | undefined;
 
   constructor(content: Pick<RevisionContent, 'spec' | 'blueprints'>) {
     this.content = content;
@@ -20,6 +30,12 @@ export class Topology {
   /** The pools through which a service gets HTTP requests. */
   httpPools(service: string): Pool[] {
     return this.pools.filter((pool) => pool.service === service && pool.protocol !== 'tcp');
+  }
+
+  /** The virtual hosts that lead to a service. */
+  sites(service: string): ProxiedSite[] {
+    this.#balancers ??= balancerParamsOf(this.content);
+    return proxiedSites(service, this.#balancers);
   }
 
   /** What a service needs or sends requests to, directly or through others. */

@@ -17,6 +17,8 @@ t.test('at 50 requests a second, these faults are found in nine of ten histories
     ['share that fails', [0.02, 0.03, 0.05, 0.1], (failed) => ({ failed }), 0.05],
     ['share that gets a 404', [0.25, 0.33, 0.5, 1], (refused) => ({ refused }), 1],
     ['share of the rarest route that gets a 404', [0.33, 0.5, 1], (refused) => ({ refused, route: true }), 1],
+    ['share that breaks off', [0.03, 0.05, 0.1], (truncated) => ({ truncated }), 0.1],
+    ['share that clients give up on', [0.25, 0.5, 1], (abandoned) => ({ abandoned }), 1],
     ['factor of the latency', [1.75, 2, 3, 5], (latency) => ({ latency }), 5],
   ];
   for (const [name, sizes, fault, required] of kinds) {

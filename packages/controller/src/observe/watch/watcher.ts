@@ -10,6 +10,7 @@ import {
   type WatchView,
 } from '@shoal/common';
 import type { Transaction } from '../../base/store/store.js';
+import type { Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Target } from '../../fleet/nodes/targets.js';
 import { touchedServices } from '../../fleet/rollout/change-summary.js';
@@ -29,7 +30,7 @@ export interface WatcherComponents {
   readonly manifests: Pick<Manifests, 'at' | 'content'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'put'>;
   readonly queue: SerialQueue;
-  readonly changedAnswers: 'stop' | 'warn';
+  readonly strictness: Strictness;
   /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
   readonly restore: (undo: {
     from: number;

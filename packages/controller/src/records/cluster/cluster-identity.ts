@@ -21,9 +21,11 @@ export interface ClusterIdentity {
   readonly unconfirmed?: 'stop' | undefined;
   /** Default of `apply.changedAnswers`, likewise. */
   readonly changedAnswers?: 'stop' | undefined;
+  /** Default of `apply.brokenAnswers`, likewise. */
+  readonly brokenAnswers?: 'stop' | undefined;
 }
 
-interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers'> {
+interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers' | 'brokenAnswers'> {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -43,6 +45,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     signingKey: createSigningKey(),
     unconfirmed: 'stop',
     changedAnswers: 'stop',
+    brokenAnswers: 'stop',
   };
 }
 
@@ -82,5 +85,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     signingKey: stored.signingKey,
     unconfirmed: stored.unconfirmed,
     changedAnswers: stored.changedAnswers,
+    brokenAnswers: stored.brokenAnswers,
   };
 }

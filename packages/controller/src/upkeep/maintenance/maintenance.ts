@@ -15,7 +15,7 @@ import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
-import { gateOf, observationMs } from '../../fleet/nodes/gate.js';
+import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { WakeUp } from '../../fleet/rollout/wake-up.js';
@@ -44,8 +44,7 @@ export interface MaintenanceComponents extends TaskSenderComponents {
   readonly manifests: Pick<Manifests, 'spec'>;
   /** Shared with rollouts, so that the two never start at the same time. */
   readonly queue: SerialQueue;
-  /** The controller's setting `apply.changedAnswers`. */
-  readonly changedAnswers: 'stop' | 'warn';
+  readonly strictness: Strictness;
   readonly askBalancers: AskBalancers;
   readonly logger: Logger;
   readonly now: () => number;
@@ -200,7 +199,7 @@ export class Maintenance {
   }
 
   #gate(batch: number): GatePolicy {
-    return gateOf(this.#spec?.rollout ?? {}, this.#parts.changedAnswers, batch);
+    return gateOf(this.#spec?.rollout ?? {}, this.#parts.strictness, batch);
   }
 
   #view(run: Run): MaintenanceRunView {

@@ -92,7 +92,7 @@ t.test(
         gate.follow({ ...run, nodes: [{ ...node, status }] }, () => ['web']);
       const ask = () => gate.problem(run, node);
       t.equal(ask(), null);
-      gate.check(run, node, gateOf({ gate: { accept } }, 'stop'));
+      gate.check(run, node, gateOf({ gate: { accept } }, { changedAnswers: 'stop' }));
       await until('the verdict', () => ask() !== null);
       return ask();
     }

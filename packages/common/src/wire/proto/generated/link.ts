@@ -71,6 +71,7 @@ import type { ProgramsResult as _shoal_v1_ProgramsResult, ProgramsResult__Output
 import type { RefusedChange as _shoal_v1_RefusedChange, RefusedChange__Output as _shoal_v1_RefusedChange__Output } from './shoal/v1/RefusedChange.js';
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from './shoal/v1/Rehearsal.js';
 import type { RehearsedPath as _shoal_v1_RehearsedPath, RehearsedPath__Output as _shoal_v1_RehearsedPath__Output } from './shoal/v1/RehearsedPath.js';
+import type { RehearsedRoute as _shoal_v1_RehearsedRoute, RehearsedRoute__Output as _shoal_v1_RehearsedRoute__Output } from './shoal/v1/RehearsedRoute.js';
 import type { RenewRequest as _shoal_v1_RenewRequest, RenewRequest__Output as _shoal_v1_RenewRequest__Output } from './shoal/v1/RenewRequest.js';
 import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as _shoal_v1_RepairRequest__Output } from './shoal/v1/RepairRequest.js';
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from './shoal/v1/RepairResult.js';
@@ -198,6 +199,7 @@ export interface ProtoGrpcType {
       RefusedChange: MessageTypeDefinition<_shoal_v1_RefusedChange, _shoal_v1_RefusedChange__Output>
       Rehearsal: MessageTypeDefinition<_shoal_v1_Rehearsal, _shoal_v1_Rehearsal__Output>
       RehearsedPath: MessageTypeDefinition<_shoal_v1_RehearsedPath, _shoal_v1_RehearsedPath__Output>
+      RehearsedRoute: MessageTypeDefinition<_shoal_v1_RehearsedRoute, _shoal_v1_RehearsedRoute__Output>
       RenewRequest: MessageTypeDefinition<_shoal_v1_RenewRequest, _shoal_v1_RenewRequest__Output>
       RepairRequest: MessageTypeDefinition<_shoal_v1_RepairRequest, _shoal_v1_RepairRequest__Output>
       RepairResult: MessageTypeDefinition<_shoal_v1_RepairResult, _shoal_v1_RepairResult__Output>

@@ -7,6 +7,10 @@ export interface AnswersOfRoute {
   'refused'?: (number);
   'failed'?: (number);
   'status'?: (number);
+  /**
+   * What clients got: `html`, `json`, `xml`, `text`, `other`, `empty`, `truncated`, or `abandoned` if they gave up.
+   */
+  'bodies'?: ({[key: string]: number});
 }
 
 export interface AnswersOfRoute__Output {
@@ -15,4 +19,8 @@ export interface AnswersOfRoute__Output {
   'refused': (number);
   'failed': (number);
   'status': (number);
+  /**
+   * What clients got: `html`, `json`, `xml`, `text`, `other`, `empty`, `truncated`, or `abandoned` if they gave up.
+   */
+  'bodies': ({[key: string]: number});
 }

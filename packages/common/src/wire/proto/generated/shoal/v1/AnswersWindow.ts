@@ -12,6 +12,10 @@ export interface AnswersWindow {
   'buckets'?: (number)[];
   'bucketCounts'?: (number)[];
   'routes'?: (_shoal_v1_AnswersOfRoute)[];
+  /**
+   * Requests for files with hashed names that got a 404 or a page instead.
+   */
+  'missingFiles'?: (number);
 }
 
 /**
@@ -24,4 +28,8 @@ export interface AnswersWindow__Output {
   'buckets': (number)[];
   'bucketCounts': (number)[];
   'routes': (_shoal_v1_AnswersOfRoute__Output)[];
+  /**
+   * Requests for files with hashed names that got a 404 or a page instead.
+   */
+  'missingFiles': (number);
 }

@@ -46,6 +46,14 @@ export interface GatePolicy {
    */
   'intended'?: (_shoal_v1_IntendedAnswers)[];
   /**
+   * What follows if a visitor can't use answers that have a good status: `stop`, or (default) `warn`.
+   */
+  'brokenAnswers'?: (string);
+  /**
+   * Services behind a load balancer. It asks another backend for a missing file, so their own 404s for files don't count.
+   */
+  'pooled'?: (string)[];
+  /**
    * A restart waits, and is then refused, while no other living node serves the service.
    */
   'keepsAvailable'?: (boolean);
@@ -61,6 +69,7 @@ export interface GatePolicy {
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
+  '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
 }
 
@@ -106,6 +115,14 @@ export interface GatePolicy__Output {
    */
   'intended': (_shoal_v1_IntendedAnswers__Output)[];
   /**
+   * What follows if a visitor can't use answers that have a good status: `stop`, or (default) `warn`.
+   */
+  'brokenAnswers'?: (string);
+  /**
+   * Services behind a load balancer. It asks another backend for a missing file, so their own 404s for files don't count.
+   */
+  'pooled': (string)[];
+  /**
    * A restart waits, and is then refused, while no other living node serves the service.
    */
   'keepsAvailable': (boolean);
@@ -121,5 +138,6 @@ export interface GatePolicy__Output {
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
+  '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
 }

@@ -16,6 +16,10 @@ export interface Rehearsal {
    * Load balancers are sending it requests, so take it out of their pools for any change.
    */
   'drains'?: (boolean);
+  /**
+   * Scripts and styles at and below these paths aren't requested.
+   */
+  'excluded'?: (string)[];
 }
 
 /**
@@ -32,4 +36,8 @@ export interface Rehearsal__Output {
    * Load balancers are sending it requests, so take it out of their pools for any change.
    */
   'drains': (boolean);
+  /**
+   * Scripts and styles at and below these paths aren't requested.
+   */
+  'excluded': (string)[];
 }

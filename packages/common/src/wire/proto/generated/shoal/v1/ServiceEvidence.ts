@@ -31,6 +31,11 @@ export interface ServiceEvidence {
    * As in `StepFailure`.
    */
   'lastingSteps'?: (string)[];
+  /**
+   * Its own log doesn't show all that matters, so its load balancers should be asked about this time before the report too.
+   */
+  'reviewMs'?: (number);
+  '_reviewMs'?: "reviewMs";
 }
 
 /**
@@ -63,4 +68,9 @@ export interface ServiceEvidence__Output {
    * As in `StepFailure`.
    */
   'lastingSteps': (string)[];
+  /**
+   * Its own log doesn't show all that matters, so its load balancers should be asked about this time before the report too.
+   */
+  'reviewMs'?: (number);
+  '_reviewMs'?: "reviewMs";
 }

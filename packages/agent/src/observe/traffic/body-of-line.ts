@@ -1,0 +1,46 @@
+import type { BodyKind } from '@shoal/common';
+
+/** The fields of a load balancer's log line that describe the body. Absent: it doesn't log them. */
+export interface LoggedBody {
+  readonly method?: string | undefined;
+  readonly status: number;
+  readonly seconds?: number | undefined;
+  readonly contentType: string;
+  /** Bytes: as the backend announced them, as they came from it (nginx), and as they went to the client. */
+  readonly announced?: number | undefined;
+  readonly received?: number | undefined;
+  readonly sent?: number | undefined;
+  /** HAProxy's termination state: who ended the request, and in which phase. */
+  readonly ended?: string | undefined;
+  /** nginx's `$request_completion`. It is also `OK` if the backend broke off. */
+  readonly completed?: string | undefined;
+}
+
+/** A client that leaves sooner has changed its mind, seconds. */
+const leastWait = 0.4;
+/** A client that leaves after so many bytes has canceled a download. */
+const downloadBytes = 256 * 1024;
+/** The last chunk of a body, which nginx counts. */
+const lastChunkBytes = 5;
+
+/** Whether answers of this media type last until one side leaves. */
+export function isStream(contentType: string): boolean {
+  return /event-stream|x-mixed-replace|ndjson|stream\+json|grpc|^(?:audio|video)\//i.test(contentType);
+}
+
+/** What the client got; undefined if that says nothing about the service. */
+export function bodyKindOf(logged: LoggedBody): BodyKind | undefined {
+  const { method, status, seconds = 0, contentType, announced, received, sent = 0, ended = '' } = logged;
+  const hasBody = status >= 200 && status < 204;
+  if (status === 204 && method === 'GET') return 'empty';
+  if ((!hasBody && status !== 499) || method === 'HEAD' || isStream(contentType)) return undefined;
+  if (status === 499 || logged.completed === '' || /^[Cc]/.test(ended))
+    return seconds >= leastWait && sent < downloadBytes ? 'abandoned' : undefined;
+  if (/^[SsP][DL]/.test(ended) || (received !== undefined && received < (announced ?? 0))) return 'truncated';
+  if (announced === undefined ? received === 0 || received === lastChunkBytes : announced === 0)
+    return 'empty';
+  if (contentType.includes('html')) return 'html';
+  if (contentType.includes('json')) return 'json';
+  if (contentType.includes('xml') && !contentType.startsWith('image/')) return 'xml';
+  return contentType.startsWith('text/plain') ? 'text' : 'other';
+}

@@ -1,0 +1,111 @@
+import { type GatePolicy, gateRules, judge, type TrafficWindow, withoutMissingFiles } from '@shoal/common';
+import t from 'tap';
+import { AnswerLog } from './answer-log.js';
+import { requestOfLine } from './request-of-line.js';
+
+type Line = Readonly<Record<string, string | number | undefined>>;
+/** The line of one of ten requests in a second. Undefined: there is none. */
+type Lines = Line | ((second: number, index: number) => Line | undefined);
+
+const start = 1_800_000_000_000;
+const usual = {
+  method: 'GET',
+  path: '/orders/17',
+  status: 200,
+  duration: 0.2,
+  upstream: 'a:1',
+  contentType: 'text/html',
+  contentLength: 100,
+};
+
+/** What a backend answered in a minute, and in the seconds after it. */
+function windows(before: Lines, after: Lines, seconds = 16): [TrafficWindow, TrafficWindow] {
+  const log = new AnswerLog((name) => name);
+  for (let count = 0; count < (60 + seconds) * 10; count += 1) {
+    const lines = count < 600 ? before : after;
+    const line = typeof lines === 'function' ? lines(Math.floor(count / 10) - 60, count % 10) : lines;
+    const request =
+      line &&
+      requestOfLine(
+        'json',
+        JSON.stringify({ ...usual, ...line }),
+        { status: 'status', seconds: 'duration' },
+        0,
+      );
+    if (request) log.add(request, start + count * 100 + Math.floor(request.seconds ?? 0) * 1000);
+  }
+  const [change, end] = [start + 60_000, start + (60 + seconds) * 1000];
+  const of = (since: number, until: number) =>
+    log.windows([{ backend: 'a:1', since, until }], end)[0] as TrafficWindow;
+  return [of(start, change), of(change, end)];
+}
+
+function verdict([before, after]: [TrafficWindow, TrafficWindow], policy: GatePolicy = {}): string {
+  const rules = gateRules({ changedAnswers: 'stop', brokenAnswers: 'stop', ...policy }, true);
+  return Object.values(judge(before, after, rules)).join(': ');
+}
+
+const gaveUp = { status: 499, duration: 1, contentType: '', completed: '' };
+
+t.test("broken bodies show in both load balancers' logs", (t) => {
+  const table: readonly (readonly [Lines, string])[] = [
+    [{ contentLength: 0 }, 'were empty'],
+    [{ contentLength: '', upstreamBytes: 5 }, 'were empty'],
+    [{ contentType: 'application/json' }, 'had JSON'],
+    [{ ended: 'SD' }, 'broke off'],
+    [{ upstreamBytes: '0, 3', completed: 'OK' }, 'broke off'],
+    [(_, index) => (index === 0 ? { ended: 'sD' } : {}), 'all routes broke off'],
+    [gaveUp, 'gave up'],
+    [{ status: 400, duration: 1, ended: 'CH' }, 'gave up'],
+    [{ duration: 1, ended: 'CD' }, 'gave up'],
+    [{ duration: 1, completed: '' }, 'gave up'],
+  ];
+  for (const [lines, words] of table) {
+    const seen = windows({}, lines);
+    t.match(verdict(seen), new RegExp(`^fail: .*${words}`));
+    t.match(verdict(seen, { brokenAnswers: 'warn' }), new RegExp(`^pass: .*${words}.*brokenAnswers: stop`));
+    t.match(verdict(seen, { accepted: ['/orders'] }), words.includes('broke') ? /^fail/ : /^pass/);
+  }
+  t.end();
+});
+
+t.test('clients that leave for their own reasons fail nothing', (t) => {
+  const table: Readonly<Record<string, readonly [Lines, Lines]>> = {
+    'at once': [{}, { ...gaveUp, duration: 0.05 }],
+    'while held': [{}, { ...gaveUp, held: 1 }],
+    'a download': [{}, { duration: 1, ended: 'CD', bytes: 9_000_000 }],
+    'an event stream': [{}, { duration: 1, ended: 'CD', contentType: 'text/event-stream' }],
+    'long polls that are still open': [
+      (_, index) => (index === 9 ? gaveUp : {}),
+      (_, index) => (index === 9 ? gaveUp : undefined),
+    ],
+    'a log that only now has the fields': [{ contentType: undefined }, gaveUp],
+    'a repair': [{ contentLength: 0 }, {}],
+  };
+  for (const [name, [before, after]] of Object.entries(table))
+    t.match(verdict(windows(before, after)), /^pass/, name);
+  t.end();
+});
+
+t.test('a slow start is watched until it ends, or has lasted too long', (t) => {
+  for (const slow of [gaveUp, { duration: 3 }]) {
+    const atFirst: Lines = (second) => (second < 5 ? slow : {});
+    t.equal(verdict(windows({}, atFirst, 5)), 'watch');
+    t.match(verdict(windows({}, atFirst, 12)), /^pass/);
+    t.match(verdict(windows({}, slow)), /^fail/);
+  }
+  t.end();
+});
+
+t.test('old hashed files that are gone are reported, but new ones that are missing fail', (t) => {
+  const file = { path: '/assets/index-DiwrgTda.css', contentType: 'text/css' };
+  const reported = /^pass: 160 requests in 16s, 0 with 5xx .* weren't found: 160$/;
+  t.match(verdict(windows(file, { ...file, status: 404 })), reported);
+  t.match(verdict(windows(file, { ...file, contentType: 'text/html' })), reported);
+  const [before, after] = windows(file, { path: '/assets/index-BxK3_a9Z.css', status: 404 });
+  t.match(verdict([before, after]), /^fail: .* with 404/);
+  t.match(verdict([before, withoutMissingFiles(after)]), /^pass: .* 0 % failed/, "in a backend's own log");
+  const retried = { ...file, upstream: 'a:1, b:1', upstreamStatus: '404, 200' };
+  t.match(verdict(windows(file, retried)), /^pass: .* 0 % failed/, 'another backend had it');
+  t.end();
+});
