@@ -5,6 +5,7 @@ description: Runs your own program from a binary, an archive or a package, as a 
 checks: checks.liquid
 
 parameters:
+  #include shared/uploads/parameter.yaml insteadOf="url, sha256, urlHeaders, format"
   url:
     type: string
     basic: true
@@ -21,6 +22,13 @@ parameters:
     default: ""
     examples: [9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08]
     description: Checksum of the download
+  urlHeaders:
+    type: object
+    propertyNames: { pattern: "^[A-Za-z0-9_-]+$", expected: the name of an HTTP header }
+    additionalProperties: { type: string }
+    default: {}
+    examples: [{ Accept: application/octet-stream }]
+    description: Headers for the request to `url`; they can be secrets. After a redirect, other origins don't get them
   format:
     type: string
     enum: [auto, binary, tar, tar.gz, zip]
@@ -196,8 +204,11 @@ variables:
   home: /var/lib/shoal-app/{{ service.name }}
   releases: /opt/shoal-app/{{ service.name }}
   # Another `prepare` makes another release, so that the running one stays as it is.
+  checksum: "{{ params.upload | split: ':' | last | default: params.sha256 | downcase }}"
+  # The name of a release that is a single file.
+  file: "{{ params.upload | split: '@' | first | default: service.name }}"
   release: |-
-    {{ releases }}/{{ params.sha256 | downcase | slice: 0, 16 }}
+    {{ releases }}/{{ checksum | slice: 0, 16 }}
     {%- if params.prepare.size > 0 %}{{ params.prepare | json | append: account | sha256 | slice: 0, 8 }}{% endif -%}
   format: |-
     #include fragments/format.liquid
@@ -205,7 +216,7 @@ variables:
     {%- assign first = params.command | first | default: "" -%}
     {%- assign start = first | slice: 0, 2 -%}
     {%- if params.tasksOnly and format != "binary" -%}/bin/true
-    {%- elsif first == "" -%}{{ release }}/files/{{ service.name }}
+    {%- elsif first == "" -%}{{ release }}/files/{{ file }}
     {%- elsif start == "./" -%}{{ release }}/files/{{ first | slice: 2, 4096 }}
     {%- else -%}{{ first }}{%- endif -%}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
@@ -248,14 +259,20 @@ steps:
   - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
   - id: binary
     type: download
+    upload: "{{ params.upload }}"
+    headers: &headers |
+      {% for header in params.urlHeaders %}{{ header[0] }}: {{ header[1] }}
+      {% endfor %}
     url: "{{ params.url }}"
     sha256: "{{ params.sha256 }}"
-    path: "{{ release }}/files/{{ service.name }}"
+    path: "{{ release }}/files/{{ file }}"
     mode: "0755"
     when: format == 'binary'
   - { id: unzip, type: package, name: unzip, when: format == 'zip' }
   - id: download
     type: download
+    upload: "{{ params.upload }}"
+    headers: *headers
     url: "{{ params.url }}"
     sha256: "{{ params.sha256 }}"
     path: "{{ release }}/download.{{ format }}"
@@ -322,7 +339,7 @@ process:
   stopTimeout: "{{ params.stopTimeout }}"
 
 tasks:
-  version: [sha256, package, packageVersion]
+  version: [upload, sha256, package, packageVersion]
   before: unit
   # A run has its own copy of the files, at the same path. Those of the process go when it restarts.
   settings: |

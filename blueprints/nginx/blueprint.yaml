@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.5.0
+version: 1.6.0
 description: nginx as web server or reverse proxy
 
 parameters:
@@ -29,6 +29,7 @@ parameters:
     pattern: "^(/[^;{}]*)?$"
     default: ""
     description: Directory whose files are served; empty serves body
+  #include shared/uploads/parameter.yaml insteadOf="root, body"
   upstreams:
     type: array
     basic: true
@@ -102,6 +103,11 @@ variables:
   accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
   webRoot: "{% if supervisor == 'systemd' %}/var/www/shoal-{{ service.name }}{% else %}{{ service.directory }}/www{% endif %}"
+  releases: "{{ webRoot }}.releases"
+  release: "{{ releases }}/{{ params.upload | split: ':' | last | slice: 0, 16 }}"
+  archive: "{{ release }}/{{ params.upload | split: '@' | first }}"
+  #include shared/uploads/old-releases-variable.yaml
+  documentRoot: "{% if params.upload != '' %}{{ release }}/files{% else %}{{ params.root | default: webRoot }}{% endif %}"
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName,
   # and replaces the limits in the host's own files.
   protectionMode: >-
@@ -137,6 +143,24 @@ steps:
     type: file
     path: "{{ webRoot }}/index.html"
     content: "{{ params.body }}"
+  - id: old-releases
+    type: exec
+    check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ config }}"]
+    command: [sh, -c, "{{ oldReleases }} | xargs -r -d '\\n' rm -rf", "{{ releases }}", "{{ release }}", "{{ config }}"]
+    # The controller still has them.
+    undo: ["true"]
+    when: &uploaded params.upload != ''
+  - { id: releases, type: directory, path: "{{ releases }}", when: *uploaded }
+  - { id: release, type: directory, path: "{{ release }}", when: *uploaded }
+  - { id: unzip, type: package, name: unzip, when: "supervisor == 'systemd' and params.upload contains '.zip@'" }
+  - id: download
+    type: download
+    upload: "{{ params.upload }}"
+    url: "{{ '' }}"
+    sha256: "{{ '' }}"
+    path: "{{ archive }}"
+    when: *uploaded
+  - { id: unpack, type: archive, source: "{{ archive }}", path: "{{ release }}/files", when: *uploaded }
   #include shared/nginx/listener-step.yaml agent="{{ agentAddress }}" ports="{{ params.listenPort }}"
   - id: config
     type: file

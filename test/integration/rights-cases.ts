@@ -78,6 +78,12 @@ async function certificate(target: Cell, world: TwoSites): Promise<Input> {
 /** Refused before a process is started to read them. */
 const largeFiles = [{ name: 'large', content: Buffer.alloc(largestCertificateFiles + 1).toString('base64') }];
 
+const upload = (more: Input): Case => ({
+  aim: ({ service }) => ({ service, sha256: 'a'.repeat(64), ...more }),
+  names: 'service',
+  fails: /^upload-(incomplete|missing)$/,
+});
+
 const nobody = { name: 'nobody' };
 
 /** A case for every operation, in the order in which they run. */
@@ -87,6 +93,10 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
   'package.list': plain,
   'image.list': plain,
+  'upload.list': { input: {}, aim: ({ service }) => ({ service }), names: 'service' },
+  'upload.write': upload({ bytes: 1 }),
+  'upload.add': upload({ bytes: 1, name: 'web' }),
+  'upload.remove': upload({}),
   'package.get': failing(/^package-missing$/, { format: 'deb', architecture: 's390x' }),
   ...each('maintenance.get blueprint.list secret.recipient upgrade.get recovery.get', plain),
   ...each('node.list event.watch rollout.get rollout.watch', reporting),

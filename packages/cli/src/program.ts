@@ -1,5 +1,6 @@
 import { version } from '@shoal/common';
 import { Command } from 'commander';
+import { addDeployCommand } from './commands/changes/deploy.js';
 import { addGitCommands } from './commands/changes/git.js';
 import { addImageCommands } from './commands/changes/image.js';
 import { addInitCommand } from './commands/changes/init.js';
@@ -8,6 +9,7 @@ import { addRouteCommands } from './commands/changes/route.js';
 import { addServiceCommands } from './commands/changes/service.js';
 import { addSpecCommands } from './commands/changes/spec.js';
 import { addUndoCommand } from './commands/changes/undo.js';
+import { addUploadCommands } from './commands/changes/upload.js';
 import { addBanCommands } from './commands/edge/ban.js';
 import { addCertificateCommands } from './commands/edge/certificate.js';
 import { addUnderAttackCommands } from './commands/edge/under-attack.js';
@@ -119,6 +121,8 @@ export function createProgram(): Command {
   addUnderAttackCommands(program);
   addPackageCommands(program);
   addImageCommands(program);
+  addDeployCommand(program);
+  addUploadCommands(program);
   addUpgradeCommands(program);
   addControllerCommand(program);
   addAgentCommand(program);

@@ -168,6 +168,7 @@ export { addressReferences, withImpliedNeeds } from './model/references/address-
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
 export { proxyTarget } from './model/references/local-proxy.js';
 export { proxyPort } from './model/references/proxy-port.js';
+export * from './model/references/upload-references.js';
 export * from './model/routing/balancers.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/intended-changes.js';

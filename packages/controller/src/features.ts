@@ -3,6 +3,7 @@ import { databases } from './changes/databases/feature.js';
 import { git } from './changes/git/feature.js';
 import { images } from './changes/images/feature.js';
 import { routes } from './changes/routes/feature.js';
+import { uploads } from './changes/uploads/feature.js';
 import { acme } from './edge/acme/feature.js';
 import { bans } from './edge/bans/feature.js';
 import { certificates } from './edge/certificates/feature.js';
@@ -66,6 +67,7 @@ export const features = new FeatureList<Given>()
   .add(controllerChanges)
   .add(packages)
   .add(images)
+  .add(uploads)
   .add(upgrades)
   .add(access)
   .add(sso)

@@ -1,7 +1,10 @@
 import { chmod, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type Logger, lockDirectory, type Parts } from '@shoal/common';
 import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
+import { UploadReplicas } from './changes/uploads/replicas.js';
+import { UploadFiles } from './changes/uploads/upload-files.js';
 import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
 import { type Exports, openExports } from './observe/export/exports.js';
@@ -39,6 +42,7 @@ export interface Foundation extends Setup, StoredCluster {
   readonly serverCertificate: ServerCertificate;
   readonly history: History;
   readonly exports: Exports;
+  readonly uploadReplicas: UploadReplicas;
   /** Finds a node's site. It is set once the state is open. */
   readonly sites: { of: (node: string) => string | undefined };
 }
@@ -89,5 +93,6 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Parts):
     peers && { peers, list: () => roster.members().filter(({ name }) => name !== roster.self.name) };
   const history = await openHistory({ ...base, others, siteOf: (node) => sites.of(node) }, stops);
   const exports = await openExports({ ...base, logs: history.own.logs }, stops);
-  return { ...base, servers, serverCertificate: certificate, history, exports, sites };
+  const uploadReplicas = new UploadReplicas(new UploadFiles(join(config.dataDir, 'uploads')), others);
+  return { ...base, servers, serverCertificate: certificate, history, exports, uploadReplicas, sites };
 }

@@ -17,7 +17,10 @@ import type { PackageDirectories } from './upkeep/packages/catalog.js';
 export interface Given
   extends ControllerState,
     Omit<LeaderBase, 'store'>,
-    Pick<Foundation, 'cluster' | 'serverCertificate' | 'roster' | 'history' | 'exports' | 'logger' | 'now'>,
+    Pick<
+      Foundation,
+      'cluster' | 'serverCertificate' | 'roster' | 'history' | 'exports' | 'uploadReplicas' | 'logger' | 'now'
+    >,
     ReturnType<Foundation['history']['lead']> {
   readonly config: BaseConfig;
   readonly proxy: BaseConfig['proxy'];

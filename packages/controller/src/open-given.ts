@@ -26,6 +26,7 @@ export async function openGiven(
     roster,
     logger,
     now,
+    uploadReplicas: foundation.uploadReplicas,
     ...(await openLeaderBase(foundation, leadership, stops)),
   };
   const startedAt = now();

@@ -26,6 +26,9 @@ import { SpecChanges } from './changes/spec-changes.js';
 import { SpecChecker } from './changes/spec-checker.js';
 import { SpecPlanner } from './changes/spec-planner.js';
 import { SpecResolver } from './changes/spec-resolver.js';
+import { UploadCatalog } from './changes/uploads/catalog.js';
+import { Releases } from './changes/uploads/releases.js';
+import type { UploadReplicas } from './changes/uploads/replicas.js';
 import { CertificateDelivery } from './fleet/certificate-delivery/certificate-delivery.js';
 import { GossipKeys } from './fleet/gossip-keys/gossip-keys.js';
 import type { KeyStore } from './fleet/gossip-keys/key-store.js';
@@ -77,6 +80,7 @@ export interface StateComponents {
   readonly gossipKeySettleMs?: number | undefined;
   /** Where root adds packages and images. Default: the installation's. */
   readonly repository?: string | undefined;
+  readonly uploadReplicas: UploadReplicas;
   readonly store: Store;
   readonly cluster: ClusterIdentity;
   readonly membership: Membership;
@@ -128,6 +132,7 @@ export interface ControllerState {
   readonly scopes: Scopes;
   readonly disclose: Disclose;
   readonly archives: ImageArchives;
+  readonly uploadCatalog: UploadCatalog;
 }
 
 function createEnrolment(
@@ -291,17 +296,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     queue,
     now,
   });
-  const checker = new SpecChecker({
-    clusterName: cluster.name,
-    manifests,
-    nodes,
-    rollouts,
-    vault,
-    certificateStore,
-    now,
-    license,
-    blueprints: () => library.current(),
-  });
   const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
   const losses = new Losses({ revisions, manifests, nodes, unconfirmed });
   const secretsInUse = (): Promise<SecretsInUse> => {
@@ -315,7 +309,30 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const archives = new ImageArchives(parts.repository);
   const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
+  const uploadCatalog = new UploadCatalog({
+    store,
+    revisions,
+    manifests,
+    rollouts,
+    nodes,
+    targets,
+    resolver,
+  });
+  const releases = new Releases({ ...parts, uploadCatalog, manifests, rollouts });
+  const checker = new SpecChecker({
+    clusterName: cluster.name,
+    manifests,
+    nodes,
+    rollouts,
+    vault,
+    certificateStore,
+    now,
+    license,
+    releases,
+    blueprints: () => library.current(),
+  });
   const planner = new SpecPlanner({
+    releases,
     taskRuns,
     watcher,
     resolver,
@@ -346,6 +363,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     now,
   });
   const specChanges = new SpecChanges({
+    releases,
     checker,
     resolver,
     commits,
@@ -412,5 +430,6 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     scopes,
     disclose,
     archives,
+    uploadCatalog,
   };
 }

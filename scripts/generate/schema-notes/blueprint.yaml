@@ -16,6 +16,7 @@ parameters.*.refersTo: "`service`: the value names a service of the spec that re
 parameters.*.basic: Forms show it from the start. If no parameter has it, they show the first five.
 parameters.*.certificateFor: The sibling that lists the host names which a certificate in this place must cover.
 parameters.*.fallback: With certificateFor, the parameter whose certificate is used if this place isn't set.
+parameters.*.insteadOf: Only for the parameter upload. shoal deploy sets it, and removes these other sources.
 parameters.*.keyOf: The value is a key of this other parameter. Forms offer those keys.
 parameters.*.group: 'A noun such as `rule`. Until it is set, forms show it only under "Add a rule".'
 parameters.*.formerName: Another name by which specs can set the parameter. Templates see only the present name.
@@ -82,6 +83,8 @@ steps[].user.home: Home directory; it isn't made.
 steps[].user.shell: { description: Login shell of a new user., default: /usr/sbin/nologin }
 steps[].download.type: A file from the network has this checksum.
 steps[].download.url: "http or https; a template."
+steps[].download.headers: "Lines of Name: value, which only the origin of url gets; a template."
+steps[].download.upload: The parameter upload; a template. Unless it is empty, it replaces url and sha256.
 steps[].download.sha256: SHA-256 of the file in hex; a template.
 steps[].download.maxBytes: { description: Longest file that is taken., default: 1073741824 }
 steps[].archive.type: A directory holds what an archive on the host holds.

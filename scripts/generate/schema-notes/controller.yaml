@@ -64,6 +64,9 @@ store.etcd.certificateFile: A client certificate in PEM format. It is read again
 store.etcd.keyFile: The key of the client certificate.
 store.etcd.user: A user of etcd with readwrite on the prefix.
 store.etcd.passwordFile: A file with that user's password.
+uploads: The releases from shoal deploy and shoal upload add.
+uploads.maxBytes: Size of all uploads together. Further ones are refused.
+uploads.keepUnused: How long an upload stays that no stored revision uses.
 audit: Where else the audit log goes.
 audit.syslog: A syslog server that gets every audit entry.
 audit.syslog.url:

@@ -42,6 +42,7 @@ import type { TelemetryOperations } from './operations/telemetry-operations.js';
 import type { PoolOperations, TrafficOperations } from './operations/traffic-operations.js';
 import type { UnderAttackOperations } from './operations/under-attack-operations.js';
 import type { UpgradeOperations } from './operations/upgrade-operations.js';
+import type { UploadOperations } from './operations/upload-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
 export type { AttachedBlueprint, SecretFile, SpecAttachments } from './operations/change-operations.js';
@@ -89,6 +90,7 @@ export type {
   TrafficOperations,
   UnderAttackOperations,
   UpgradeOperations,
+  UploadOperations,
   UserOperations,
 };
 
@@ -132,6 +134,7 @@ export interface OperationTypes
     TrafficOperations,
     PackageOperations,
     ImageOperations,
+    UploadOperations,
     UpgradeOperations,
     UserOperations,
     AdditionOperations,

@@ -46,4 +46,5 @@ export type * from './views/task-views.js';
 export type * from './views/traffic-views.js';
 export type * from './views/under-attack-views.js';
 export type * from './views/upgrade-views.js';
+export type * from './views/upload-views.js';
 export type * from './views/user-views.js';

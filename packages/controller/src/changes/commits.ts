@@ -5,12 +5,14 @@ import {
   type BlueprintSet,
   contentHash,
   type Logger,
+  type Loss,
   type Placement,
   type RevisionCommit,
   type RolloutPolicy,
   type RolloutStrategy,
   ShoalError,
   type Spec,
+  uploadUses,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import { putJson } from '../base/store/json.js';
@@ -59,6 +61,10 @@ type Author = Omit<Actor, 'door' | 'role'> & { readonly door: AuditRecord['actor
 
 /** A change to commit. */
 export interface Change extends SpecText {
+  /** The text before the controller wrote uploads into it. Default: `spec`. */
+  readonly sent?: string;
+  /** See `Releases.reverts`. */
+  readonly reverts?: readonly Loss[];
   /** Versions of its secrets. Default: the newest. */
   readonly secrets?: Readonly<Record<string, string>>;
   /** Absent: it has no containers. */
@@ -115,6 +121,8 @@ export class Commits {
       created: creation.created,
     });
     const { decisions, places } = await this.#decide(input, content, actor);
+    const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
+    const { sent = input.spec } = input;
     const record: RevisionRecord = {
       number: latest + 1,
       createdAt: now(),
@@ -124,6 +132,8 @@ export class Commits {
       file: input.file,
       spec: input.spec,
       specHash: contentHash(input.spec),
+      ...(sent !== input.spec && { sentHash: contentHash(sent) }),
+      ...(uploads.length > 0 && { uploads }),
       basedOn: latest,
       blueprints: snapshot.hashes,
       secrets: versions,
@@ -141,7 +151,12 @@ export class Commits {
     const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed
       ? []
-      : await this.#parts.losses.check(withDecisions(content, decisions), actor.name, mayRevert);
+      : await this.#parts.losses.check(
+          withDecisions(content, decisions),
+          actor.name,
+          mayRevert,
+          input.reverts,
+        );
     const running = active === 0 ? undefined : await this.#parts.manifests.content(active);
     const removed = removedDatabaseWarnings(running, content);
     const warnings = [...creation.warnings, ...places.warnings, ...losses, ...removed];

@@ -45,12 +45,19 @@ export class Losses {
   }
 
   /**
-   * Checks a change that nobody confirmed, and returns warnings.
+   * Checks a change that nobody confirmed, and returns warnings. `reverts`: further ones.
    *
    * @throws ShoalError `apply-unconfirmed`
    */
-  async check(wanted: RevisionContent, author: string, mayRevert: boolean): Promise<string[]> {
-    const losses = mayRevert ? await this.#removals(wanted) : await this.of(wanted, author);
+  async check(
+    wanted: RevisionContent,
+    author: string,
+    mayRevert: boolean,
+    reverts: readonly Loss[] = [],
+  ): Promise<string[]> {
+    const losses = mayRevert
+      ? await this.#removals(wanted)
+      : [...(await this.of(wanted, author)), ...reverts];
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
     const flag = losses.some(({ kind }) => kind === 'removal')

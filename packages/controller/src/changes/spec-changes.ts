@@ -29,11 +29,13 @@ import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import { editSpec } from './spec-editor.js';
 import { hasContainers, type Pins, type SpecResolver } from './spec-resolver.js';
+import type { ReleaseRequest, Releases } from './uploads/releases.js';
 import { withCount } from './with-count.js';
 
 export interface SpecChangesComponents {
   readonly checker: SpecChecker;
   readonly resolver: Pick<SpecResolver, 'pin' | 'foreign'>;
+  readonly releases: Pick<Releases, 'check' | 'reverts' | 'missingWarnings'>;
   readonly commits: Commits;
   readonly creations: Creations;
   readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
@@ -44,6 +46,12 @@ export interface SpecChangesComponents {
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   /** Commits run here, so that what they checked doesn't change before they are stored. */
   readonly queue: SerialQueue;
+}
+
+function withWarnings(applied: ApplyResult, warnings: readonly string[]): ApplyResult {
+  return warnings.length === 0
+    ? applied
+    : { ...applied, warnings: [...warnings, ...(applied.warnings ?? [])] };
 }
 
 /** The ways to make a revision: from a new spec, or from an earlier revision. */
@@ -67,6 +75,7 @@ export class SpecChanges {
    */
   async apply(
     input: SpecAttachments &
+      Pick<ReleaseRequest, 'uploads'> &
       Pick<
         Change,
         | 'spec'
@@ -82,10 +91,16 @@ export class SpecChanges {
       >,
     actor: Actor,
   ): Promise<ApplyResult> {
-    const { checker, scopes, queue } = this.#parts;
+    const { checker, releases, scopes, queue } = this.#parts;
     const hidden = await scopes.hiddenNames(actor);
     const attached = await openAttachments(input, actor, this.#parts);
-    const { spec, blueprints, warnings: checked, document } = await checker.check(input, hidden, attached);
+    const {
+      spec,
+      blueprints,
+      warnings: checked,
+      document,
+      text,
+    } = await checker.check({ ...input, author: actor.name }, hidden, attached);
     const { images, warnings: pinned } = await this.#pin(
       { ...input, document },
       spec,
@@ -94,13 +109,14 @@ export class SpecChanges {
       attached,
     );
     const warnings = [...checked, ...pinned];
-    const applied = await queue.run(() => {
+    const applied = await queue.run(async () => {
       checker.checkAgain({ spec, blueprints, document }, hidden, attached);
-      return this.#parts.commits.commit({ ...input, document, images, attached }, spec, blueprints, actor);
+      await releases.check({ spec, blueprints, document }, actor);
+      const reverts = await releases.reverts(spec, input);
+      const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached };
+      return this.#parts.commits.commit(change, spec, blueprints, actor);
     });
-    return warnings.length === 0
-      ? applied
-      : { ...applied, warnings: [...warnings, ...(applied.warnings ?? [])] };
+    return withWarnings(applied, warnings);
   }
 
   /**
@@ -162,7 +178,8 @@ export class SpecChanges {
     };
     const spec = await parseSpecInTurns(change.spec, file);
     await checker.checkStored({ ...content, spec }, change, hidden);
-    return this.#parts.commits.commit(change, spec, content.blueprints, actor);
+    const warnings = await this.#parts.releases.missingWarnings(content);
+    return withWarnings(await this.#parts.commits.commit(change, spec, content.blueprints, actor), warnings);
   }
 
   /**
@@ -214,7 +231,7 @@ export class SpecChanges {
       );
       if (base === latest) return applied;
       const warning = `Revision ${latest} didn't succeed, so this change is based on revision ${base}`;
-      return { ...applied, warnings: [warning, ...(applied.warnings ?? [])] };
+      return withWarnings(applied, [warning]);
     });
   }
 

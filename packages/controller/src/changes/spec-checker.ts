@@ -38,6 +38,7 @@ import { asWritten, type Manifests, type RevisionContent } from '../records/mani
 import type { Vault } from '../records/vault/vault.js';
 import { type Attached, withAttached } from './attachments.js';
 import { portChanges } from './port-changes.js';
+import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
 const longestSpec = 900_000;
@@ -61,6 +62,8 @@ export interface CheckedSpec {
   readonly spec: Spec;
   readonly blueprints: BlueprintSet;
   readonly warnings: readonly string[];
+  /** The text to store: the author's, with the uploads of its services. */
+  readonly text: string;
   readonly document: YamlDocument;
 }
 
@@ -71,6 +74,7 @@ export interface SpecCheckerComponents {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
+  readonly releases: Pick<Releases, 'complete'>;
   readonly now: () => number;
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
   /** The blueprints that specs can use now. */
@@ -95,20 +99,22 @@ export class SpecChecker {
    * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature
    */
   async check(
-    { spec: text, file }: SpecText,
+    { spec: text, file, ...request }: SpecText & ReleaseRequest,
     hidden?: HiddenNames,
     attached?: Attached,
   ): Promise<CheckedSpec> {
     const { clusterName, nodes } = this.#parts;
     checkSpecSize(text, file);
-    const document = await parseYamlInTurns(text, file);
-    const spec = withDefaultNodes(validate(document, specValidator));
+    const { spec, blueprints, document, ...completed } = await this.#parse(
+      { spec: text, file },
+      request,
+      attached,
+    );
     if (spec.cluster !== clusterName) {
       const message = `cluster: this is cluster "${clusterName}", but the spec is for "${spec.cluster}"`;
       const problem = { message, path: '/cluster', position: document.positionOf(['cluster']) };
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
-    const blueprints = withAttached(await this.#parts.blueprints(), attached);
     const running = await this.#running();
     const warnings = checkSpec(spec, blueprints, this.#surroundings(running, hidden, attached), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
@@ -121,11 +127,30 @@ export class SpecChecker {
     const faults = faultNotices({ spec, blueprints }).map(noticeText);
     const all = [
       ...texts,
+      ...completed.warnings,
       ...faults,
       ...backendPortWarnings(spec, blueprints),
       ...sharedCertificateWarnings({ spec, blueprints }),
     ];
-    return { spec, blueprints, warnings: all, document };
+    return { spec, blueprints, warnings: all, document, text: completed.text };
+  }
+
+  async #parse(
+    { spec: text, file }: SpecText,
+    request: ReleaseRequest,
+    attached?: Attached,
+  ): Promise<CheckedSpec> {
+    const specOf = (document: YamlDocument): Spec => withDefaultNodes(validate(document, specValidator));
+    const sent = await parseYamlInTurns(text, file);
+    const spec = specOf(sent);
+    const blueprints = withAttached(await this.#parts.blueprints(), attached);
+    const { document, warnings } = await this.#parts.releases.complete(
+      { document: sent, spec, blueprints },
+      request,
+    );
+    if (document === sent) return { spec, blueprints, warnings, document, text };
+    checkSpecSize(document.text, file);
+    return { spec: specOf(document), blueprints, warnings, document, text: document.text };
   }
 
   /**
@@ -204,7 +229,7 @@ export class SpecChecker {
 
   /** Runs a part of `check` again, if a spec names a node or a certificate that is gone by now. */
   checkAgain(
-    { spec, blueprints, document }: Omit<CheckedSpec, 'warnings'>,
+    { spec, blueprints, document }: Omit<CheckedSpec, 'warnings' | 'text'>,
     hidden?: HiddenNames,
     attached?: Attached,
   ): void {

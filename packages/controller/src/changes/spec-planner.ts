@@ -48,12 +48,14 @@ import { removalWarnings } from './removal-warnings.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import type { Pins, SpecResolver } from './spec-resolver.js';
+import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Time limit for a dry run on a node, ms. */
 const checkTimeoutMs = 60_000;
 
 export interface SpecPlannerComponents {
   readonly checker: Pick<SpecChecker, 'check'>;
+  readonly releases: Pick<Releases, 'check' | 'reverts'>;
   readonly resolver: SpecResolver;
   readonly losses: Pick<Losses, 'of'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
@@ -71,7 +73,7 @@ export interface SpecPlannerComponents {
   readonly watcher: Pick<Watcher, 'rehearsals'>;
 }
 
-interface PlanRequest extends SpecText, SpecAttachments {
+interface PlanRequest extends SpecText, SpecAttachments, Pick<ReleaseRequest, 'uploads'> {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
   /** Use no secret, and contact neither registries nor, whatever `onNodes` says, nodes for a dry run. */
@@ -91,14 +93,15 @@ export class SpecPlanner {
    * @throws ShoalError like `SpecChanges.apply`, `not_found` for an unknown node
    */
   async plan(input: PlanRequest, actor: Actor): Promise<Plan> {
-    const { checker, revisions, nodes, manifests, rollouts, creations, scopes } = this.#parts;
+    const { checker, releases, revisions, nodes, manifests, rollouts, creations, scopes } = this.#parts;
     const { isPreview = false } = input;
     const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#parts);
-    const { spec, blueprints, warnings } = await checker.check(
-      input,
+    const { spec, blueprints, warnings, document, text } = await checker.check(
+      { ...input, author: actor.name },
       await scopes.hiddenNames(actor),
       attached,
     );
+    await releases.check({ spec, blueprints, document }, actor, Object.values(input.uploads ?? {}));
     const { latest, active } = (await revisions.head()).value;
     const before = latest === 0 ? undefined : await revisions.record(latest);
     const old = latest === 0 ? undefined : asWritten(await manifests.content(latest));
@@ -125,7 +128,10 @@ export class SpecPlanner {
         this.#planNode(place, manifest, isAsked(place.name), creation, content.spec),
       ),
     );
-    const losses = await this.#parts.losses.of(content, actor.name);
+    const losses = [
+      ...(await this.#parts.losses.of(content, actor.name)),
+      ...(await releases.reverts(spec, input)),
+    ];
     const forSecrets = await planSecrets(
       creation.spec,
       blueprints,
@@ -149,7 +155,7 @@ export class SpecPlanner {
       ],
       text: unifiedDiff(
         before?.spec ?? '',
-        input.spec,
+        text,
         latest === 0 ? 'nothing' : `revision ${latest}`,
         input.file,
       ),

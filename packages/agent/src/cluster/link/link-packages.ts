@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { status } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
 import type { ControllerPackages } from '../../converge/context/controller-packages.js';
@@ -33,6 +34,25 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
       throw new StepError(
         `the controller's copy of package "${one.name}" doesn't match its checksum. Replace it with "shoal package fetch" or "shoal package add"`,
       );
+    },
+    async readUpload({ name, ...request }, signal) {
+      for (
+        const deadline = Date.now() + patienceMs;
+        Date.now() < deadline;
+        await delay(500, undefined, { signal })
+      ) {
+        signal.throwIfAborted();
+        const link = client();
+        if (link === undefined) continue;
+        const part = await new Promise<{ data: Buffer; bytes: number } | undefined>((resolve, reject) => {
+          link.FetchUpload(request, { deadline }, (failure, found) => {
+            if (failure?.code !== status.NOT_FOUND) resolve(found);
+            else reject(new StepError(`can't get ${name}: ${fromServiceError(failure).message}`));
+          });
+        });
+        if (part !== undefined) return part;
+      }
+      throw new PassingError(unreachable);
     },
     async downloadImage(name, archive, path, signal) {
       const remedy = "Add it again on the controller's host: shoal image add FILE";

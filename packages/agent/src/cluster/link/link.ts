@@ -279,6 +279,7 @@ export class ControllerLink {
         makesReports: true,
         givesEvidence: true,
         reportsPools: true,
+        fetchesUploads: true,
         takesCertificates: true,
         takesSigningKeys: true,
         runsContainers: true,

@@ -4,6 +4,7 @@ import type { HostAccess } from '../context/host-access.js';
 import type { StepContext } from '../context/step-handler.js';
 import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedDownload, RenderedImage, RenderedStep } from '../model/rendered.js';
+import { downloadSource } from '../steps/download-source.js';
 import { fetchFile } from '../steps/fetch-file.js';
 import { withinTime } from '../steps/limit.js';
 import { readyStep } from '../steps/run-step.js';
@@ -29,7 +30,7 @@ export async function fetchStep(step: FetchedStep, context: StepContext, host: H
   const partial = join(directory, step.sha256);
   try {
     await withinTime(step.timeoutMs, context, ({ clock, signal, output }) =>
-      fetchFile({ url: step.url, partial, maxBytes, clock, signal, output }),
+      fetchFile({ source: downloadSource(step, host.packages), partial, maxBytes, clock, signal, output }),
     );
   } catch (thrown) {
     await rm(partial, { force: true });

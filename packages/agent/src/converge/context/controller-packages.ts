@@ -11,4 +11,9 @@ export interface ControllerPackages {
   download(one: Offered, path: string, signal: AbortSignal): Promise<void>;
   /** Saves the archive of an image, and verifies its checksum. Continues a file that already exists. */
   downloadImage(name: string, archive: ImageArchive, path: string, signal: AbortSignal): Promise<void>;
+  /** The bytes of an upload from `offset`, none at its end, and its whole size. `name` is for errors. */
+  readUpload(
+    part: { name: string; sha256: string; offset: number },
+    signal: AbortSignal,
+  ): Promise<{ data: Buffer; bytes: number }>;
 }

@@ -1,5 +1,11 @@
 import type { ArchiveStep, DownloadStep } from '@shoal/common';
-import { defaultArchiveBytes, defaultArchiveEntries, defaultDownloadBytes, ShoalError } from '@shoal/common';
+import {
+  defaultArchiveBytes,
+  defaultArchiveEntries,
+  defaultDownloadBytes,
+  ShoalError,
+  uploadChecksum,
+} from '@shoal/common';
 import type { RenderedArchive, RenderedDownload } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
 import {
@@ -15,12 +21,18 @@ import {
 /** Renders a download step, and makes its file available to later templates and archive steps. */
 export async function renderDownload(step: DownloadStep, renderer: Renderer): Promise<RenderedDownload> {
   const path = absolutePath(await renderer.text(step.path, `${step.id}.path`));
-  const sha256 = checksum(await renderer.text(step.sha256, `${step.id}.sha256`));
+  const upload = await renderer.text(step.upload ?? '', `${step.id}.upload`);
+  const sha256 = checksum(
+    upload === '' ? await renderer.text(step.sha256, `${step.id}.sha256`) : (uploadChecksum(upload) ?? ''),
+  );
+  const headers = (await renderer.text(step.headers ?? '', `${step.id}.headers`)).trim();
   renderer.defineDownload(step.id, path, sha256);
   return {
     type: 'download',
     ...common(step),
-    url: httpUrl(await renderer.text(step.url, `${step.id}.url`)),
+    url: upload === '' ? httpUrl(await renderer.text(step.url, `${step.id}.url`)) : '',
+    ...(upload !== '' && { upload }),
+    ...(headers !== '' && { headers: Object.fromEntries(headers.split(/[\r\n]+/).map(parseHeader)) }),
     sha256,
     path,
     mode: parseMode(step.mode ?? '0644'),
@@ -28,6 +40,16 @@ export async function renderDownload(step: DownloadStep, renderer: Renderer): Pr
     maxBytes: step.maxBytes ?? defaultDownloadBytes,
     notify: step.notify ?? null,
   };
+}
+
+function parseHeader(line: string): [string, string] {
+  const [, name, value = ''] = /^([\w-]+):([\t -~]*)$/.exec(line) ?? [];
+  if (name !== undefined) return [name.toLowerCase(), value.trim()];
+  // The line may be secret, so it isn't repeated.
+  throw new ShoalError(
+    'rendered-header-invalid',
+    'expected each header as "Name: value", in one line of ASCII',
+  );
 }
 
 /** Renders an archive step. */

@@ -70,6 +70,7 @@ async function host(t: Test, packages: Partial<ControllerPackages> = {}, own: Ow
       find: async () => offered,
       download: async ({ name, version }) => void downloads.push(`${name}=${version}`),
       downloadImage: async () => {},
+      readUpload: () => Promise.reject(new Error('unused')),
       ...packages,
     },
   });

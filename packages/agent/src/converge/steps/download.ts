@@ -9,8 +9,8 @@ import { lookUp, lookUpEarly, octal, ownershipDifference } from '../files/owners
 import type { Replacement } from '../files/replace.js';
 import { forgetReplacement, needDirectory, prepareReplacement, undoReplacement } from '../files/replace.js';
 import type { RenderedDownload } from '../model/rendered.js';
+import { downloadSource } from './download-source.js';
 import { fetchFile } from './fetch-file.js';
-import { shownUrl } from './http-get.js';
 
 /** What undoing a download step needs. */
 export interface DownloadUndo {
@@ -27,7 +27,7 @@ export const downloadHandler: StepHandler<RenderedDownload, DownloadUndo> = {
     if (stat === undefined) {
       return {
         holds: false,
-        difference: `new file ${path}, mode ${octal(mode)}, from ${shownUrl(step.url)}`,
+        difference: `new file ${path}, mode ${octal(mode)}, from ${downloadSource(step, context.packages).name}`,
       };
     }
     if (stat.isSymbolicLink()) {
@@ -87,7 +87,7 @@ function partialOf(path: string): string {
  * and only its permissions differ, or was fetched before the node's turn, it is copied.
  */
 async function gather(step: RenderedDownload, partial: string, context: StepContext): Promise<number> {
-  const { path, url, maxBytes, sha256 } = step;
+  const { path, maxBytes, sha256 } = step;
   for (const source of context.ahead === undefined ? [path] : [join(context.ahead, sha256), path]) {
     const present = await statOf(source);
     if (!present?.isFile() || (await checksumOf(source, context.signal)) !== sha256) continue;
@@ -96,7 +96,14 @@ async function gather(step: RenderedDownload, partial: string, context: StepCont
     return present.size;
   }
   const { clock, signal, output } = context;
-  const options = { url, partial, maxBytes, clock, signal, output };
+  const options = {
+    source: downloadSource(step, context.packages),
+    partial,
+    maxBytes,
+    clock,
+    signal,
+    output,
+  };
   let found = await fetchFile(options);
   if (found.sha256 !== sha256 && !found.whole) {
     output('the file changed during the download; starting over');
@@ -106,7 +113,7 @@ async function gather(step: RenderedDownload, partial: string, context: StepCont
   if (found.sha256 === sha256) return found.size;
   await rm(partial, { force: true });
   throw new StepError(
-    `${shownUrl(url)} has the SHA-256 ${found.sha256}, expected ${sha256}. It was not installed`,
+    `${options.source.name} has the SHA-256 ${found.sha256}, expected ${sha256}. It was not installed`,
   );
 }
 

@@ -1,16 +1,16 @@
 import { createHash, type Hash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
 import { dirname } from 'node:path';
 import { diskError } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import { PassingError, StepError } from '../../host/step-error.js';
-import { ask, shownUrl, Unanswered } from './http-get.js';
+import type { Body, DownloadSource } from './download-source.js';
+import { Unanswered } from './http-get.js';
 
 /** What to download, where to, and with which limits. */
 export interface FetchOptions {
-  readonly url: string;
+  readonly source: DownloadSource;
   /** Where the data is collected. An existing part is continued. */
   readonly partial: string;
   readonly maxBytes: number;
@@ -45,7 +45,7 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
     for (let failures = 0; ; ) {
       const before = gathered.size;
       try {
-        await gathered.take(await ask(options.url, gathered.size, options.signal));
+        await gathered.take(await options.source.open(gathered.size, options.signal));
         await file.sync();
         return gathered.result();
       } catch (thrown) {
@@ -111,18 +111,16 @@ class Gathered {
   }
 
   /** Appends a response. Starts over if the server does. */
-  async take(response: IncomingMessage): Promise<void> {
-    if (response.statusCode !== 206) await this.#startOver();
+  async take({ isRest, length, chunks, close }: Body): Promise<void> {
+    if (!isRest) await this.#startOver();
     this.#whole = this.size === 0;
-    const length = Number(response.headers['content-length'] ?? Number.NaN);
     const total = Number.isNaN(length) ? undefined : this.size + length;
     try {
       if (total !== undefined) await this.#refuseLarge(total);
-      for await (const chunk of response) await this.#append(chunk as Buffer, total);
+      for await (const chunk of chunks) await this.#append(chunk, total);
     } catch (thrown) {
-      response.destroy();
-      if (thrown instanceof StepError || isDiskError(thrown)) throw thrown;
-      throw Unanswered.of(this.#options.url, thrown);
+      close?.();
+      throw thrown;
     }
   }
 
@@ -133,22 +131,22 @@ class Gathered {
   }
 
   async #refuseLarge(total: number): Promise<void> {
-    const { url, maxBytes, partial } = this.#options;
+    const { source, maxBytes, partial } = this.#options;
     if (total > maxBytes) {
-      throw new StepError(`${shownUrl(url)} has ${total} bytes, the limit is ${maxBytes} (maxBytes)`);
+      throw new StepError(`${source.name} has ${total} bytes, the limit is ${maxBytes} (maxBytes)`);
     }
     const { bavail, bsize } = await statfs(dirname(partial));
     const [needed, free] = [total - this.size, bavail * bsize];
     if (needed <= free) return;
     throw new StepError(
-      `no space left on the disk: ${shownUrl(url)} needs ${megabytes(needed)} MB, ${dirname(partial)} has ${megabytes(free)} MB free`,
+      `no space left on the disk: ${source.name} needs ${megabytes(needed)} MB, ${dirname(partial)} has ${megabytes(free)} MB free`,
     );
   }
 
   async #append(chunk: Buffer, total: number | undefined): Promise<void> {
-    const { url, maxBytes, clock, output } = this.#options;
+    const { source, maxBytes, clock, output } = this.#options;
     if (this.size + chunk.length > maxBytes) {
-      throw new StepError(`${shownUrl(url)} has more than ${maxBytes} bytes (maxBytes)`);
+      throw new StepError(`${source.name} has more than ${maxBytes} bytes (maxBytes)`);
     }
     for (let written = 0; written < chunk.length; ) {
       const { bytesWritten } = await this.#file.write(
@@ -165,10 +163,6 @@ class Gathered {
     this.#reportedAt = clock.now();
     output(`${megabytes(this.size)}${total === undefined ? '' : ` of ${megabytes(total)}`} MB`);
   }
-}
-
-function isDiskError(thrown: unknown): boolean {
-  return ['ENOSPC', 'EDQUOT', 'EIO', 'EROFS', 'EFBIG'].includes((thrown as NodeJS.ErrnoException).code ?? '');
 }
 
 function megabytes(bytes: number): string {

@@ -1,4 +1,4 @@
-import { get as getHttp, type IncomingMessage } from 'node:http';
+import { get as getHttp, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { wayOut } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
@@ -30,22 +30,29 @@ const idleMs = 30_000;
 /**
  * GET of a file from the byte `from`. Resolves with a response of status 200, or 206 for that part. Follows
  * redirects, but never from https to http. Rejects with Unanswered if a retry may help, otherwise with a
- * StepError.
+ * StepError. `headers` are dropped once a redirect leaves the URL's origin.
  */
-export async function ask(url: string, from: number, signal: AbortSignal): Promise<IncomingMessage> {
+export async function ask(
+  url: string,
+  from: number,
+  signal: AbortSignal,
+  headers: OutgoingHttpHeaders = {},
+): Promise<IncomingMessage> {
   let at = new URL(url);
+  let sent = headers;
   for (let redirects = 0; redirects <= mostRedirects; redirects++) {
-    const response = await once(at, from, signal);
+    const response = await once(at, from, signal, sent);
     const status = response.statusCode ?? 0;
     if (status === 200 || (status === 206 && startsAt(response, from))) return response;
     response.destroy();
     const { location } = response.headers;
     if (status >= 300 && status < 400 && location !== undefined) {
       at = redirected(at, location);
+      if (at.origin !== new URL(url).origin) sent = {};
     } else if (status === 416 || status === 206) {
       // The part on disk isn't the beginning of the present file.
       if (from === 0) throw new StepError(`${shownUrl(url)} answered ${status}`);
-      return ask(url, 0, signal);
+      return ask(url, 0, signal, headers);
     } else if (status === 429 || status >= 500) {
       throw new Unanswered(`${shownUrl(url)} answered ${status}`, { status });
     } else {
@@ -61,10 +68,16 @@ export function shownUrl(url: string | URL): string {
   return `${protocol}//${host}${pathname}`;
 }
 
-async function once(url: URL, from: number, signal: AbortSignal): Promise<IncomingMessage> {
+async function once(
+  url: URL,
+  from: number,
+  signal: AbortSignal,
+  extra: OutgoingHttpHeaders,
+): Promise<IncomingMessage> {
   const get = url.protocol === 'https:' ? getHttps : getHttp;
   const headers = {
     'user-agent': 'shoal',
+    ...extra,
     'accept-encoding': 'identity',
     ...(from === 0 ? {} : { range: `bytes=${from}-` }),
   };

@@ -59,7 +59,9 @@ async function revisionsSince(
   const [{ name }, hash] = await Promise.all([client.call('whoami.get', {}), commit.specHash()]);
   const newer = revisions.filter(({ number }) => number > before);
   return {
-    own: newer.findLast(({ author, specHash }) => author === name && specHash === hash),
+    own: newer.findLast(
+      ({ author, specHash, sentHash }) => author === name && [specHash, sentHash].includes(hash),
+    ),
     newest: newer[0],
   };
 }

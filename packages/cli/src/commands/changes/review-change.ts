@@ -9,7 +9,7 @@ type Change = OperationInput<'spec.apply'>;
 /** The plan; undefined if the spec is refused. Applying then reports why, and the attempt is recorded. */
 async function planOf(
   client: ControllerClient,
-  { spec, file = 'cluster.yaml', blueprints, secretFiles }: Change,
+  { spec, file = 'cluster.yaml', blueprints, secretFiles, uploads }: Change,
 ): Promise<Plan | undefined> {
   try {
     return await client.call('spec.plan', {
@@ -17,6 +17,7 @@ async function planOf(
       file,
       ...(blueprints && { blueprints }),
       ...(secretFiles && { secretFiles }),
+      ...(uploads && { uploads }),
     });
   } catch (error) {
     if (['invalid_input', 'permission_denied', 'resource_exhausted'].includes(ShoalError.from(error).code))

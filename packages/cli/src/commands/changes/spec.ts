@@ -8,7 +8,7 @@ import {
 } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import { withSpec } from '../../tasks/blueprint/with-spec.js';
+import { type Located, withSpec } from '../../tasks/blueprint/with-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { planText, wouldChange } from '../../terminal/output/plan.js';
@@ -77,7 +77,8 @@ function refuseProblems({ nodes }: Plan): void {
   });
 }
 
-interface ApplyFlags {
+/** The flags of `withApplyOptions`. */
+export interface ApplyFlags {
   readonly env?: string;
   readonly reason?: string;
   readonly basedOn?: number;
@@ -89,7 +90,17 @@ interface ApplyFlags {
   readonly strategy?: RolloutStrategy;
 }
 
-async function apply(context: CommandContext, path: string, flags: ApplyFlags): Promise<void> {
+function apply(context: CommandContext, path: string, flags: ApplyFlags): Promise<void> {
+  return withSpec(context, path, flags.env, (input, located) => applySpec(context, input, flags, located));
+}
+
+/** Reviews and commits a spec, and follows its rollout. */
+export function applySpec(
+  context: CommandContext,
+  input: OperationInput<'spec.preview'>,
+  flags: ApplyFlags,
+  located: Located = (answer) => answer,
+): Promise<void> {
   const options = {
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
@@ -97,16 +108,14 @@ async function apply(context: CommandContext, path: string, flags: ApplyFlags): 
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
     ...(flags.accept === undefined ? {} : { accept: flags.accept }),
   };
-  await withSpec(context, path, flags.env, (input, located) =>
-    context.withClient(async (client) => {
-      const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
-      const applied = await commitOnce(context, client, {
-        send: () => client.call('spec.apply', change),
-        specHash: async () => contentHash(change.spec),
-      });
-      await followApplied(context, client, located(applied), flags);
-    }),
-  );
+  return context.withClient(async (client) => {
+    const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
+    const applied = await commitOnce(context, client, {
+      send: () => client.call('spec.apply', change),
+      specHash: async () => contentHash(change.spec),
+    });
+    await followApplied(context, client, located(applied), flags);
+  });
 }
 
 function render(context: CommandContext, path: string, flags: { env?: string }): Promise<void> {
@@ -128,27 +137,9 @@ const environmentOption = (): Option =>
     'Use the overlay environments/NAME.yaml; required if the folder has environments',
   );
 
-/** `shoal plan`, `shoal apply` and `shoal spec render`. */
-export function addSpecCommands(program: Command): void {
-  program
-    .command('plan <file>')
-    .description(
-      'Preview what a spec would change, without applying it (a file, a folder, or - for standard input)',
-    )
-    .addOption(environmentOption())
-    .option(
-      '--on-nodes',
-      'Also check the changes on each affected node; exits with 7 if a node would refuse them',
-    )
-    .option('--preview', 'Use no secret and ask no registry, as for a pull request; viewers can do this too')
-    .option('--exit-code', `Exit with ${wouldChangeCode} if something would change`)
-    .option('--markdown', 'Print Markdown, for a comment on a pull request')
-    .action(action(plan));
-  program
-    .command('apply <file>')
-    .description(
-      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (a file, a folder, or - for standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
-    )
+/** Adds the options that `shoal apply` and `shoal deploy` share. */
+export function withApplyOptions(command: Command): Command {
+  return command
     .addOption(environmentOption())
     .option('--reason <text>', 'The reason, stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
@@ -169,8 +160,31 @@ export function addSpecCommands(program: Command): void {
         '--wait',
         'Also wait for the watch after the rollout; exits with 7 if services go bad',
       ).conflicts('detach'),
+    );
+}
+
+/** `shoal plan`, `shoal apply` and `shoal spec render`. */
+export function addSpecCommands(program: Command): void {
+  program
+    .command('plan <file>')
+    .description(
+      'Preview what a spec would change, without applying it (a file, a folder, or - for standard input)',
     )
-    .action(action(apply));
+    .addOption(environmentOption())
+    .option(
+      '--on-nodes',
+      'Also check the changes on each affected node; exits with 7 if a node would refuse them',
+    )
+    .option('--preview', 'Use no secret and ask no registry, as for a pull request; viewers can do this too')
+    .option('--exit-code', `Exit with ${wouldChangeCode} if something would change`)
+    .option('--markdown', 'Print Markdown, for a comment on a pull request')
+    .action(action(plan));
+  const applyCommand = program
+    .command('apply <file>')
+    .description(
+      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (a file, a folder, or - for standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
+    );
+  withApplyOptions(applyCommand).action(action(apply));
   program
     .command('spec')
     .description('Work with a spec that is a folder')

@@ -8,7 +8,7 @@ import { readSpec } from './read-spec.js';
 type SpecInput = SpecAttachments & { readonly spec: string; readonly file: string };
 
 /** Makes the warnings in an answer of the controller name the real files. */
-type Located = <T extends { readonly warnings?: readonly string[] }>(answer: T) => T;
+export type Located = <T extends { readonly warnings?: readonly string[] }>(answer: T) => T;
 
 /**
  * Runs `use` with the spec in a file, in a folder, or on standard input for `-`. The errors of `use` then name the

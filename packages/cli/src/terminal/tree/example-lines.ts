@@ -172,6 +172,12 @@ shoal package add bundle # Add that folder on the controller's host
 shoal package add shoal*_arm64.deb # Add Shoal's packages for another processor
 shoal package ls
 shoal package rm nginx
+shoal deploy shop ./build --spec cluster.yaml # The first release of a service
+shoal deploy shop target/shop-1.4.jar # Nodes store it as shop.jar
+shoal deploy shop . --exclude node_modules --include .env.production
+shoal upload add shop ./build # Print the reference to commit to Git
+shoal upload ls shop
+shoal upload rm --older-than 30d --force # Free the space of old releases
 shoal image add app.tar # Add what docker save -o app.tar wrote
 shoal image add amd64.tar arm64.tar --name app:1.4 # Add two architectures under one name
 shoal image ls

@@ -41,6 +41,11 @@ type SpecInput = SpecAttachments & {
   spec: string;
   /** Name of the spec's file, for error messages. @maxLength 500 @default cluster.yaml */
   file?: string;
+  /**
+   * References from `upload.add`, by service, which are written into the spec. Other services keep their current upload,
+   * unless the spec names a source. @maxProperties 100
+   */
+  uploads?: Readonly<Record<string, string>>;
 };
 
 /** @maxLength 1000 */

@@ -14,6 +14,8 @@ export interface RevisionView {
   readonly status: RevisionStatus;
   /** SHA-256 of the spec's text, in hex. */
   readonly specHash: string;
+  /** That of the text as it was sent. Absent unless the controller wrote uploads into it. */
+  readonly sentHash?: string;
   readonly basedOn: Integer;
   /** Absent if an older version of Shoal committed it. */
   readonly summary?: RevisionSummary;

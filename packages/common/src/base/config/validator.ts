@@ -29,6 +29,7 @@ export const ownKeywords = {
   keyOf: { schemaType: 'string' },
   group: { schemaType: 'string' },
   formerName: { schemaType: 'string' },
+  insteadOf: { schemaType: 'array' },
 } as const;
 
 let ajv: InstanceType<ReturnType<typeof loadAjv>['Ajv2020']> | undefined;

@@ -27,6 +27,7 @@ const parameter: JsonSchema = {
     keyOf: variableName,
     group: text,
     formerName: variableName,
+    insteadOf: { type: 'array', items: variableName },
   },
   required: ['type', 'description'],
 };

@@ -32,6 +32,8 @@ export interface ParameterSchema {
   readonly group?: string;
   /** Another name by which specs can set the parameter. Templates see only the present name. */
   readonly formerName?: string;
+  /** Only for the parameter `upload`: `shoal deploy` sets it, and removes these other sources. */
+  readonly insteadOf?: readonly string[];
   readonly [keyword: string]: unknown;
 }
 

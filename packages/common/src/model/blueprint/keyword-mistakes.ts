@@ -5,7 +5,7 @@ import type { Mistake } from '../../base/config/schema-mistakes.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from './blueprint.js';
 
-/** Finds uses of `formerName`, `certificateFor`, `fallback` and `keyOf` that can't work. Paths are within `blueprint.yaml`. */
+/** Finds uses of `formerName`, `certificateFor`, `fallback`, `keyOf` and `insteadOf` that can't work. Paths are within `blueprint.yaml`. */
 export function keywordMistakes({ parameters }: Pick<Blueprint, 'parameters'>): Mistake[] {
   const names = Object.keys(parameters);
   const taken = new Set(names);
@@ -13,6 +13,11 @@ export function keywordMistakes({ parameters }: Pick<Blueprint, 'parameters'>): 
     const path = ['parameters', name];
     const { formerName, ...rest } = schema;
     const found = mistakesIn(rest, path, names, names);
+    const alternatives = [...path, 'insteadOf'];
+    if (schema.insteadOf && name !== 'upload')
+      found.push(mistake(alternatives, 'only the parameter "upload" can have it'));
+    for (const other of (schema.insteadOf ?? []).filter((one) => !names.includes(one)))
+      found.push(mistake(alternatives, `unknown parameter "${other}"${meantOrKnown(other, names)}`));
     if (formerName === undefined) return found;
     if (taken.has(formerName))
       found.push(mistake([...path, 'formerName'], `"${formerName}" is already the name of a parameter`));

@@ -108,6 +108,8 @@ const download: JsonSchema = {
     pattern: '^(https?://[^/]|\\{\\{)',
     expected: 'an http or https URL (or one that starts with a template)',
   },
+  headers: text,
+  upload: text,
   sha256: {
     type: 'string',
     pattern: '^([0-9a-fA-F]{64}$|\\{\\{)',

@@ -43,7 +43,10 @@ function serviceVersion(
   const parts =
     images === undefined
       ? resolveEachLayer(blueprint, service).map(({ params }) =>
-          JSON.stringify(names.map((name) => params[name])),
+          // Without an upload, the version is the same as with a blueprint from before uploads.
+          JSON.stringify(
+            names.filter((name) => name !== 'upload' || params[name] !== '').map((name) => params[name]),
+          ),
         )
       : Object.values(images).map(({ digest }) => digest);
   return contentHash([...new Set(parts)].sort().join()).slice(0, 16);

@@ -89,6 +89,8 @@ export const keys = {
   maintenanceRun: (id: number): string => `maintenance/${numberKey(id)}`,
   maintenanceNodes: (id: number): string => `maintenance-nodes/${numberKey(id)}/`,
   databases: 'databases',
+  uploads: 'uploads/',
+  upload: (service: string, sha256: string): string => `uploads/${service}/${sha256}`,
   taskRuns: 'task-runs/',
   taskRun: (id: string): string => `task-runs/${id}`,
   taskOutput: (id: string): string => `task-output/${id}`,

@@ -18,9 +18,16 @@ function hashOf(value: unknown): string {
   return sha256(JSON.stringify(value, sorted)).slice(0, 32);
 }
 
-/** A hash for each service. */
-export function serviceHashes({ services }: Spec): Content['services'] {
-  return Object.fromEntries(Object.entries(services).map(([name, service]) => [name, hashOf(service)]));
+/** A hash for each service. One that differs from `wanted` only by the upload that it keeps gets the hash from there. */
+export function serviceHashes({ services }: Spec, wanted: Content['services'] = {}): Content['services'] {
+  const hashes = Object.entries(services).map(([name, service]) => {
+    const { upload, ...params } = service.params ?? {};
+    const without = upload
+      ? hashOf({ ...service, params: Object.keys(params).length > 0 ? params : undefined })
+      : '';
+    return [name, without === wanted[name] ? without : hashOf(service)];
+  });
+  return Object.fromEntries(hashes);
 }
 
 /** `spec`: the rendered text, parsed. Names of files and the order of keys make no difference. */

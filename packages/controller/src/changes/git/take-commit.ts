@@ -147,7 +147,8 @@ async function planAndApply(
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
   const { active } = rollouts.head;
-  const before = active === 0 ? {} : serviceHashes(asWritten(await manifests.content(active)).spec);
+  const before =
+    active === 0 ? {} : serviceHashes(asWritten(await manifests.content(active)).spec, content.services);
   const after = (revision: number) => withAttempt(progress, { commit, revision, content }, before);
   const accept = progress.permit?.commit === commit.id ? progress.permit.accept : undefined;
   const { revision, changed } = await specChanges.apply(

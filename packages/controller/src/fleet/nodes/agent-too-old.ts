@@ -13,6 +13,7 @@ const needed = [
   'runsApplications',
   'streamsTasks',
   'runsLocalProxies',
+  'fetchesUploads',
 ] as const;
 
 /**
@@ -43,11 +44,21 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('local proxy', name));
     if (!session.can('streamsTasks') && service.tasks?.some((task) => task.arguments))
       return new ShoalError('application-agent-too-old', text('task with arguments', name));
+    if (!session.can('fetchesUploads') && needsUploads(service))
+      return new ShoalError('application-agent-too-old', text('upload or download headers', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));
   }
   return undefined;
+}
+
+/** A template counts as unused while the parameter that it is made from is empty. */
+function needsUploads({ steps, params }: ManifestService): boolean {
+  return steps
+    .flatMap((step) => (step.type === 'download' ? [step.upload ?? [], step.headers ?? []].flat() : []))
+    .map((template) => /\bparams\.(\w+)/.exec(template)?.[1])
+    .some((name) => name === undefined || Object.keys(params[name] ?? '').length > 0);
 }
 
 function needsApplications({ joins, addresses, tasks, steps, logs }: ManifestService): boolean {

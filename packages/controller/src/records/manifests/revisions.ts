@@ -45,6 +45,10 @@ export interface RevisionRecord {
   readonly spec: string;
   /** SHA-256 of `spec`, hex. */
   readonly specHash: string;
+  /** That of the text as it was sent. Absent unless the controller wrote uploads into it. */
+  readonly sentHash?: string;
+  /** The checksums of its uploads. Absent: none. */
+  readonly uploads?: readonly string[];
   readonly basedOn: number;
   /**
    * Hashes of the blueprints by their names in the spec, so that the revision's meaning doesn't change with
@@ -132,7 +136,7 @@ export class Revisions {
   }
 
   async view(record: RevisionRecord): Promise<RevisionView> {
-    const { number, createdAt, author, reason, specHash, basedOn, summary, commit } = record;
+    const { number, createdAt, author, reason, specHash, sentHash, basedOn, summary, commit } = record;
     const rollout = await getJson<{ readonly status: RolloutStatus }>(this.#store, keys.rollout(number));
     const status = statusOf(number, rollout?.value, (await this.head()).value);
     return {
@@ -142,6 +146,7 @@ export class Revisions {
       reason,
       status,
       specHash,
+      ...(sentHash && { sentHash }),
       basedOn,
       ...(summary && { summary }),
       ...(commit && { commit }),

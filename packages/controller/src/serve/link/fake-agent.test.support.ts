@@ -111,6 +111,7 @@ export class FakeAgent {
   runsContainers = true;
   takesLongSecrets = true;
   runsApplications = false;
+  fetchesUploads = true;
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -151,6 +152,7 @@ export class FakeAgent {
       runsContainers: this.runsContainers,
       takesLongSecrets: this.takesLongSecrets,
       runsApplications: this.runsApplications,
+      fetchesUploads: this.fetchesUploads,
       runsLocalProxies: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,

@@ -445,6 +445,12 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     packages: fakePackages,
+    uploads: {
+      write: async () => ({ offset: 0 }),
+      add: async () => ({ reference: 'web', warnings: [] }),
+      list: async () => [],
+      remove: async () => ({ reference: 'web' }),
+    },
     listImages: async () => ({ hostname: 'controller', images: [] }),
     hostChecks: fakeHostChecks,
     upgrades: fakeUpgrades,

@@ -40,5 +40,6 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Traffic: 'Requests, errors and latency of services.',
   UnderAttack: 'Stricter protection during a flood.',
   Upgrades: 'Upgrades of Shoal itself.',
+  Uploads: 'Releases of applications and static sites.',
   Users: 'The people who can log in, with their roles and sessions.',
 };

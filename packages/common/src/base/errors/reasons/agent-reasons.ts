@@ -94,6 +94,7 @@ export const agentReasons = {
   'rendered-unit-invalid': 'invalid_input',
   /** must be http or https */
   'rendered-url-invalid': 'invalid_input',
+  'rendered-header-invalid': 'invalid_input',
   /** its name is reserved */
   'rendered-variable-reserved': 'invalid_input',
   /** the other service is offline, or has no primary */

@@ -32,6 +32,10 @@ export const cliReasons = {
   'context-taken': 'already_exists',
   /** `shoal login` can't verify the server. Use the command that the console shows. */
   'console-not-trusted': 'permission_denied',
+  /** The file or folder is missing, empty or unreadable, or it changed meanwhile. */
+  'upload-unreadable': 'invalid_input',
+  /** Commit the reference from `shoal upload add`, or add `--pause-git`. */
+  'deploy-git-followed': 'failed_precondition',
   /** The address given to `shoal login` isn't a console, or its controller is too old. */
   'console-not-found': 'not_found',
   'local-agent-unreachable': 'unavailable',

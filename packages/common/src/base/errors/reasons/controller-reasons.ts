@@ -276,6 +276,18 @@ export const controllerReasons = {
   'spec-other-cluster': 'invalid_input',
   /** an invalid name, no such image, no access, or another architecture */
   'spec-image-unusable': 'invalid_input',
+  /** over 1 GiB, or a folder that nodes wouldn't unpack */
+  'upload-too-large': 'invalid_input',
+  /** the controller's disk or `uploads.maxBytes` is used up */
+  'upload-no-space': 'failed_precondition',
+  /** send the rest */
+  'upload-incomplete': 'unavailable',
+  /** its size or checksum differs from the announced one */
+  'upload-damaged': 'invalid_input',
+  'upload-missing': 'not_found',
+  'upload-in-use': 'failed_precondition',
+  /** the service or the controller takes no uploads */
+  'upload-unsupported': 'failed_precondition',
   /** the registry of a new image gave no usable answer */
   'registry-unavailable': 'failed_precondition',
   /** it [removes or reverts something](docs/reference/spec.md#outdated-files) */

@@ -108,6 +108,8 @@ import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
 import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from './shoal/v1/Updates.js';
+import type { UploadPart as _shoal_v1_UploadPart, UploadPart__Output as _shoal_v1_UploadPart__Output } from './shoal/v1/UploadPart.js';
+import type { UploadRequest as _shoal_v1_UploadRequest, UploadRequest__Output as _shoal_v1_UploadRequest__Output } from './shoal/v1/UploadRequest.js';
 import type { Welcome as _shoal_v1_Welcome, Welcome__Output as _shoal_v1_Welcome__Output } from './shoal/v1/Welcome.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -236,6 +238,8 @@ export interface ProtoGrpcType {
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>
       Updates: MessageTypeDefinition<_shoal_v1_Updates, _shoal_v1_Updates__Output>
+      UploadPart: MessageTypeDefinition<_shoal_v1_UploadPart, _shoal_v1_UploadPart__Output>
+      UploadRequest: MessageTypeDefinition<_shoal_v1_UploadRequest, _shoal_v1_UploadRequest__Output>
       Welcome: MessageTypeDefinition<_shoal_v1_Welcome, _shoal_v1_Welcome__Output>
     }
   }

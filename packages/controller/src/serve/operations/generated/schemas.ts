@@ -1419,6 +1419,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: ['pending', 'rolling-out', 'active', 'failed', 'aborted', 'superseded'],
       },
       specHash: { type: 'string', description: "SHA-256 of the spec's text, in hex." },
+      sentHash: {
+        type: 'string',
+        description: 'That of the text as it was sent. Absent unless the controller wrote uploads into it.',
+      },
       basedOn: { type: 'integer' },
       summary: {
         $ref: '#/components/schemas/RevisionSummary',
@@ -2894,6 +2898,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         enum: ['pending', 'rolling-out', 'active', 'failed', 'aborted', 'superseded'],
       },
       specHash: { type: 'string', description: "SHA-256 of the spec's text, in hex." },
+      sentHash: {
+        type: 'string',
+        description: 'That of the text as it was sent. Absent unless the controller wrote uploads into it.',
+      },
       basedOn: { type: 'integer' },
       summary: {
         $ref: '#/components/schemas/RevisionSummary',
@@ -4675,6 +4683,41 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'current',
       'usedBy',
       'revisions',
+    ],
+    additionalProperties: false,
+  },
+  Upload: {
+    description: 'A release that was uploaded for a service.',
+    type: 'object',
+    properties: {
+      reference: {
+        type: 'string',
+        description: "The value for the service's parameter `upload`: `shop.tar.gz@sha256:HEX`.",
+      },
+      service: { type: 'string' },
+      sha256: { type: 'string' },
+      bytes: { type: 'integer' },
+      uploadedAt: { type: 'integer', description: 'In ms since the epoch.' },
+      uploadedBy: { type: 'string' },
+      revision: { type: 'integer', description: 'The newest stored revision that uses it; 0: none.' },
+      inUse: { type: 'boolean', description: 'A node runs it or should, or an undo would return to it.' },
+      expiresAt: {
+        type: 'integer',
+        description:
+          'When it will be removed, in ms since the epoch. Absent while a stored revision uses it.',
+      },
+      copies: { type: 'integer', description: 'The number of reachable controllers that have the file.' },
+    },
+    required: [
+      'reference',
+      'service',
+      'sha256',
+      'bytes',
+      'uploadedAt',
+      'uploadedBy',
+      'revision',
+      'inUse',
+      'copies',
     ],
     additionalProperties: false,
   },
@@ -6706,6 +6749,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maxLength: 500,
           default: 'cluster.yaml',
         },
+        uploads: {
+          type: 'object',
+          additionalProperties: { type: 'string' },
+          description:
+            'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
+          maxProperties: 100,
+        },
         onNodes: { type: 'boolean', description: 'Let the nodes do a dry run.' },
         nodes: {
           type: 'array',
@@ -6775,6 +6825,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maxLength: 500,
           default: 'cluster.yaml',
         },
+        uploads: {
+          type: 'object',
+          additionalProperties: { type: 'string' },
+          description:
+            'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
+          maxProperties: 100,
+        },
       },
       required: ['spec'],
       additionalProperties: false,
@@ -6834,6 +6891,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: "Name of the spec's file, for error messages.",
           maxLength: 500,
           default: 'cluster.yaml',
+        },
+        uploads: {
+          type: 'object',
+          additionalProperties: { type: 'string' },
+          description:
+            'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
+          maxProperties: 100,
         },
         reason: {
           type: 'string',
@@ -8635,6 +8699,108 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         images: { type: 'array', items: { $ref: '#/components/schemas/Image' } },
       },
       required: ['hostname', 'images'],
+      additionalProperties: false,
+    },
+  },
+  'upload.write': {
+    description: 'Start without `data`, then send from the returned offset until it equals `bytes`.',
+    input: {
+      type: 'object',
+      properties: {
+        service: {
+          type: 'string',
+          description: "The service that it is for. It needn't exist yet.",
+          pattern: '^[a-z][a-z0-9-]{0,62}$',
+        },
+        sha256: { type: 'string', description: 'Of the whole file, in hex.', pattern: '^[0-9a-f]{64}$' },
+        bytes: { type: 'integer', description: 'The size of the whole file, at most 1 GiB.', minimum: 1 },
+        offset: {
+          type: 'integer',
+          description: 'Where `data` belongs. Data for another offset than the expected one is ignored.',
+          minimum: 0,
+          default: 0,
+        },
+        data: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'The next part of the file, at most 2 MiB, as base64.',
+          maxLength: 2796204,
+        },
+      },
+      required: ['service', 'sha256', 'bytes'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { offset: { type: 'integer', description: 'How many bytes the controller has.' } },
+      required: ['offset'],
+      additionalProperties: false,
+    },
+  },
+  'upload.add': {
+    description: 'Verifies what was written, and copies it to the other controllers.',
+    input: {
+      type: 'object',
+      properties: {
+        service: {
+          type: 'string',
+          description: "The service that it is for. It needn't exist yet.",
+          pattern: '^[a-z][a-z0-9-]{0,62}$',
+        },
+        sha256: { type: 'string', description: 'Of the whole file, in hex.', pattern: '^[0-9a-f]{64}$' },
+        bytes: { type: 'integer', description: 'The size of the whole file, at most 1 GiB.', minimum: 1 },
+        name: {
+          type: 'string',
+          description: "The file's name on the nodes. They unpack `.tar`, `.tar.gz`, `.tgz` and `.zip`.",
+          pattern: '^\\w[\\w.-]{0,99}$',
+        },
+      },
+      required: ['service', 'sha256', 'bytes', 'name'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        reference: { type: 'string', description: "The value for the service's parameter `upload`." },
+        warnings: { type: 'array', items: { type: 'string' } },
+      },
+      required: ['reference', 'warnings'],
+      additionalProperties: false,
+    },
+  },
+  'upload.list': {
+    input: {
+      type: 'object',
+      properties: { service: { type: 'string', description: 'Default: all.', maxLength: 63 } },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { uploads: { type: 'array', items: { $ref: '#/components/schemas/Upload' } } },
+      required: ['uploads'],
+      additionalProperties: false,
+    },
+  },
+  'upload.remove': {
+    description: 'An upload that is in use is never removed.',
+    input: {
+      type: 'object',
+      properties: {
+        service: {
+          type: 'string',
+          description: "The service that it is for. It needn't exist yet.",
+          pattern: '^[a-z][a-z0-9-]{0,62}$',
+        },
+        sha256: { type: 'string', description: 'Of the whole file, in hex.', pattern: '^[0-9a-f]{64}$' },
+        force: { type: 'boolean', description: 'Remove it even if an earlier revision uses it.' },
+      },
+      required: ['service', 'sha256'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { reference: { type: 'string' } },
+      required: ['reference'],
       additionalProperties: false,
     },
   },

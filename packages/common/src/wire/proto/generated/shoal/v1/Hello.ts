@@ -91,6 +91,10 @@ export interface Hello {
    */
   'reportsPools'?: (boolean);
   /**
+   * The agent understands `upload` and `headers` in download steps.
+   */
+  'fetchesUploads'?: (boolean);
+  /**
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
@@ -109,6 +113,7 @@ export interface Hello {
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
+  '_fetchesUploads'?: "fetchesUploads";
   '_claim'?: "claim";
 }
 
@@ -200,6 +205,10 @@ export interface Hello__Output {
    */
   'reportsPools'?: (boolean);
   /**
+   * The agent understands `upload` and `headers` in download steps.
+   */
+  'fetchesUploads'?: (boolean);
+  /**
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
@@ -218,5 +227,6 @@ export interface Hello__Output {
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
+  '_fetchesUploads'?: "fetchesUploads";
   '_claim'?: "claim";
 }

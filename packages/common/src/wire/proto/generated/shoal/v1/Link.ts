@@ -19,6 +19,8 @@ import type { TaskClaim as _shoal_v1_TaskClaim, TaskClaim__Output as _shoal_v1_T
 import type { TaskRun as _shoal_v1_TaskRun, TaskRun__Output as _shoal_v1_TaskRun__Output } from '../../shoal/v1/TaskRun.js';
 import type { TaskRunStored as _shoal_v1_TaskRunStored, TaskRunStored__Output as _shoal_v1_TaskRunStored__Output } from '../../shoal/v1/TaskRunStored.js';
 import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoal_v1_TaskVerdict__Output } from '../../shoal/v1/TaskVerdict.js';
+import type { UploadPart as _shoal_v1_UploadPart, UploadPart__Output as _shoal_v1_UploadPart__Output } from '../../shoal/v1/UploadPart.js';
+import type { UploadRequest as _shoal_v1_UploadRequest, UploadRequest__Output as _shoal_v1_UploadRequest__Output } from '../../shoal/v1/UploadRequest.js';
 
 /**
  * The link between one agent and the controller. The agent dials; mutual TLS names it. Control has a stream
@@ -84,6 +86,21 @@ export interface LinkClient extends grpc.Client {
   fetchPackage(argument: _shoal_v1_PackageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   fetchPackage(argument: _shoal_v1_PackageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   fetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   */
+  FetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  FetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  FetchUpload(argument: _shoal_v1_UploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  FetchUpload(argument: _shoal_v1_UploadRequest, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  /**
+   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   */
+  fetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  fetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  fetchUpload(argument: _shoal_v1_UploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
+  fetchUpload(argument: _shoal_v1_UploadRequest, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   
   /**
    * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
@@ -186,6 +203,11 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   FetchPackage: grpc.handleUnaryCall<_shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart>;
   
   /**
+   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   */
+  FetchUpload: grpc.handleUnaryCall<_shoal_v1_UploadRequest__Output, _shoal_v1_UploadPart>;
+  
+  /**
    * The Debian packages that the controller serves to hosts like this one. UNIMPLEMENTED counts as none.
    */
   FindPackages: grpc.handleUnaryCall<_shoal_v1_PackageQuery__Output, _shoal_v1_PackageList>;
@@ -219,6 +241,7 @@ export interface LinkDefinition extends grpc.ServiceDefinition {
   ClaimTask: MethodDefinition<_shoal_v1_TaskClaim, _shoal_v1_TaskVerdict, _shoal_v1_TaskClaim__Output, _shoal_v1_TaskVerdict__Output>
   Control: MethodDefinition<_shoal_v1_AgentMessage, _shoal_v1_ControllerMessage, _shoal_v1_AgentMessage__Output, _shoal_v1_ControllerMessage__Output>
   FetchPackage: MethodDefinition<_shoal_v1_PackageRequest, _shoal_v1_PackagePart, _shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart__Output>
+  FetchUpload: MethodDefinition<_shoal_v1_UploadRequest, _shoal_v1_UploadPart, _shoal_v1_UploadRequest__Output, _shoal_v1_UploadPart__Output>
   FindPackages: MethodDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageList, _shoal_v1_PackageQuery__Output, _shoal_v1_PackageList__Output>
   ReportTaskRun: MethodDefinition<_shoal_v1_TaskRun, _shoal_v1_TaskRunStored, _shoal_v1_TaskRun__Output, _shoal_v1_TaskRunStored__Output>
   ShipLogs: MethodDefinition<_shoal_v1_LogBatch, _shoal_v1_BatchAck, _shoal_v1_LogBatch__Output, _shoal_v1_BatchAck__Output>

@@ -1,0 +1,75 @@
+import { type OperationInput, ShoalError, shortUpload } from '@shoal/common';
+import type { Command } from 'commander';
+import { type Located, withSpec } from '../../tasks/blueprint/with-spec.js';
+import type { Selection } from '../../tasks/uploads/list-folder.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { warningText } from '../../terminal/output/text.js';
+import { type ApplyFlags, applySpec, showPlan, withApplyOptions } from './spec.js';
+import { upload, withRelease, withUploadArguments } from './upload.js';
+
+interface DeployFlags extends ApplyFlags, Selection {
+  readonly spec?: string;
+  readonly plan?: boolean;
+  readonly pauseGit?: boolean;
+}
+
+async function checkController(context: CommandContext, service: string, flags: DeployFlags): Promise<void> {
+  const git = await context.withClient(async (client) => {
+    await client.call('upload.list', { service }).catch((thrown: unknown) => {
+      if (ShoalError.from(thrown).reason !== 'operation-unknown') throw thrown;
+      throw new ShoalError('upload-unsupported', 'The controller is too old for uploads', {
+        hint: 'Upgrade it: shoal upgrade',
+      });
+    });
+    return client.call('git.get', {});
+  });
+  if (!git.source || git.source.paused || flags.plan || flags.pauseGit) return;
+  throw new ShoalError('deploy-git-followed', 'This cluster follows Git, and a deploy would pause that', {
+    hint: `Run "shoal upload add ${service} PATH", and commit its output as services.${service}.params.upload. To deploy anyway, add --pause-git.`,
+  });
+}
+
+async function deploy(
+  context: CommandContext,
+  service: string,
+  path: string,
+  flags: DeployFlags,
+): Promise<void> {
+  if (flags.env !== undefined && flags.spec === undefined)
+    throw new ShoalError('argument-invalid', '--env needs --spec with a folder');
+  await checkController(context, service, flags);
+  await withRelease(context, { ...flags, service, path }, async (release) => {
+    const reference = `${release.name}@sha256:${release.sha256}`;
+    const uploads = { [service]: reference };
+    const options = { reason: `deploys ${shortUpload(reference)}`, ...flags };
+    const current = () => context.withClient((client) => client.call('spec.edit', { edits: [] }));
+    const run = async (input: OperationInput<'spec.preview'>, located?: Located): Promise<void> => {
+      if (flags.plan) return showPlan(context, { ...input, uploads, onNodes: false }, {}, located);
+      // A mistake in the spec shows before a long upload.
+      await context.withClient((client) => client.call('spec.plan', { ...input, uploads }));
+      await upload(context, release);
+      if (flags.spec !== undefined) return applySpec(context, { ...input, uploads }, options, located);
+      // Others may have changed the spec during the upload.
+      const { spec, basedOn, warnings } = await current();
+      for (const warning of warnings) context.progress((paint) => `${warningText(warning, paint)}\n`);
+      await applySpec(context, { spec, uploads }, { basedOn, ...options });
+    };
+    if (flags.spec === undefined) await run({ spec: (await current()).spec });
+    else await withSpec(context, flags.spec, flags.env, run);
+  });
+}
+
+/** `shoal deploy`. */
+export function addDeployCommand(program: Command): void {
+  const command = withUploadArguments(program.command('deploy'))
+    .description(
+      'Upload a local build, commit it as a new revision, and wait until the rollout ends. Exit codes are those of apply.',
+    )
+    .option(
+      '--spec <file>',
+      'Apply this spec or folder with it, as for a new service; default: the running spec',
+    )
+    .option('--plan', 'Only show the plan, and upload nothing')
+    .option('--pause-git', 'Deploy although the cluster follows Git, which pauses following');
+  withApplyOptions(command).action(action(deploy));
+}

@@ -1,0 +1,105 @@
+import { runsOn, type Scope, scopeListHas, uploadUses } from '@shoal/common';
+import type { Caller } from '../../base/callers/outside-scope.js';
+import { listJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Targets } from '../../fleet/nodes/targets.js';
+import { neededRevisions } from '../../fleet/rollout/revision-retention.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
+import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
+import type { Revisions } from '../../records/manifests/revisions.js';
+import { noContent } from '../scopes/spec-effect.js';
+
+/** An upload as stored, key `uploads/<service>/<sha256>`. Its content is in `UploadFiles`. */
+export interface UploadRecord {
+  readonly reference: string;
+  readonly service: string;
+  readonly sha256: string;
+  readonly bytes: number;
+  readonly uploadedAt: number;
+  readonly uploadedBy: string;
+}
+
+export interface UploadCatalogComponents {
+  readonly store: Store;
+  readonly revisions: Pick<Revisions, 'pages'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly nodes: Pick<Nodes, 'place' | 'places' | 'measured'>;
+  readonly targets: Pick<Targets, 'get'>;
+  readonly resolver: { foreign(content: RevisionContent, scope: Scope): ReadonlySet<string> };
+}
+
+/** Which uploads exist, whom they belong to, and what uses them. */
+export class UploadCatalog {
+  readonly #parts: UploadCatalogComponents;
+
+  constructor(parts: UploadCatalogComponents) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Newest first. A caller with a scope gets those of services that are wholly within it, and its own for the other
+   * services that it may change.
+   */
+  async records(caller?: Caller): Promise<UploadRecord[]> {
+    const { store, manifests, rollouts, resolver } = this.#parts;
+    const all = (await listJson<UploadRecord>(store, keys.uploads)).sort(
+      (a, b) => b.uploadedAt - a.uploadedAt,
+    );
+    if (caller?.scope === undefined) return all;
+    const { name, scope } = caller;
+    const revision = wantedRevision(rollouts);
+    const content = revision === 0 ? noContent : asWritten(await manifests.content(revision));
+    const foreign = resolver.foreign(content, scope);
+    const isWithin = (service: string): boolean =>
+      scope.sites === undefined || (Object.hasOwn(content.spec.services, service) && !foreign.has(service));
+    return all.filter(
+      ({ service, uploadedBy }) =>
+        scopeListHas(scope.services, service) && (uploadedBy === name || isWithin(service)),
+    );
+  }
+
+  /** The stored revisions that use each checksum, oldest first. It reads all revisions. */
+  async history(): Promise<Map<string, number[]>> {
+    const history = new Map<string, number[]>();
+    for await (const page of this.#parts.revisions.pages({}))
+      for (const { number, uploads = [] } of page)
+        for (const sha256 of uploads) {
+          if (!history.has(sha256)) history.set(sha256, []);
+          history.get(sha256)?.push(number);
+        }
+    return history;
+  }
+
+  /** The revisions that these nodes run, should run, or would return to. Default: all nodes. */
+  neededRevisions(
+    names: readonly string[] = this.#parts.nodes.places().map(({ name }) => name),
+  ): ReadonlySet<number> {
+    const { rollouts, nodes, targets } = this.#parts;
+    return neededRevisions({
+      head: rollouts.head,
+      newest: rollouts.newest,
+      nodes: names.map((name) => ({
+        target: targets.get(name),
+        running: nodes.measured(name)?.runningRevision,
+      })),
+    });
+  }
+
+  /** Whether one of the node's services uses the upload. */
+  async isFor(node: string, sha256: string): Promise<boolean> {
+    const place = this.#parts.nodes.place(node);
+    for (const revision of this.neededRevisions([node])) {
+      // After a restored backup, a node can report an unknown revision.
+      const content = await this.#parts.manifests.content(revision).catch(() => noContent);
+      const services = uploadUses(content).flatMap((use) =>
+        use.sha256 === sha256 ? (content.spec.services[use.service] ?? []) : [],
+      );
+      if (place && services.some((service) => runsOn(service, place))) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,60 @@
+import type { UploadOperations } from '@shoal/common';
+import { feature } from '../../records/feature/feature.js';
+import type { Rows } from '../../records/feature/rows.js';
+import { uploadsSection } from './settings.js';
+import { UploadKeeper, type UploadKeeperComponents } from './upload-keeper.js';
+import { Uploads } from './uploads.js';
+
+export interface Used {
+  readonly uploads: Pick<Uploads, 'write' | 'add' | 'list' | 'remove'>;
+}
+
+const operations: Rows<UploadOperations, Used> = {
+  'upload.write': {
+    summary: 'Send a part of a release',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/uploads/write' },
+    // A file has up to thousands of parts. Failures are recorded, and so is `upload.add`.
+    audit: { input: ({ data: _data, ...input }) => input, writtenByPart: () => true },
+    run: (input, { parts, actor }) => parts.uploads.write(input, actor),
+  },
+  'upload.add': {
+    summary: 'Store a release whose parts were sent',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/uploads' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor, signal }) => parts.uploads.add(input, actor, signal),
+  },
+  'upload.list': {
+    summary: 'List the uploaded releases',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/uploads' },
+    run: async ({ service }, { parts, actor }) => ({ uploads: await parts.uploads.list(service, actor) }),
+  },
+  'upload.remove': {
+    summary: 'Remove an uploaded release',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/uploads/remove' },
+    audit: { input: (input) => input },
+    run: (input, { parts, actor }) => parts.uploads.remove(input, actor),
+  },
+};
+
+export const uploads = feature({
+  name: 'uploads',
+  settings: uploadsSection,
+  operations,
+  open(needs: UploadKeeperComponents) {
+    const uploadKeeper = new UploadKeeper(needs);
+    return {
+      parts: { uploads: new Uploads(needs), uploadKeeper },
+      running: uploadKeeper,
+      notices: () => uploadKeeper.notices(),
+    };
+  },
+  scoped: ({ uploads }) => ({ uploads }),
+});

@@ -1,0 +1,165 @@
+import {
+  type BlueprintSet,
+  isRolloutEnded,
+  type Loss,
+  problemsError,
+  ShoalError,
+  type Spec,
+  setInYamlInTurns,
+  shortUpload,
+  type UploadUse,
+  uploadChecksum,
+  uploadUses,
+  type YamlDocument,
+} from '@shoal/common';
+import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { noContent } from '../scopes/spec-effect.js';
+import type { UploadCatalog } from './catalog.js';
+import { chooseReleases, releaseOf } from './choose-releases.js';
+import type { UploadReplicas } from './replicas.js';
+
+type SpecWithBlueprints = Pick<RevisionContent, 'spec' | 'blueprints'>;
+
+export interface ReleasesComponents {
+  readonly uploadCatalog: Pick<UploadCatalog, 'records' | 'history'>;
+  readonly uploadReplicas: Pick<UploadReplicas, 'read'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+}
+
+/** What a spec comes with. */
+export interface ReleaseRequest {
+  /** References, by service. */
+  readonly uploads?: Readonly<Record<string, string>>;
+  /** Default: new services get no upload. */
+  readonly author?: string;
+}
+
+/** Decides and checks which uploads the services of a spec run. */
+export class Releases {
+  readonly #parts: ReleasesComponents;
+
+  constructor(parts: ReleasesComponents) {
+    this.#parts = parts;
+  }
+
+  /** The revision whose uploads are kept. A failed one counts while nodes still have it: data may be migrated. */
+  get revision(): number {
+    const { rollouts } = this.#parts;
+    const { newest } = rollouts;
+    const isLeft =
+      newest !== undefined &&
+      isRolloutEnded(newest.status) &&
+      !newest.undone &&
+      newest.nodes.some(
+        ({ status, startedAt, failure }) =>
+          (status === 'succeeded' && startedAt !== null) || failure?.undone === false,
+      );
+    return isLeft ? newest.revision : wantedRevision(rollouts);
+  }
+
+  /**
+   * Writes the uploads into a spec: see `chooseReleases`. Positions remain those of the author's text.
+   * @throws ShoalError `spec-edit-blocked`
+   */
+  async complete(
+    written: { readonly document: YamlDocument; readonly spec: Spec; readonly blueprints: BlueprintSet },
+    { uploads = {}, author }: ReleaseRequest,
+  ): Promise<{ document: YamlDocument; warnings: string[] }> {
+    const { document, spec, blueprints } = written;
+    const { services } = (await this.#current()).spec;
+    const own = (await this.#parts.uploadCatalog.records()).filter(({ uploadedBy }) => uploadedBy === author);
+    const { edits, warnings } = chooseReleases(spec, blueprints, {
+      deployed: new Map(Object.entries(uploads)),
+      current: new Map(Object.entries(services).map(([name, service]) => [name, releaseOf(service)])),
+      newest: new Map(own.toReversed().map(({ service, reference }) => [service, reference])),
+    });
+    if (edits.length === 0) return { document, warnings };
+    const edited = await setInYamlInTurns(document.text, edits);
+    if (edited !== undefined) return { document: { ...document, ...edited }, warnings };
+    const names = [...new Set(edits.map(({ path }) => path[1]))].join(', ');
+    throw new ShoalError(
+      'spec-edit-blocked',
+      `YAML anchors or merge keys prevent setting the upload of ${names}`,
+      {
+        hint: 'Give each service its own params. To share a release, use: extends: SERVICE',
+      },
+    );
+  }
+
+  /**
+   * Checks the uploads that services don't have yet, so that a lost file blocks no other change. `unsent`: references
+   * that needn't exist yet.
+   * @throws ShoalError `spec-invalid`, `outside-scope`
+   */
+  async check(
+    wanted: SpecWithBlueprints & { readonly document: YamlDocument },
+    caller: Caller,
+    unsent: readonly string[] = [],
+  ): Promise<void> {
+    const later = new Set(unsent.map(uploadChecksum));
+    for (const { path, service, sha256 } of await this.#added(wanted)) {
+      const invalid = (text: string): ShoalError => {
+        const position = wanted.document.positionOf(path);
+        const problem = { message: `${path.join('.')}: ${text}`, path: `/${path.join('/')}`, position };
+        return problemsError([problem], 'spec-invalid');
+      };
+      const command = `shoal upload add ${service} PATH`;
+      if (sha256 === undefined) throw invalid(`expected the text that this prints: ${command}`);
+      if (later.has(sha256)) continue;
+      if (!(await this.#exists(sha256))) throw invalid(`this cluster has no such upload. Add it: ${command}`);
+      if (
+        caller.scope &&
+        !(await this.#parts.uploadCatalog.records(caller)).some((one) => one.sha256 === sha256)
+      )
+        throw outsideScope(caller, `the upload in ${path.join('.')}`, `Upload your own: ${command}`);
+    }
+  }
+
+  /** For a restored revision. It isn't refused, because nodes keep their last releases. */
+  async missingWarnings(wanted: SpecWithBlueprints): Promise<string[]> {
+    const warnings: string[] = [];
+    for (const { service, sha256 = '' } of await this.#added(wanted))
+      if (!(await this.#exists(sha256)))
+        warnings.push(
+          `The upload of ${service} is gone, so the rollout will fail on nodes that no longer have it`,
+        );
+    return warnings;
+  }
+
+  /** The releases that an outdated file would replace, also if its author deployed them. */
+  async reverts(spec: Spec, { uploads = {} }: ReleaseRequest): Promise<Loss[]> {
+    const losses: Loss[] = [];
+    let history: ReadonlyMap<string, readonly number[]> | undefined;
+    for (const [name, before] of Object.entries((await this.#current()).spec.services)) {
+      const service = Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
+      if (service === undefined || 'extends' in service || Object.hasOwn(uploads, name)) continue;
+      const [current, next] = [releaseOf(before), releaseOf(service)];
+      if (current === undefined || current === next || service.params?.['upload'] === '') continue;
+      history ??= await this.#parts.uploadCatalog.history();
+      const earlier = history.get(uploadChecksum(next) ?? '')?.findLast((number) => number < this.revision);
+      if (next !== undefined && earlier === undefined) continue;
+      const other = next === undefined ? 'another source' : `that of revision ${earlier}`;
+      const text = `It replaces the deployed release of ${name} (${shortUpload(current)}) with ${other}. To keep it, name no release in your file.`;
+      losses.push({ kind: 'revert', text });
+    }
+    return losses;
+  }
+
+  async #added(wanted: SpecWithBlueprints): Promise<UploadUse[]> {
+    const keyOf = ({ service, sha256 }: UploadUse): string => `${service} ${sha256}`;
+    const current = new Set(uploadUses(await this.#current()).map(keyOf));
+    return uploadUses(wanted).filter((use) => !current.has(keyOf(use)));
+  }
+
+  async #exists(sha256: string): Promise<boolean> {
+    return (await this.#parts.uploadReplicas.read(sha256, 0)) !== null;
+  }
+
+  async #current(): Promise<RevisionContent> {
+    return this.revision === 0 ? noContent : this.#parts.manifests.content(this.revision);
+  }
+}

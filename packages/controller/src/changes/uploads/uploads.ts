@@ -1,0 +1,175 @@
+import {
+  defaultDownloadBytes,
+  formatBytes,
+  sha256 as hashOf,
+  type OperationInput,
+  type OperationOutput,
+  type SerialQueue,
+  ShoalError,
+  scopeListHas,
+  shortUpload,
+  type UploadView,
+} from '@shoal/common';
+import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
+import { putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import type { UploadCatalog, UploadRecord } from './catalog.js';
+import type { UploadReplicas } from './replicas.js';
+import type { UploadSettings } from './settings.js';
+import { freeSpaceHint, partialName, type Transfer } from './upload-files.js';
+
+export interface UploadsComponents {
+  readonly config: { readonly uploads: UploadSettings };
+  readonly store: Store;
+  readonly uploadCatalog: UploadCatalog;
+  readonly uploadReplicas: UploadReplicas;
+  /** Shared with commits, so that no revision starts to use an upload while it is removed. */
+  readonly queue: SerialQueue;
+  readonly now: () => number;
+}
+
+/** Receives, lists, serves and removes uploads. Each method checks the caller's scope itself. */
+export class Uploads {
+  readonly #parts: UploadsComponents;
+
+  constructor(parts: UploadsComponents) {
+    this.#parts = parts;
+  }
+
+  /** @throws ShoalError `upload-too-large`, `upload-no-space`, `outside-scope` */
+  async write(
+    input: OperationInput<'upload.write'>,
+    caller: Caller,
+  ): Promise<OperationOutput<'upload.write'>> {
+    const { offset = 0, data = '' } = input;
+    const transfer = transferOf(input, caller);
+    if (offset === 0) {
+      if (await this.#has(transfer, caller)) return { offset: transfer.bytes };
+      await this.#checkQuota(transfer);
+    }
+    return { offset: await this.#parts.uploadReplicas.local.write({ ...transfer, offset, data }) };
+  }
+
+  /** @throws ShoalError like `write` and `UploadFiles.commit` */
+  async add(
+    input: OperationInput<'upload.add'>,
+    caller: Caller,
+    signal: AbortSignal,
+  ): Promise<OperationOutput<'upload.add'>> {
+    const { store, uploadReplicas, queue, now } = this.#parts;
+    const { service, name, sha256, bytes } = input;
+    const transfer = transferOf(input, caller);
+    if (!(await this.#has(transfer, caller))) {
+      await this.#checkQuota(transfer);
+      await uploadReplicas.local.commit(transfer);
+    }
+    const reference = `${name}@sha256:${sha256}`;
+    const record: UploadRecord = {
+      reference,
+      service,
+      sha256,
+      bytes,
+      uploadedAt: now(),
+      uploadedBy: caller.name,
+    };
+    await queue.run(() => store.transact({ writes: [putJson(keys.upload(service, sha256), record)] }));
+    const problems = await uploadReplicas.replicate([sha256], signal);
+    return { reference, warnings: problems.map((problem) => `A controller has no copy yet. ${problem}`) };
+  }
+
+  /** Newest first. */
+  async list(service: string | undefined, caller: Caller): Promise<UploadView[]> {
+    const { uploadCatalog, uploadReplicas, config } = this.#parts;
+    if (service !== undefined) checkScope(service, caller);
+    const records = (await uploadCatalog.records(caller)).filter(
+      (one) => (service ?? one.service) === one.service,
+    );
+    if (records.length === 0) return [];
+    const [history, inventories] = await Promise.all([uploadCatalog.history(), uploadReplicas.inventories()]);
+    const needed = uploadCatalog.neededRevisions();
+    return records.map((record) => {
+      const revisions = history.get(record.sha256) ?? [];
+      return {
+        ...record,
+        revision: revisions.at(-1) ?? 0,
+        inUse: revisions.some((revision) => needed.has(revision)),
+        ...(revisions.length === 0 && { expiresAt: record.uploadedAt + config.uploads.keepUnusedMs }),
+        copies: inventories.filter(({ files }) => files.has(record.sha256)).length,
+      };
+    });
+  }
+
+  /** @throws ShoalError `upload-missing`, `upload-in-use`, `outside-scope` */
+  remove(
+    { service, sha256, force }: OperationInput<'upload.remove'>,
+    caller: Caller,
+  ): Promise<OperationOutput<'upload.remove'>> {
+    const { store, uploadCatalog, uploadReplicas, queue } = this.#parts;
+    return queue.run(async () => {
+      const found = (await this.list(service, caller)).find((one) => one.sha256 === sha256);
+      if (found === undefined)
+        throw new ShoalError('upload-missing', `Service ${service} has no such upload`, {
+          hint: 'List them: shoal upload ls',
+        });
+      const { reference, revision, inUse } = found;
+      if (inUse || (revision > 0 && !force))
+        throw new ShoalError('upload-in-use', `Revision ${revision} uses ${shortUpload(reference)}`, {
+          hint: inUse
+            ? 'Nodes run it, or need it for a retry or an undo.'
+            : "To remove it anyway, add --force. Then that revision can't be restored.",
+        });
+      await store.transact({ writes: [{ type: 'delete', key: keys.upload(service, sha256) }] });
+      if (!(await uploadCatalog.records()).some((one) => one.sha256 === sha256))
+        for (const { replica } of await uploadReplicas.inventories()) await replica.remove(sha256);
+      return { reference };
+    });
+  }
+
+  /** The next bytes for a node, and the size of the whole file. @throws ShoalError `upload-missing` */
+  async part(node: string, sha256: string, offset: number): Promise<{ data: Buffer; bytes: number }> {
+    const { uploadCatalog, uploadReplicas } = this.#parts;
+    if (!(await uploadCatalog.isFor(node, sha256)))
+      throw new ShoalError('upload-missing', `no service on ${node} has it as its parameter "upload"`);
+    const part = await uploadReplicas.read(sha256, offset);
+    if (part === null)
+      throw new ShoalError(
+        'upload-missing',
+        'no controller has it. Upload it again: shoal deploy SERVICE PATH',
+      );
+    return { data: Buffer.from(part.data, 'base64'), bytes: part.bytes };
+  }
+
+  /** Specs show checksums to everyone, so a caller must send a file that belongs to others. */
+  async #has({ sha256, bytes }: Transfer, caller: Caller): Promise<boolean> {
+    const { uploadCatalog, uploadReplicas } = this.#parts;
+    const records = await uploadCatalog.records(caller);
+    return (
+      records.some((one) => one.sha256 === sha256 && one.bytes === bytes) &&
+      uploadReplicas.local.verify(sha256)
+    );
+  }
+
+  async #checkQuota(transfer: Transfer): Promise<void> {
+    const { maxBytes } = this.#parts.config.uploads;
+    const used = (await this.#parts.uploadReplicas.local.list())
+      .filter(({ file }) => file !== partialName(transfer) && file !== transfer.sha256)
+      .reduce((sum, { bytes }) => sum + bytes, 0);
+    if (used + transfer.bytes <= maxBytes) return;
+    const message = `Uploads use ${formatBytes(used)} of ${formatBytes(maxBytes)} (uploads.maxBytes in controller.yaml), and this one has ${formatBytes(transfer.bytes)}`;
+    throw new ShoalError('upload-no-space', message, { hint: freeSpaceHint });
+  }
+}
+
+function checkScope(service: string, caller: Caller): void {
+  if (!scopeListHas(caller.scope?.services, service)) throw outsideScope(caller, `service ${service}`);
+}
+
+function transferOf({ service, sha256, bytes }: OperationInput<'upload.write'>, caller: Caller): Transfer {
+  checkScope(service, caller);
+  if (bytes <= defaultDownloadBytes) return { sha256, bytes, sender: hashOf(caller.name).slice(0, 32) };
+  throw new ShoalError(
+    'upload-too-large',
+    `The upload has ${formatBytes(bytes)}, but the limit is ${formatBytes(defaultDownloadBytes)}`,
+  );
+}
