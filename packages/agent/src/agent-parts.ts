@@ -2,6 +2,7 @@ import type { BanStore } from '@shoal/common';
 import type { ClusterNode } from './cluster/cluster-node.js';
 import type { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
+import type { ReleaseRouter } from './converge/release/release-router.js';
 import type { DamageReport } from './host/damage-report.js';
 import type { Membership } from './membership/membership.js';
 import type { Telemetry } from './observe/telemetry.js';
@@ -34,6 +35,8 @@ export interface AgentParts {
   /** Applies the configuration to the host. */
   readonly damage: DamageReport;
   readonly converger: Converger;
+  /** Answers this node's load balancers during a release. */
+  readonly releases: ReleaseRouter;
   /** Where the configuration comes from: the cluster, or a local spec. */
   readonly source: ClusterNode | Standalone;
 }

@@ -59,7 +59,7 @@ export class Agent {
       },
     });
     this.#health = new HealthAnswers(parts.converger);
-    this.#ports = new HttpPorts(config, this.#health, () =>
+    this.#ports = new HttpPorts(config, this.#health, parts.releases, () =>
       metricsSnapshot({
         status: this.status(),
         gossip: parts.membership.stats(),

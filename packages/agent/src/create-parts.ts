@@ -7,6 +7,7 @@ import { linkPackages } from './cluster/link/link-packages.js';
 import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
+import { ReleaseRouter } from './converge/release/release-router.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
 import type { AgentConfig } from './host/config.js';
 import type { DamageReport } from './host/damage-report.js';
@@ -51,7 +52,12 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     },
     site: config.node.site,
   };
+  const releases: ReleaseRouter = new ReleaseRouter({
+    members: () => membership.pool.nodes(),
+    inForce: () => converger.inForce(),
+  });
   const publishState = () => {
+    releases.update();
     membership.factsChanged();
     source.connection?.link.reportChanged();
   };
@@ -81,6 +87,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     changed: () => {
       converger.factsChanged();
       hostNames.membersChanged();
+      if (releases.update()) membership.factsChanged();
     },
     controllerSeen: () => source.connection?.link.controllerSeen(),
     ...(seams.gossip === undefined ? {} : { gossip: seams.gossip }),
@@ -121,7 +128,18 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     members: () => membership.members(),
     problemChanged: () => source.connection?.link.reportChanged(),
   });
-  const workers = { node, bans, hostNames, identity, lease, membership, telemetry, converger, damage };
+  const workers = {
+    node,
+    bans,
+    hostNames,
+    identity,
+    lease,
+    membership,
+    telemetry,
+    converger,
+    releases,
+    damage,
+  };
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
   const parts: AgentParts = { ...workers, source };
   return parts;

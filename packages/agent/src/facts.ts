@@ -2,6 +2,7 @@ import { parseAddress, version } from '@shoal/common';
 import type { AgentParts } from './agent-parts.js';
 import { standaloneClusterId } from './cluster/standalone/compile-local.js';
 import type { HealthFacts, TemplateFacts } from './converge/model/facts.js';
+import { serviceVersions } from './converge/release/service-versions.js';
 import type { AgentConfig } from './host/config.js';
 import type { NodeFacts } from './membership/tags.js';
 
@@ -27,7 +28,8 @@ export function healthFacts({ health }: AgentConfig, address: string): HealthFac
 }
 
 /** What this node gossips about itself. */
-export function gossipFacts({ node, identity, lease, converger }: AgentParts): NodeFacts {
+export function gossipFacts({ node, identity, lease, converger, releases }: AgentParts): NodeFacts {
+  const { manifest } = converger.inForce();
   const { runningRevision, services } = converger.report();
   const { tier, state, expiresAt, trustedTime } = lease.summary;
   return {
@@ -38,7 +40,7 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     lease: { state, leftMs: (expiresAt ?? trustedTime) - trustedTime },
     revision: Number(runningRevision ?? 0),
     services: (services ?? []).map(({ service = '', health = '' }) => ({ name: service, health })),
-    pooled: (converger.inForce().manifest?.services ?? [])
+    pooled: (manifest?.services ?? [])
       .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)
       .map(({ name }) => name),
     primaries: (services ?? []).flatMap(({ service = '', primarySinceMs }) =>
@@ -47,5 +49,8 @@ export function gossipFacts({ node, identity, lease, converger }: AgentParts): N
     refused: converger.inForce().kept?.refused ?? [],
     draining: converger.draining(),
     surges: converger.surges(),
+    phases: converger.phases(),
+    versions: manifest ? serviceVersions(manifest) : undefined,
+    holdAnswers: releases.holdAnswers,
   };
 }

@@ -65,6 +65,10 @@ export class FakeConverger implements Converger {
     return this.current;
   }
 
+  phases(): ReturnType<Converger['phases']> {
+    return new Map();
+  }
+
   surges(): ReturnType<Converger['surges']> {
     return new Map();
   }

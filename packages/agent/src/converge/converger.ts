@@ -10,6 +10,7 @@ import type {
   StepDifference,
   SurgePorts,
 } from '@shoal/common';
+import type { ReleasePhase } from '../membership/release-tags.js';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { Supply } from '../trust/certificates/supply.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
@@ -84,12 +85,14 @@ export interface Converger {
   report(): NodeReport;
   /** What runs on this host. */
   inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped' | 'kept'> &
-    Partial<Pick<ConvergeState, 'pools' | 'isLost'>>;
+    Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost'>>;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];
+  /** The phases of the services that are being changed, for the gossip. */
+  phases(): ReadonlyMap<string, ReleasePhase>;
   /** Temporary second copies of services, for the gossip. */
   surges(): ReadonlyMap<string, SurgePorts>;
   /**

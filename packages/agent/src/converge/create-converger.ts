@@ -85,7 +85,11 @@ export function createConverger(options: ConvergerOptions): Converger {
   const attempts = new Attempts({
     ...parts,
     checkDrain: options.checkDrain,
-    ended: (purpose, outcome) => drift.attemptEnded(purpose, outcome),
+    ended: (purpose, outcome) => {
+      drift.attemptEnded(purpose, outcome);
+      // A load balancer confirms a hold in the gossip, also from a side attempt.
+      if (purpose === 'facts') reportChanged();
+    },
   });
   const images = new ImageCleanup({ ...base, stopping: stop.stopping, enqueue: (job) => loop.enqueue(job) });
 

@@ -206,6 +206,14 @@ export class HostConverger implements Converger {
     return this.#parts.drains.names;
   }
 
+  phases(): ReturnType<Converger['phases']> {
+    const { drains } = this.#parts;
+    // After an operator's drain, an instance doesn't even get requests for assets.
+    return new Map(
+      drains.phases.all.filter(([name, phase]) => phase !== 'draining' || !drains.isAsked(name)),
+    );
+  }
+
   surges(): ReturnType<Converger['surges']> {
     return this.#parts.drains.surges;
   }

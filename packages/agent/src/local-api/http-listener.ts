@@ -3,8 +3,8 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { formatAddress, parseAddress, ShoalError } from '@shoal/common';
 import { closeServer } from './close-server.js';
 
-/** Limits for clients, which aren't authenticated. */
-const mostConnections = 1024;
+/** Limits for clients, which aren't authenticated. Each request that a load balancer holds takes a connection. */
+const mostConnections = { metrics: 4096, health: 1024 } as const;
 const requestTimeoutMs = 10_000;
 
 /** An HTTP port of the agent, named after its section in agent.yaml. */
@@ -40,7 +40,7 @@ export class HttpListener {
       },
       this.#answer,
     );
-    server.maxConnections = mostConnections;
+    server.maxConnections = mostConnections[this.#section];
     await once(server.listen(parseAddress(this.#listen)), 'listening').catch(
       (cause: NodeJS.ErrnoException) => {
         throw this.#unavailable(cause);

@@ -1,8 +1,10 @@
 import { formatAddress, parseAddress, reachedLocally } from '@shoal/common';
+import type { ReleaseRouter } from '../converge/release/release-router.js';
 import type { AgentConfig } from '../host/config.js';
 import { asksForHealth, type HealthAnswers } from './health-answers.js';
 import { HttpListener } from './http-listener.js';
 import { answerMetrics, type MetricsSnapshot } from './metrics.js';
+import { answerRoute, asksForRoute } from './release-answers.js';
 
 /** The agent's HTTP ports: one for this host with metrics and health, and one for others with only health. */
 export class HttpPorts {
@@ -12,15 +14,18 @@ export class HttpPorts {
   constructor(
     config: Pick<AgentConfig, 'metrics' | 'health'>,
     answers: HealthAnswers,
+    releases: ReleaseRouter,
     snapshot: () => MetricsSnapshot,
   ) {
     this.metrics = new HttpListener('metrics', config.metrics.listen, (request, response) => {
       if (asksForHealth(request)) void answers.answer(request, response);
+      else if (asksForRoute(request)) void answerRoute(releases, request, response);
       else if (request.url === '/metrics') answerMetrics(snapshot(), response);
       else response.writeHead(404).end('not found; available are /metrics and /health\n');
     });
     this.health = new HttpListener('health', config.health.listen, (request, response) => {
-      void answers.answer(request, response);
+      if (asksForRoute(request)) void answerRoute(releases, request, response);
+      else void answers.answer(request, response);
     });
   }
 

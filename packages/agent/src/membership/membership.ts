@@ -206,7 +206,9 @@ export class Membership {
 
   /** Publishes this node's facts if they changed. A node that has left the gossip still uses them in its own pools. */
   factsChanged(): void {
-    if (this.#gossip === undefined && this.pool.known.members.length === 0) return;
+    // A node that is alone only needs them for a load balancer of its own.
+    const isAlone = this.#gossip === undefined && this.pool.known.members.length === 0;
+    if (isAlone && this.#options.facts().holdAnswers === undefined) return;
     const tags = this.#ownTags(this.#farewell);
     const text = JSON.stringify(tags);
     if (text === this.#tags) return;

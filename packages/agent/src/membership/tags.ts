@@ -11,6 +11,7 @@ import {
 } from '@shoal/common';
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 import { refusedTag } from './refused-tag.js';
+import { holdTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
 
 /** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
 export type Farewell = { readonly next: string } | { readonly removed: '1' };
@@ -36,6 +37,12 @@ export interface NodeFacts {
   readonly refused?: readonly string[];
   /** Temporary second copies, by service. Default: none. */
   readonly surges?: ReadonlyMap<string, SurgePorts>;
+  /** Default: none. */
+  readonly phases?: ReadonlyMap<string, ReleasePhase>;
+  /** Digests by service. They are left out if they don't fit. Default: none. */
+  readonly versions?: ReadonlyMap<string, string> | undefined;
+  /** See `holdTag`. Default: this node has no load balancer. */
+  readonly holdAnswers?: ReadonlyMap<string, boolean> | undefined;
   readonly farewell?: Farewell | undefined;
 }
 
@@ -46,7 +53,8 @@ type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
- * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `drain` as `web,api` or `*` if anything drains,
+ * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel` and `hold` (see release-tags.ts),
+ * `drain` as `web,api` or `*` if anything drains,
  * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
@@ -64,6 +72,8 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     ...primaryTag(facts.primaries ?? []),
     ...refusedTag(facts.refused ?? []),
     ...(facts.surges && surgeTag(facts.surges)),
+    ...(facts.phases && phaseTag(facts.phases)),
+    ...(facts.holdAnswers && holdTag(facts.holdAnswers)),
     ...facts.farewell,
   };
   const services = facts.services.map(({ name, health }) => ({
@@ -74,6 +84,8 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
   const drainAll = draining.includes('*') ? { drain: '*' } : {};
   const drain = draining.length === 0 ? {} : { drain: draining.join() };
   const whole = { ...(services.length === 0 ? base : withServices(base, services)), ...drain };
+  const versioned = { ...whole, ...(facts.versions && versionTag(facts.versions)) };
+  if (encodedBytes(versioned) <= limit) return versioned;
   if (encodedBytes(whole) <= limit) return whole;
   if (services.length === 0) return withShortSite({ ...base, ...drainAll }, limit);
   const isPooled = ({ name }: TaggedService): number => Number(pooled.includes(name));

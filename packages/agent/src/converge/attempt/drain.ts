@@ -5,6 +5,7 @@ import { drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
+import { announceChange, releaseRequests } from './hold.js';
 
 /** Name of the drain step in events. */
 const step = 'drain';
@@ -33,6 +34,7 @@ export async function drainService(service: string, drain: RenderedDrain, attemp
   }
   const { quietMs, settleMs } = drain;
   await journal.append({ kind: 'draining', service });
+  announceChange(service, 'draining', attempt);
   drains.begin(service);
   const request = drains.isAsked(service)
     ? 'already drained by an operator'
@@ -43,6 +45,7 @@ export async function drainService(service: string, drain: RenderedDrain, attemp
   const result = await waitForSilence(service, drain, attempt);
   // A blueprint without time to settle expects no load balancer to follow.
   if (settleMs > 0) await waitForBalancers(service, end, attempt);
+  announceChange(service, 'changing', attempt);
   progress.event(service, step, 'done', result);
 }
 
@@ -165,11 +168,12 @@ export async function waitForReturn(
   await waitForSilence(name, { ...drain, quietMs: 0, settleMs: drain.outerMs, timeoutMs: 0 }, attempt);
 }
 
-/** Lets load balancers use the service again. Does nothing if this attempt isn't draining it. */
+/** Lets load balancers use the service again. Does nothing if this attempt isn't draining or holding it. */
 export async function undrainService(
   service: string,
   { journal, progress, drains, host }: Pick<AttemptContext, 'journal' | 'progress' | 'drains' | 'host'>,
 ): Promise<void> {
+  releaseRequests(service, { drains, progress });
   if (!journal.draining().includes(service)) return;
   drains.end(service);
   // Without this entry the next agent keeps the service drained until it is done, which is safe. A full disk

@@ -53,6 +53,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(follows === undefined ? {} : { follows }),
     ...(service.supplied === undefined ? {} : { supplied: service.supplied }),
     ...(service.primaries === undefined ? {} : { primaries: service.primaries }),
+    ...(service.asks === undefined ? {} : { asks: service.asks }),
     ...(service.localProxies === undefined ? {} : { localProxies: service.localProxies }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
     ...(service.tasks === undefined ? {} : { tasks: service.tasks }),

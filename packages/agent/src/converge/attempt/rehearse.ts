@@ -86,7 +86,7 @@ export async function rehearse(
     const origin = atCopy ? atCopy(request.question.origin) : request.question.origin;
     return origin === undefined ? [] : { ...request, question: { ...request.question, origin } };
   });
-  const isDrained = atCopy !== undefined || attempt.drains.has(name);
+  const isDrained = atCopy !== undefined || attempt.drains.has(name) || attempt.drains.phases.isHeld(name);
   const result = judgeRehearsal(await compare(requests, name, isDrained, attempt), rules);
   const problem =
     result.problem ??

@@ -18,6 +18,7 @@ import { drainService, endSurge, undrainService, waitForReturn } from './drain.j
 import { Evidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
+import { announceChange, holdRequests, releaseRequests } from './hold.js';
 import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
 import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { seenOf } from './seen.js';
@@ -98,6 +99,15 @@ export class ServiceChange implements BetweenChecks {
 
   /** Call this before a step changes the host. */
   async before(step: RenderedStep): Promise<void> {
+    await this.#moveClients(step);
+    if (step.type !== 'service') return;
+    const { name, process } = this.service;
+    const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
+    if (this.purpose === 'manifest') announceChange(name, 'changing', this.attempt);
+    await holdRequests({ name, process, files: notifyingFiles(this.service), asked }, this.attempt);
+  }
+
+  async #moveClients(step: RenderedStep): Promise<void> {
     const { name, process } = this.service;
     if (isPreparation(step, this.service)) return;
     await this.#noteProcess(step);
@@ -212,6 +222,11 @@ export class ServiceChange implements BetweenChecks {
   async whileHealthy(since: number, ms: number): Promise<boolean> {
     const { name } = this.service;
     if (this.purpose === 'manifest') refuseWorse(name, this.attempt, since);
+    if (this.attempt.drains.phases.isHeld(name)) {
+      // Held requests don't wait for `healthyFor`, but a version that fails its rehearsal must not get them.
+      await this.#rehearseEarly(since);
+      releaseRequests(name, this.attempt);
+    }
     // A new process has to show that it stays up, which requests can't prove.
     if (this.#trustsTraffic && (await this.#fateOfProcess()) === 'kept') {
       this.#evidence.collect(since);
@@ -247,7 +262,7 @@ export class ServiceChange implements BetweenChecks {
     if (isReplaced) this.#reportGap(healthySince);
     const isRestarted = isReplaced || this.#wasDown;
     this.#isRestarted = isRestarted;
-    const isRehearsed = this.#isRehearsed;
+    const isRehearsed = this.#isRehearsed && !isReplaced;
     if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
     const { journal, drains, followers } = this.attempt;
     const { name, drain } = this.service;

@@ -12,6 +12,7 @@ import { drainService, endSurge, undrainService, uninterrupted } from './drain.j
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
+import { holdRequests } from './hold.js';
 import type { BegunStep, Journal } from './journal.js';
 import { undoContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
@@ -52,6 +53,8 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     if (await forgetIfRestarted(service, journal, host).catch(() => false)) restarted.add(service.name);
     await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
     await tried(service.name, 'drain', () => drainAgain(service, attempt));
+    if (journal.hasBegunProcess(service.name))
+      await tried(service.name, 'hold', () => uninterrupted(() => holdRequests(service, attempt)));
   }
   await followers?.leaveAttempt();
   for (const begun of serviceSteps(journal)) {
@@ -146,7 +149,8 @@ async function drainAgain(service: ServiceInForce, attempt: AttemptContext): Pro
  * themselves.
  */
 async function releaseService(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
-  if (!attempt.journal.draining().includes(service.name)) return;
+  if (!attempt.journal.draining().includes(service.name) && !attempt.drains.phases.isHeld(service.name))
+    return;
   try {
     if (!isStopped(service.name, attempt.host.state.current))
       await uninterrupted(() => passGate(service, attempt));

@@ -1,4 +1,5 @@
 import type { SurgePorts } from '@shoal/common';
+import { Phases } from './phases.js';
 
 /** Means all services of the node. */
 export const everyService = '*';
@@ -8,6 +9,7 @@ export const everyService = '*';
  * operator drained them, or their version was refused. All are announced with the gossip tag `drain`.
  */
 export class Drains {
+  readonly phases: Phases;
   readonly #changing = new Set<string>();
   readonly #surges = new Map<string, SurgePorts>();
   readonly #changed: () => void;
@@ -21,6 +23,7 @@ export class Drains {
   constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
     this.#findStandby = findStandby;
     this.#changed = changed;
+    this.phases = new Phases(changed);
   }
 
   /** Names for the tag, sorted; `*` alone means all. */
@@ -97,6 +100,7 @@ export class Drains {
 
   /** No attempt is running. */
   endAll(): void {
+    this.phases.clear();
     this.distrust();
     for (const service of this.#surges.keys()) this.surge(service, undefined);
     if (this.#changing.size === 0) return;

@@ -366,6 +366,8 @@ export interface RenderedService {
   /** What it replaces on the host; absent: unknown. Not in the digest either. */
   readonly replaces?: readonly { readonly path: string; readonly keep?: string }[];
   readonly follows?: Follows;
+  /** For a load balancer: one of `askLevels` for each service that it sends requests to. */
+  readonly asks?: Readonly<Record<string, number>>;
   /** State of what it follows at rendering, with keys for people. */
   readonly followed?: NotifyingFiles;
   /** The hosts of the primaries whose addresses it uses; absent: none. */

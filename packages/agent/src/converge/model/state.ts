@@ -60,6 +60,7 @@ export interface ServiceInForce {
   readonly supplied?: SuppliedVersions;
   /** `RenderedService.primaries` */
   readonly primaries?: string;
+  readonly asks?: RenderedService['asks'];
   readonly localProxies?: RenderedService['localProxies'];
   readonly publishes?: readonly Published[];
   /** Where it serves HTTP; absent: nowhere, or unknown. */

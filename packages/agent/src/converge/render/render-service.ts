@@ -35,7 +35,7 @@ import type {
   RenderedStep,
 } from '../model/rendered.js';
 import { localProxies } from '../proxy/local-proxy.js';
-import { outerWaitOf, type TemplateContext } from '../template/context.js';
+import { outerWaitOf, type TemplateContext, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
 import { renderDrain } from './render-drain.js';
 import { renderPublishes } from './render-publishes.js';
@@ -105,6 +105,7 @@ export async function renderService(
     ...(reports.length === 0 ? {} : { reports }),
     ...(drain === undefined ? {} : { drain }),
     ...(publishes.length === 0 ? {} : { publishes }),
+    ...(Object.keys(context[usedAsks]).length === 0 ? {} : { asks: context[usedAsks] }),
   };
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));
   // CA and CRL are in steps, and a service that an earlier agent applied must keep its digest.

@@ -2,7 +2,7 @@ import type { PoolMemory, Step } from '@shoal/common';
 import { poolMemory, ShoalError } from '@shoal/common';
 import { t } from 'tap';
 import type { RenderedStep } from '../model/rendered.js';
-import { digestOf, outerWaitOf } from '../template/context.js';
+import { digestOf, outerWaitOf, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
 import { renderStep } from './render-step.js';
 
@@ -28,6 +28,7 @@ function renderer(): Renderer {
       healthAddress: '',
     },
     [outerWaitOf]: () => undefined,
+    [usedAsks]: {},
     [poolMemory]: {} as PoolMemory,
     [digestOf]: (text) => text,
   });

@@ -4,12 +4,16 @@ import { drainingOfTags, parseAddress, poolMemory, servicesOfTags, sha256 } from
 import type { SupervisorKind } from '../../host/config.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
+import { type AskLevels, askLevel } from '../model/release-routing.js';
 
 /** Key of the function that makes digests of the service's texts. */
 export const digestOf: unique symbol = Symbol('digestOf');
 
 /** Key of the function that returns `RenderedDrain.outerMs`. Call it after the templates are rendered. */
 export const outerWaitOf: unique symbol = Symbol('outerWaitOf');
+
+/** Key of the levels in `service.releases.asks` that the templates have read. */
+export const usedAsks: unique symbol = Symbol('usedAsks');
 
 /** What a service's templates see besides its own variables; docs/reference/blueprints.md describes each name. */
 export interface TemplateContext extends Readonly<Record<string, unknown>> {
@@ -22,11 +26,13 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
     readonly nodes: number;
     readonly peers: readonly string[];
     readonly healthAddress: string;
+    readonly releases?: { readonly address: string; readonly asks: AskLevels } | undefined;
   };
   readonly [poolMemory]: PoolMemory;
   /** Hidden from templates. */
   readonly [digestOf]: DigestOf;
   readonly [outerWaitOf]: () => number | undefined;
+  readonly [usedAsks]: AskLevels;
 }
 
 /** The number of nodes that run a service, for its templates. */
@@ -56,6 +62,8 @@ export function templateContext(
   const { name } = service;
   const { address = '', isExposed = false, drainWaitMs } = facts.health ?? {};
   let isChecked = isExposed;
+  let asks: AskLevels | undefined;
+  const used: Record<string, number> = {};
   return {
     params: service.params,
     node: facts.node,
@@ -75,13 +83,31 @@ export function templateContext(
         isChecked ||= address !== '';
         return address;
       },
+      get releases() {
+        asks ??= recordingAsks(members, used);
+        return address === '' ? undefined : { address, asks };
+      },
     },
     nodeBinary: process.execPath,
     agentUser: userName(),
     [poolMemory]: options.pools,
+    [usedAsks]: used,
     [outerWaitOf]: () => (isChecked ? drainWaitMs : undefined),
     [digestOf]: service.secrets === undefined ? sha256 : (options.keyedDigest ?? sha256),
   };
+}
+
+/** The level of each service that runs anywhere. Reading one adds it to `used`. */
+function recordingAsks(members: readonly TemplateMember[], used: Record<string, number>): AskLevels {
+  const asks = {};
+  for (const name of new Set(members.flatMap(({ services }) => Object.keys(services)))) {
+    const get = (): number | undefined => {
+      if (!Object.hasOwn(used, name)) used[name] = askLevel(members, name);
+      return used[name];
+    };
+    Object.defineProperty(asks, name, { get });
+  }
+  return asks;
 }
 
 /**

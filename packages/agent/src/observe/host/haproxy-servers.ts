@@ -3,8 +3,10 @@ import type { MetricValues } from './host-sampler.js';
 /** Most servers that are reported. */
 export const maxServers: number = 50;
 
-/** Through this backend, the blueprint's `readyPath` asks the agent. */
-const agentBackend = 'shoal_ready';
+/** With these backends, the blueprint asks the agent. */
+const agentBackends = ['shoal_ready', 'shoal.releases'];
+/** A server with this address stands for any other. */
+const anyAddress = '0.0.0.0:0';
 
 /** In the blueprint's backends with this prefix, servers that fail their check are standbys. */
 const primaryOnly = 'primary.';
@@ -14,6 +16,8 @@ interface Server {
   /** Undefined: it isn't checked. */
   up?: boolean;
   draining?: boolean;
+  /** The HTTP status that failed its check. */
+  checkStatus?: number;
 }
 
 /**
@@ -25,8 +29,8 @@ export function parseHaproxyServers(text: string): MetricValues | undefined {
   const [head = '', ...lines] = text.split('\n');
   if (!head.startsWith('# pxname,')) return undefined;
   const columns = fieldsOf(head.slice(2));
-  const [status, address, current, type] = ['status', 'addr', 'scur', 'type'].map((name) =>
-    columns.indexOf(name),
+  const [status, address, current, type, code] = ['status', 'addr', 'scur', 'type', 'check_code'].map(
+    (name) => columns.indexOf(name),
   );
   const servers = new Map<string, Server>();
   for (const line of lines) {
@@ -34,18 +38,20 @@ export function parseHaproxyServers(text: string): MetricValues | undefined {
     const field = (column = -1): string => fields[column] ?? '';
     // 2: a server, not a frontend or backend.
     if (field(type) !== '2' || field(address) === '' || field(status).startsWith('MAINT')) continue;
-    if (field(0) === agentBackend) continue;
+    if (agentBackends.includes(field(0)) || field(address) === anyAddress) continue;
     if (field(0).startsWith(primaryOnly) && field(status).startsWith('DOWN')) continue;
     const server = servers.get(field(address)) ?? { connections: 0 };
     servers.set(field(address), server);
     server.connections += Number(field(current)) || 0;
     take(server, field(status));
+    if (field(status).startsWith('DOWN') && Number(field(code)) > 0) server.checkStatus = Number(field(code));
   }
   const values: MetricValues = {};
   for (const name of [...servers.keys()].sort().slice(0, maxServers)) {
-    const { connections, up, draining } = servers.get(name) ?? { connections: 0 };
+    const { connections, up, draining, checkStatus } = servers.get(name) ?? { connections: 0 };
     values[`server.${name}.connections`] = connections;
     if (up !== undefined) values[`server.${name}.up`] = up ? 1 : 0;
+    if (checkStatus !== undefined) values[`server.${name}.check_status`] = checkStatus;
     if (draining === true) values[`server.${name}.draining`] = 1;
   }
   return values;

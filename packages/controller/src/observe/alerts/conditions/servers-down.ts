@@ -50,6 +50,7 @@ export function backendsDown({
   const nodeAt = nodesByAddress(nodes);
   const stopping = new Set(nodes.filter(isStopping).map(({ name }) => name));
   const down = new Map<string, { readonly addresses: Set<string>; readonly balancers: Set<string> }>();
+  const statuses = new Map<string, number>();
   for (const { node, at, values } of samples) {
     if (now - at > freshMs) continue;
     for (const { service, address } of sampleFacts(values).down) {
@@ -58,6 +59,8 @@ export function backendsDown({
       down.set(service, known);
       known.addresses.add(address);
       known.balancers.add(node);
+      const status = values[`service.${service}.server.${address}.check_status`];
+      if (status !== undefined) statuses.set(`${service} ${address}`, status);
     }
   }
   return [...down].map(([service, found]) => {
@@ -67,14 +70,21 @@ export function backendsDown({
       3,
     );
     const words = addresses.length === 1 ? `backend ${names} is` : `backends ${names} are`;
+    const answers = new Set(addresses.flatMap((address) => statuses.get(`${service} ${address}`) ?? []));
     return {
       code: 'backend-down',
       subject: { kind: 'service', name: service },
-      text: `Service ${service}: ${words} down`,
+      text: `Service ${service}: ${words} down${checkWords([...answers])}`,
       nodes: [...found.balancers].sort(),
       ...behind(addresses, nodeAt),
     };
   });
+}
+
+function checkWords(statuses: readonly number[]): string {
+  if (statuses.length === 0) return '';
+  const hint = statuses.includes(400) ? '. If the application refuses its Host header, set checkHost' : '';
+  return `: the health check gets status ${statuses.join(' or ')}${hint}`;
 }
 
 function isStopping({ status, drainAsked, draining }: NodeView): boolean {

@@ -1,0 +1,92 @@
+import { listed } from '@shoal/common';
+import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
+import { throwIfStopped } from '../context/signals.js';
+import { elsewhere } from '../drain/elsewhere.js';
+import { inPlace } from '../drain/guards.js';
+import { askLevels } from '../model/release-routing.js';
+import { isStopped } from '../model/state.js';
+import type { AttemptContext } from './attempt-context.js';
+import { disturbs, type FutureService } from './disturbs.js';
+
+/** Name of the step in events. */
+const step = 'hold';
+
+const lookMs = 50;
+/** How long load balancers have to confirm, in milliseconds. */
+const confirmMs = 10_000;
+/** Time for the gossip, and for the last requests for assets, in milliseconds. */
+const lastRequestsMs = 1000;
+
+type Holding = Pick<
+  AttemptContext,
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'followers'
+>;
+
+/** Lets load balancers know that this instance's assets may differ from those of the others. */
+export function announceChange(
+  service: string,
+  phase: 'draining' | 'changing',
+  { journal, drains, facts }: Pick<Holding, 'journal' | 'drains' | 'facts'>,
+): void {
+  if (journal.begin.purpose !== 'manifest' || drains.phases.isHeld(service)) return;
+  if (facts().members.some(followsPhases)) drains.phases.enter(service, phase);
+}
+
+/**
+ * Call it just before a process may be restarted. If no other instance serves, load balancers hold its requests until
+ * `releaseRequests`. They confirm after their health check, so the last pages have that long to load their assets.
+ */
+export async function holdRequests(service: Omit<FutureService, 'drain'>, attempt: Holding): Promise<void> {
+  const { host, signals, progress, drains } = attempt;
+  const { name } = service;
+  if (!needsHold(name, attempt) || !(await disturbs({ ...service, drain: inPlace }, undefined, host))) return;
+  drains.phases.enter(name, 'finishing');
+  const end = host.clock.elapsed() + confirmMs;
+  while (answersTo(name, attempt).silent.length > 0 && host.clock.elapsed() < end) {
+    await host.clock.sleep(lookMs, signals.wakes);
+    throwIfStopped(signals);
+  }
+  const { holding, silent } = answersTo(name, attempt);
+  if (holding.length + silent.length === 0) return drains.phases.enter(name, 'changing');
+  progress.event(name, step, 'started', 'load balancers hold requests during the restart');
+  if (silent.length > 0) progress.event(name, step, 'warning', `not confirmed by ${listed(silent, 3)}`);
+  drains.phases.enter(name, 'restarting');
+  await host.clock.sleep(lastRequestsMs, signals.wakes);
+  throwIfStopped(signals);
+}
+
+/** Does nothing if no requests are held. */
+export function releaseRequests(
+  service: string,
+  { drains, progress }: Pick<Holding, 'drains' | 'progress'>,
+): void {
+  if (!drains.phases.isHeld(service)) return;
+  drains.phases.enter(service, 'changing');
+  progress.event(service, step, 'done', 'gets requests again');
+}
+
+function needsHold(service: string, { journal, host, drains, facts, followers }: Holding): boolean {
+  const { members, node, membersFrozen } = facts();
+  if (followers === undefined || membersFrozen || isStopped(service, host.state.current)) return false;
+  if (drains.phases.isHeld(service) || journal.draining().includes(service)) return false;
+  // A hand-over can be reversed if the restart doesn't follow at once.
+  const handsOver = host.state.current.services.some(
+    ({ name, drain }) => drain?.handOver !== undefined && (name === service || drain.guards === service),
+  );
+  return !handsOver && members.some(followsPhases) && elsewhere(members, node.name, service) !== 'serves';
+}
+
+/** The nodes of load balancers that hold the service's requests, and those that haven't answered. */
+function answersTo(service: string, { facts, followers }: Holding): Record<'holding' | 'silent', string[]> {
+  const { members, node } = facts();
+  // A load balancer that this attempt has changed isn't in force yet, so the tags don't show it.
+  const holdsHere = followers?.rendering?.services.some(({ asks }) => asks?.[service] === askLevels.all);
+  const balancers = members.filter((member) => followsPhases(member) && !member.isOffline);
+  const answering = (answer: boolean | undefined): string[] =>
+    balancers
+      .filter(
+        ({ name, tags }) => ((name === node.name && holdsHere) || holdsRequests(tags, service)) === answer,
+      )
+      .map(({ name }) => name);
+  return { holding: answering(true), silent: answering(undefined) };
+}
