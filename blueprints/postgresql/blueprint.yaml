@@ -58,6 +58,14 @@ parameters:
       additionalProperties: false
     default: {}
     description: Databases by name. Each belongs to a user of the same name. Removing one disables that user's login, and keeps its data
+  packages:
+    type: array
+    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
+    uniqueItems: true
+    maxItems: 100
+    default: []
+    examples: [[postgresql-15-postgis-3]]
+    description: Packages with extensions that don't come with PostgreSQL
   clients:
     type: array
     items:
@@ -222,6 +230,7 @@ steps:
   - { id: stunnel, type: package, name: stunnel4 }
   - { id: patroni, type: package, name: patroni }
   - { id: pgbackrest, type: package, name: pgbackrest }
+  - { id: packages, type: package, name: "{{ params.packages }}" }
 
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
