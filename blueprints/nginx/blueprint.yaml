@@ -156,8 +156,6 @@ steps:
   - id: download
     type: download
     upload: "{{ params.upload }}"
-    url: "{{ '' }}"
-    sha256: "{{ '' }}"
     path: "{{ archive }}"
     when: *uploaded
   - { id: unpack, type: archive, source: "{{ archive }}", path: "{{ release }}/files", when: *uploaded }

@@ -14,8 +14,6 @@ services:
     blueprint: app
     nodes: *nodes
     params:
-      url: https://github.com/miniflux/v2/releases/download/2.3.5/miniflux-linux-amd64
-      sha256: PUT_THE_CHECKSUM_HERE
       port: 8080
       healthPath: /healthcheck
       environment:

@@ -412,6 +412,16 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [
+      blueprints('app/ nginx/ shared/uploads/'),
+      controller('changes/uploads/'),
+      cli('tasks/uploads/'),
+      docs('guides/deploy.md'),
+      ['README.md'],
+    ],
+    [lab('deploy/deploy-uploads.'), integration('deploy-command.')],
+  ),
+  subject(
     [['examples/miniflux/', 'test/interop/miniflux-', 'scripts/programs/miniflux.mjs']],
     [lab('apps/apps-miniflux.')],
   ),

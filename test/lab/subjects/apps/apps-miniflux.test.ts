@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TaskRunView } from '@shoal/common';
@@ -6,6 +5,7 @@ import t, { type Test } from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
+import { procedure } from '../../cluster/procedure.js';
 import { type CommandResult, run } from '../../machine/command.js';
 import type { Host } from '../../machine/host.js';
 
@@ -30,17 +30,15 @@ const password = `it's "geheim" äöü $x`;
 const patiently = { timeoutMs: 600_000 };
 const until = <T>(what: string, find: () => Promise<T>) =>
   lab.waitFor(find, { what, timeoutMs: 180_000, intervalMs: 1000 });
-const fileServer = `http.createServer(({ url }, answer) => fs.createReadStream('/srv' + url).pipe(answer)).listen(8000)`;
-await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', fileServer]);
+await controller.write('/root/cluster.yaml', example);
 
-/** Applies the example with this program as its download. */
-async function release(program: Buffer, check = true): Promise<CommandResult> {
-  const sha256 = createHash('sha256').update(program).digest('hex');
-  await controller.exec(`cat > /srv/${sha256}`, { input: program });
-  const spec = example
-    .replace(/url: https:.*/, `url: http://${controller.address}:8000/${sha256}`)
-    .replace(/sha256: .*/, `sha256: ${sha256}`);
-  return cluster.apply(spec, 'test', { check, ...patiently });
+async function release(
+  program: Buffer,
+  check = true,
+  script = 'shoal deploy feeds miniflux-linux-amd64',
+): Promise<CommandResult> {
+  await controller.exec('cat > /root/miniflux-linux-amd64', { input: program });
+  return controller.exec(`cd /root\n${script}`, { check, input: password, ...patiently });
 }
 
 /** Returns the session's cookie. A login writes to the database, so it fails with a replica. */
@@ -125,8 +123,8 @@ async function failuresDuring(t: Test, work: () => Promise<unknown>, balancers =
 
 t.test('a spec of at most 30 lines sets it up', { bail: true }, async (t) => {
   t.ok(example.trimEnd().split('\n').length <= 30);
-  await cluster.shoal(['secret', 'set', 'admin-password'], { input: password });
-  await release(readFileSync(programs['2.3.5']));
+  const steps = procedure('An application with a database', {}, '../examples/miniflux/README.md');
+  await release(readFileSync(programs['2.3.5']), true, steps('shoal deploy'));
   for (const { address } of nodes) session = await until('a login', () => logIn(`http://${address}`));
   t.same(await Promise.all(nodes.map(version)), ['2.3.5', '2.3.5', '2.3.5']);
 });

@@ -23,14 +23,16 @@ export async function renderDownload(step: DownloadStep, renderer: Renderer): Pr
   const path = absolutePath(await renderer.text(step.path, `${step.id}.path`));
   const upload = await renderer.text(step.upload ?? '', `${step.id}.upload`);
   const sha256 = checksum(
-    upload === '' ? await renderer.text(step.sha256, `${step.id}.sha256`) : (uploadChecksum(upload) ?? ''),
+    upload === ''
+      ? await renderer.text(step.sha256 ?? '', `${step.id}.sha256`)
+      : (uploadChecksum(upload) ?? ''),
   );
   const headers = (await renderer.text(step.headers ?? '', `${step.id}.headers`)).trim();
   renderer.defineDownload(step.id, path, sha256);
   return {
     type: 'download',
     ...common(step),
-    url: upload === '' ? httpUrl(await renderer.text(step.url, `${step.id}.url`)) : '',
+    url: upload === '' ? httpUrl(await renderer.text(step.url ?? '', `${step.id}.url`)) : '',
     ...(upload !== '' && { upload }),
     ...(headers !== '' && { headers: Object.fromEntries(headers.split(/[\r\n]+/).map(parseHeader)) }),
     sha256,

@@ -54,6 +54,32 @@ function contextOf(directory: string) {
   return { ...testContext({ directory, clock, output: (line) => lines.push(line) }), lines };
 }
 
+t.test('headers follow redirects only until one leaves the origin', async (t) => {
+  const directory = t.testdir();
+  const seen: string[] = [];
+  const answer: Answer = (request, response) => {
+    seen.push(`${request.url} ${request.headers['x-token']}`);
+    const location = { '/a': '/b', '/b': `${other.url}/c`, '/c': `${own.url}/d` }[request.url ?? ''];
+    if (location === undefined) send(request, response);
+    else response.writeHead(302, { location }).end();
+  };
+  const [own, other] = [await serve(t, answer), await serve(t, answer)];
+  await downloadHandler.apply(
+    stepOf(directory, `${own.url}/a`, { headers: { 'x-token': 'secret' } }),
+    contextOf(directory),
+  );
+  t.same(seen, ['/a secret', '/b secret', '/c undefined', '/d undefined']);
+});
+
+t.test('a standalone host explains that an upload needs a controller', async (t) => {
+  const directory = t.testdir();
+  const step = stepOf(directory, '', { upload: `web@sha256:${sha256}` });
+  await t.rejects(
+    downloadHandler.apply(step, contextOf(directory)),
+    /upload web@sha256:\w{12} needs a controller/,
+  );
+});
+
 t.test('a file is fetched, replaced, and put back with its permissions', async (t) => {
   const directory = t.testdir({ web: 'old' });
   const { url, asked } = await serve(t, send);

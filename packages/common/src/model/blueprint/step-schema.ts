@@ -195,7 +195,11 @@ export const stepSchema: JsonSchema = {
     step('link', { path, target: text, notify }, ['path', 'target']),
     step('group', { name: owner, gid: numericId, system: { type: 'boolean' } }, ['name']),
     step('user', user, ['name']),
-    step('download', download, ['url', 'sha256', 'path']),
+    {
+      ...step('download', download, ['path']),
+      if: { required: ['upload'] },
+      else: { required: ['url', 'sha256'] },
+    },
     step('archive', archive, ['source', 'path']),
     step('hosts', { address: text, names: { type: 'array', items: text, minItems: 1 } }, [
       'address',

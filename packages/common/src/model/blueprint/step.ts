@@ -120,14 +120,14 @@ export interface SelinuxStep extends StepBase {
 /** Downloads a file with this checksum. Undo restores the previous file. */
 export interface DownloadStep extends StepBase, Permissions {
   readonly type: 'download';
-  /** Template; http or https. */
-  readonly url: string;
+  /** Template; http or https. Like `sha256`, it is required without `upload`. */
+  readonly url?: string;
   /** Template; lines of `Name: value`, which only the origin of `url` gets. */
   readonly headers?: string;
   /** Template; the parameter `upload`. Unless it is empty, it replaces `url` and `sha256`. */
   readonly upload?: string;
   /** Template; SHA-256 of the file in hex. */
-  readonly sha256: string;
+  readonly sha256?: string;
   /** Template; absolute. */
   readonly path: string;
   /** Maximum size. Default: `defaultDownloadBytes`. */

@@ -66,6 +66,9 @@ async function ask(
   );
 }
 
-function fetches({ steps, process }: ManifestService): boolean {
-  return process.container !== undefined || steps.some(({ type }) => type === 'download');
+function fetches({ steps, process, params }: ManifestService): boolean {
+  return (
+    process.container !== undefined ||
+    steps.some((step) => step.type === 'download' && (step.url ?? params['upload']))
+  );
 }

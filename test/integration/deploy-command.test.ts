@@ -1,0 +1,76 @@
+import { randomBytes } from 'node:crypto';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { sha256, type UploadView } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
+import { until } from '@shoal/common/testing/until';
+import { test } from 'tap';
+import { ended, prepareDemo, run, shoal, startDemo, temporaryDirectory } from '../demo.js';
+
+const network = '127.219.0';
+const specWith = (params: string): string => `cluster: demo
+rollout: { gate: { observe: 0s }, watch: 0s, strategy: all-at-once }
+services:
+  site: { blueprint: nginx, nodes: all, params: { listenPort: 8080, listenOn: node, workerProcesses: "1"${params} } }
+`;
+
+test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => {
+  const cwd = await temporaryDirectory(t);
+  const blueprints = join(cwd, 'blueprints');
+  for (const directory of [blueprints, join(cwd, 'dist')]) await mkdir(directory);
+  const state = await prepareDemo(cwd, { network, blueprints, spec: specWith(', body: old') });
+  await startDemo(t, cwd, network);
+  const said = async (line: string) => {
+    const { code, stdout, stderr } = await shoal(cwd, ...line.split(' '));
+    return `${code}: ${stderr}${stdout}`.replace(/\s+/g, ' ');
+  };
+  const uploads = async (): Promise<UploadView[]> =>
+    JSON.parse((await shoal(cwd, 'upload', 'ls', '--json')).stdout);
+  const page = async () => (await fetch(`http://${network}.2:8080/`)).text();
+  await writeFile(join(cwd, 'dist/index.html'), 'one');
+
+  await t.test('a plan or a mistake uploads nothing', async (t) => {
+    t.match(await said('deploy site dist --plan'), /^0: .*site.tar.gz@sha256:/);
+    t.match(await said('deploy sit dist'), /^4: .*no service "sit".*"site".*--spec/);
+    t.match(await said('deploy site dist/index.html'), /^2: .*must be a folder or an archive/);
+    t.same(await uploads(), []);
+  });
+
+  await t.test('it makes one revision, however often it runs', async (t) => {
+    const { code, stdout, stderr } = await shoal(cwd, 'deploy', 'site', 'dist', '--json');
+    t.same([code, stderr, await page()], [0, '', 'one']);
+    t.match(stdout, /"status": ?"succeeded"/);
+    t.match(await said('deploy site dist'), /^0: .*No changes/);
+    t.match(await said('deploy site dist --based-on 1'), /^5: .*there are newer ones/);
+    t.match(await uploads(), [{ revision: 2, inUse: true, copies: 1 }]);
+  });
+
+  await t.test('a pipeline writes the reference into the spec', async (t) => {
+    await writeFile(join(cwd, 'dist/index.html'), 'two');
+    const { stdout } = await shoal(cwd, 'upload', 'add', 'site', 'dist');
+    await writeFile(join(cwd, 'own.yaml'), specWith(`, upload: ${stdout.trim()}`));
+    t.match(await said('apply own.yaml'), /^0: /);
+    t.equal(await page(), 'two');
+  });
+
+  await t.test('a killed upload changes nothing, and can be repeated', async (t) => {
+    const content = randomBytes(60e6);
+    await writeFile(join(cwd, 'large.tar'), content);
+    const { child } = run(t, cwd, 'deploy', 'site', 'large.tar');
+    const partial = `${sha256(content)}.`;
+    await until('a first part', async () =>
+      (await readdir(state, { recursive: true })).some((name) => name.includes(partial)),
+    );
+    child.kill('SIGKILL');
+    await ended(child);
+    t.same([(await uploads()).length, await page()], [2, 'two']);
+    t.match(await said('upload add site large.tar'), `site.tar@sha256:${sha256(content)}`);
+    t.match(await said('upload rm --older-than 0s'), /^0: Removed site.tar@\S+ \(57.2 MiB\). $/);
+  });
+
+  await t.test('a cluster that follows Git asks for a commit', { skip: needs('git') }, async (t) => {
+    await said(`git follow https://${network}.1:1/cluster.git`);
+    t.match(await said('deploy site dist'), /^5: .*follows Git.*shoal upload add site/);
+    t.match(await said('deploy site dist --pause-git'), /^0: /);
+  });
+});

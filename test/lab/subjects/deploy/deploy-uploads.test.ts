@@ -1,0 +1,135 @@
+import t, { type Test } from 'tap';
+import { createCluster } from '../../cluster/cluster.js';
+import { procedure } from '../../cluster/procedure.js';
+import { startTraffic } from '../../cluster/traffic.js';
+import { useSmallDisk } from '../../machine/small-disk.js';
+
+// The README's example and the guide, by an ordinary user who has only an operator's token.
+
+t.setTimeout(900_000);
+const cluster = await createCluster({ nodes: ['node1', 'node2'] });
+t.teardown(async () => {
+  if (!t.passing()) t.comment(await cluster.journals());
+  await cluster.destroy();
+});
+const { lab, controller, nodes } = cluster;
+const node = lab.host('node1');
+const disk = await useSmallDisk(controller, 'controller');
+const { stdout: token } = await lab.waitFor(
+  () => cluster.shoal(['api-token', 'create', 'laptop', '--role', 'operator']),
+  { what: 'a token' },
+);
+await controller.exec('useradd -m dev');
+for (const host of nodes) {
+  await lab.waitFor(async () => (await cluster.node(host)).connected, { what: 'the link' });
+  await host.exec('mkdir /opt/shoal-app && mount -t tmpfs -o size=16m,mode=755 tmpfs /opt/shoal-app');
+}
+
+async function laptop(script: string, input = ''): Promise<string> {
+  const login = `cd; umask 077; export SHOAL_TOKEN=${token.trim()} SHOAL_SERVER=${controller.address}:9898`;
+  const command = ['runuser', '-u', 'dev', '--', 'sh', '-ec', `${login}\n${script}`];
+  const { code, stdout, stderr } = await controller.exec(command, {
+    check: false,
+    input,
+    timeoutMs: 400_000,
+  });
+  t.comment(`$ ${script}\n${stderr}${stdout}`);
+  return `${code}: ${stderr}${stdout}`.replace(/\s+/g, ' ');
+}
+
+const guide = (heading: string) => procedure(heading, {}, 'guides/deploy.md');
+const get = (port: number, path = '/') => lab.fetch(`http://${node.address}:${port}${path}`);
+
+async function underTraffic(
+  t: Test,
+  answers: readonly string[],
+  work: () => Promise<unknown>,
+): Promise<void> {
+  const traffic = startTraffic(lab, [`http://${node.address}/`], 100);
+  await work().catch((thrown: Error) => t.error(thrown));
+  for (const { requests, failures, bodies } of Object.values(await traffic.stop())) {
+    t.comment(`${failures.length} of ${requests} requests failed`);
+    t.same([failures, Object.keys(bodies).map((body) => body.trim())], [[], answers]);
+  }
+}
+
+t.test("the README's example runs as printed", { bail: true }, async (t) => {
+  const readme = procedure('Run your own application', {}, '../README.md');
+  await laptop('cat > cluster.yaml', readme('services:'));
+  t.match(await laptop('shoal apply cluster.yaml'), /^2: .*shoal deploy SERVICE PATH --spec/);
+  t.match(await laptop(readme('--spec')), /^0: /);
+  await lab.waitFor(async () => (await get(80)).status === 200, { what: 'the page' });
+  await underTraffic(t, ['Hello', 'Hello again'], async () => t.match(await laptop(readme('again')), /^0: /));
+  t.match(await laptop('shoal apply cluster.yaml'), /^0: .*No changes/);
+  t.match((await lab.host('node2').exec('journalctl -u shoal-agent')).stdout, 'fetched ahead');
+});
+
+t.test('after bad input, the old version keeps serving', (t) =>
+  underTraffic(t, ['Hello again'], async () => {
+    const deploy = (prepare: string) => laptop(`${prepare} > hello/data; shoal deploy hello ./hello`);
+    t.match(await deploy('truncate -s 10G hello/data'), /^2: .*exceeds the limit of 2.0 GiB at data/);
+    t.match(await deploy('head -c 60M /dev/urandom'), /^5: .*controller's disk is too full/);
+    t.match(await deploy('head -c 20M /dev/urandom'), /^7: .*no space left on the disk: the upload/);
+    t.match(
+      await laptop('tar -czf cut.tgz -C hello . && truncate -s 1M cut.tgz && shoal deploy hello cut.tgz'),
+      /^7: .*hello\/unpack/,
+    );
+    await disk.fill();
+    t.match(await deploy('echo'), /^[56]: .*disk/);
+    await disk.free();
+  }),
+);
+
+t.test("the guide's application runs from a folder and from a single file", async (t) => {
+  const steps = guide('Deploy an application');
+  const server = '#!/bin/sh\nexec python3 -m http.server $PORT\n';
+  await laptop('shoal apply - --yes', 'cluster: shoal\nservices: {}');
+  await laptop('cat > cluster.yaml', steps('services:'));
+  await laptop('mkdir build; echo secret > build/.env; cat > build/server; chmod u+x build/server', server);
+  t.match(await laptop(steps('--spec')), /^0: .*left out .env/);
+  t.same([(await get(8080, '/server')).body, (await get(8080, '/.env')).status], [server, 404]);
+  await laptop("cp build/server shop-1.4.sh; sed -i 's|./server|sh, shop.sh|' cluster.yaml");
+  t.match(await laptop('shoal deploy shop shop-1.4.sh --spec cluster.yaml'), /^0: /);
+  t.equal((await get(8080, '/shop.sh')).body, server);
+});
+
+t.test('a static site gets new ETags, keeps three releases, and can be undone', async (t) => {
+  const steps = guide('Deploy a static site');
+  await laptop('mkdir dist; cat >> cluster.yaml', steps('nginx'));
+  const tags = new Set<string | undefined>();
+  for (const version of ['v1', 'v2', 'v3', 'v4']) {
+    t.match(await laptop(`printf ${version} > dist/index.html\n${steps('deploy')}`), /^0: /);
+    const { body, headers } = await get(8000);
+    t.equal(body, version);
+    tags.add(headers['etag']);
+  }
+  t.equal(tags.size, 4);
+  t.equal((await get(8000, '/.shoal-archive')).status, 404);
+  t.equal((await node.exec('ls /var/www/shoal-site.releases | wc -l')).stdout.trim(), '3');
+  t.match(await laptop('shoal undo --yes'), /^0: /);
+  t.equal((await get(8000)).body, 'v3');
+  t.match(await laptop(guide('Free up space')('rm')), /^0: .*in use.*Nothing to remove/);
+});
+
+t.test('a download sends its secret header, and no log has it', async (t) => {
+  const server = `http.createServer(({ headers }, answer) => answer.writeHead(headers.authorization === 'Bearer s3cr3t-77' ? 200 : 401).end(fs.readFileSync('/home/dev/build/server') + '#')).listen(8000)`;
+  await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', server]);
+  const { stdout: sum } = await controller.exec("printf '#' | cat /home/dev/build/server - | sha256sum");
+  const params = guide('Download from a private server')('urlHeaders')
+    .replace(/https:.*/, `http://${controller.address}:8000/shop`)
+    .replace(/\w{64}/, `${sum.slice(0, 64)}\n  port: 8081`);
+  await laptop(
+    'cat >> cluster.yaml',
+    `  private:\n    blueprint: app\n    nodes: [node1]\n${params.replace(/^/gm, '    ')}`,
+  );
+  const output = await laptop(
+    'shoal secret set artifacts-token; shoal apply cluster.yaml --verbose',
+    'Bearer s3cr3t-77',
+  );
+  t.match(output, /^0: /);
+  t.equal((await get(8081, '/private')).status, 200);
+  const traces = await node.exec('journalctl -u shoal-agent; grep -ra s3cr3t /var/lib/shoal', {
+    check: false,
+  });
+  t.notMatch(output + traces.stdout, 's3cr3t');
+});
