@@ -194,6 +194,7 @@ export * from './model/secrets/secret-uses.js';
 export * from './model/signing-keys/key-material.js';
 export * from './model/signing-keys/key-references.js';
 export * from './model/signing-keys/key-settings.js';
+export { withInheritedDefaults } from './model/spec/extends.js';
 export * from './model/spec/gate-defaults.js';
 export * from './model/spec/parse-spec.js';
 export * from './model/spec/placed-spec.js';

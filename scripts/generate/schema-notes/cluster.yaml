@@ -24,6 +24,9 @@ services.*.nodes:
   description: Which nodes run it. With count, the nodes to choose from; by default all.
   examples: [all, [web-1, web-2], { site: berlin }]
 services.*.nodes.site: { description: The nodes of this location., examples: [berlin] }
+services.*.extends:
+  description: An application or container whose release and variables it shares. Its blueprint and nodes are the defaults.
+  examples: [shop]
 services.*.needs:
   description: Services that come before it, on its nodes and in a rollout.
   examples: [[auth]]

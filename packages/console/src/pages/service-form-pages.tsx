@@ -71,6 +71,12 @@ function LoadedForm({ name, blueprint: wanted }: { name?: string; blueprint?: st
             {sentence(loaded.subject.blueprint.description)}{' '}
             <Link to={blueprintPath(loaded.subject.reference)}>Show the blueprint</Link>
           </p>
+          {loaded.subject.service?.extends !== undefined && (
+            <Notice tone="info" title={`This service extends ${loaded.subject.service.extends}.`}>
+              It gets its release, variables and files from there. This form only shows what it adds or
+              overrides.
+            </Notice>
+          )}
           <ServiceForm {...loaded} reload={query.reload} />
         </>
       )}

@@ -7,6 +7,7 @@ import {
   checkPorts,
   checkSpec,
   checkUnits,
+  completeSpec,
   type EditedSpec,
   featuresOf,
   formatProblem,
@@ -26,7 +27,6 @@ import {
   sharedCertificateWarnings,
   specValidator,
   validate,
-  withDefaultNodes,
   type YamlDocument,
 } from '@shoal/common';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
@@ -140,7 +140,8 @@ export class SpecChecker {
     request: ReleaseRequest,
     attached?: Attached,
   ): Promise<CheckedSpec> {
-    const specOf = (document: YamlDocument): Spec => withDefaultNodes(validate(document, specValidator));
+    const specOf = (document: YamlDocument): Spec =>
+      completeSpec(validate(document, specValidator), document);
     const sent = await parseYamlInTurns(text, file);
     const spec = specOf(sent);
     const blueprints = withAttached(await this.#parts.blueprints(), attached);
@@ -193,7 +194,7 @@ export class SpecChecker {
     const problems = [...first];
     for (const check of checks) {
       try {
-        await check(withDefaultNodes(document.value as Spec));
+        await check(completeSpec(document.value as Spec, document));
       } catch (thrown) {
         // A wrong value can make a check fail in other ways, or keep a blueprint's checks from being rendered.
         const isNew = ({ path, missing }: Problem) =>

@@ -7,6 +7,7 @@ import {
   ShoalError,
   type Spec,
   setInYamlInTurns,
+  withInheritedDefaults,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
@@ -68,7 +69,7 @@ export async function editSpec(
   return {
     ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor)))),
     spec: edited.text,
-    content: edited.value as Spec,
+    content: withInheritedDefaults(edited.value as Spec),
     diff: unifiedDiff(before, edited.text, `revision ${base}`, text.file),
     basedOn: latest,
     warnings:

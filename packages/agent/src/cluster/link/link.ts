@@ -287,6 +287,7 @@ export class ControllerLink {
         runsApplications: true,
         streamsTasks: true,
         runsLocalProxies: true,
+        waitsForLongStops: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

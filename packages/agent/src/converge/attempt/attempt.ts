@@ -282,7 +282,9 @@ async function leavesDown(step: RenderedStep, change: ServiceChange, context: St
  * Steps that can be undone without a trace stop as soon as another manifest is requested. All others run to
  * their end.
  */
-function canEndHalfway({ type }: RenderedStep): boolean {
+function canEndHalfway(step: RenderedStep): boolean {
+  const { type } = step;
+  if (type === 'exec') return step.isPreparation === true && step.undo !== undefined;
   return type === 'download' || type === 'archive' || type === 'image' || type === 'unit';
 }
 

@@ -110,6 +110,8 @@ export class ServiceChange implements BetweenChecks {
   async #moveClients(step: RenderedStep): Promise<void> {
     const { name, process } = this.service;
     if (isPreparation(step, this.service)) return;
+    // A repair works on the files of the running version.
+    if (step.isPreparation && this.purpose !== 'repair') return;
     await this.#noteProcess(step);
     await this.#noteTraffic();
     if (this.purpose === 'manifest') await noteOldAnswers(this.service, this.attempt);

@@ -1,5 +1,6 @@
+import { usualStopMs } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { Supervisor } from '../../supervise/supervisor.js';
+import type { ProcessSpec, Supervisor } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
 import { isStopped, setApplied } from '../model/state.js';
@@ -56,16 +57,27 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     if (journal.hasBegunProcess(service.name))
       await tried(service.name, 'hold', () => uninterrupted(() => holdRequests(service, attempt)));
   }
-  await followers?.leaveAttempt();
-  for (const begun of serviceSteps(journal)) {
+  const stopNew = async (begun: BegunStep): Promise<void> => {
     await tried(begun.service, 'hand-over', () => handOverIfNew(begun, attempt));
     await tried(begun.service, begun.step, () => stopIfNew(begun, attempt));
+  };
+  // Changed load balancers can't follow the members until they are restored. So long stops come before or after.
+  const slow = serviceSteps(journal).filter(({ undo }) => stopsSlowly(undo as ServiceUndo));
+  for (const begun of slow) {
+    await followers?.enter(begun.service, 'locked');
+    await stopNew(begun);
   }
+  await followers?.leaveAttempt();
+  for (const begun of serviceSteps(journal))
+    if (!stopsSlowly(begun.undo as ServiceUndo)) await stopNew(begun);
   for (const begun of journal.begun().toReversed()) {
     if (begun.type === 'service' || journal.wasUndone(begun)) continue;
     await tried(begun.service, begun.step, () => undoBegun(begun, attempt));
   }
-  for (const service of touchedInForce(journal, host)) {
+  const slowLast = touchedInForce(journal, host).toSorted(
+    (a, b) => Number(stopsSlowly(a)) - Number(stopsSlowly(b)),
+  );
+  for (const service of slowLast) {
     await tried(service.name, 'service', () =>
       restoreProcess(service, journal, host, restarted.has(service.name)),
     );
@@ -82,6 +94,10 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
     return { ...failure, undone: true, ...(lastingSteps.length > 0 && { lastingSteps }) };
   const message = `${failure.message.replace(/\.$/, '')}. Rollback failed: ${problems.join('; ')}`;
   return { ...failure, undone: false, message };
+}
+
+function stopsSlowly({ process }: { readonly process: ProcessSpec }): boolean {
+  return process.stopTimeoutMs > usualStopMs;
 }
 
 function serviceSteps(journal: Journal): readonly BegunStep[] {

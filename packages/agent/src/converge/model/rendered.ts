@@ -23,6 +23,8 @@ interface RenderedBase {
    * step's own actions.
    */
   readonly timeoutMs?: number;
+  /** See `Step.isPreparation`. */
+  readonly isPreparation?: true;
 }
 
 /** What the process needs after a change; null: nothing. */

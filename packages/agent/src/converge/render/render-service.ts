@@ -68,7 +68,9 @@ export async function renderService(
   const own: RenderedStep[] = [...managed];
   for (const step of service.steps) {
     await attributed(step.id, async () => {
-      if (await renderer.holds(step.when)) own.push(await renderStep(step, renderer, service.name));
+      if (!(await renderer.holds(step.when))) return;
+      const rendered = await renderStep(step, renderer, service.name);
+      own.push(step.isPreparation ? { ...rendered, isPreparation: true } : rendered);
     });
   }
   const settings = await attributed('process', () => containerSettings(service, renderer, context, supplied));

@@ -1,7 +1,7 @@
 import { formatDuration, usualStopMs } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { expectNewWorkers } from '../adopt/workers.js';
-import { Superseded } from '../context/signals.js';
+import { Interrupted, Superseded } from '../context/signals.js';
 import { aborted, holds, mustRun, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedServiceStep } from '../model/rendered.js';
 import type { Applied } from '../model/state.js';
@@ -100,13 +100,16 @@ async function unlessSuperseded(
   if (superseded === undefined) return change;
   const ended = new AbortController();
   const giveUp = async (): Promise<true> => {
-    await aborted(superseded);
+    // systemd continues a stop without the agent, and the next agent waits for it.
+    const isLong = context.service.process.stopTimeoutMs > usualStopMs;
+    await aborted(isLong ? AbortSignal.any([superseded, context.signal]) : superseded);
     if (action === 'reload') await context.clock.sleep(reloadGraceMs, ended.signal);
     return true;
   };
   const left = await Promise.race([change.then(() => false), giveUp()]).finally(() => ended.abort());
   if (!left) return;
   change.catch(() => {});
+  if (!superseded.aborted) throw new Interrupted();
   await context.saveApplied(unknown);
   throw new Superseded();
 }

@@ -16,6 +16,7 @@ import { signingKeyReferences } from '../signing-keys/key-references.js';
 import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
+import { awaitedTasks } from './awaited-tasks.js';
 import { mainPort, withBackendPort } from './backend-ports.js';
 import { compileSteps } from './compile-steps.js';
 import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from './manifest.js';
@@ -67,7 +68,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
     const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
-    const tasks = compileTasks(service, blueprint, images);
+    const tasks = [...awaitedTasks(service, blueprint, sources), ...compileTasks(service, blueprint, images)];
     const firewall = firewallOf(name, spec, blueprints);
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =

@@ -75,6 +75,8 @@ export interface ManifestTask
   readonly timeoutMs: number;
   /** A digest of the service's version, the same on all nodes. Absent: it doesn't run before rollouts. */
   readonly version?: string;
+  /** It is a task of the service that this one extends. `mayRun`: otherwise this node only waits for its result. */
+  readonly owner?: { readonly service: string; readonly mayRun: boolean };
 }
 
 /** Who may connect to a service's ports. */
@@ -121,6 +123,8 @@ export interface ManifestService {
   readonly peers?: readonly string[];
   /** Absent if its blueprint names none; see `quorumOf`. */
   readonly quorum?: Quorum;
+  /** What its parameters allow for long steps, starts and stops, besides a node's deadline. Absent: nothing. */
+  readonly extraTimeMs?: number;
   readonly variables: Readonly<Record<string, string>>;
   /** In order, with template files inlined as `TemplateSource`. */
   readonly steps: readonly Step[];

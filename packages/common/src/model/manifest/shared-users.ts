@@ -20,7 +20,7 @@ export function sharedUserWarnings(
     for (const one of known.filter(({ service }) => runsOn(service, node)))
       for (const user of usersOf(one, node)) byUser.set(user, [...(byUser.get(user) ?? []), one]);
     return [...byUser]
-      .filter(([, all]) => all.length > 1 && all.some(({ blueprint }) => blueprint.name === 'app'))
+      .filter(([, all]) => families(all) > 1 && all.some(({ blueprint }) => blueprint.name === 'app'))
       .map(([user, all]) => {
         const names = listed(
           all.map(({ name }) => name),
@@ -30,6 +30,11 @@ export function sharedUserWarnings(
       });
   });
   return [...new Set(warnings)];
+}
+
+/** A service has the secrets of the one that it extends anyway. */
+function families(all: readonly { name: string; service: ServiceSpec }[]): number {
+  return new Set(all.map(({ name, service }) => service.extends ?? name)).size;
 }
 
 /** Without names that only a node can render. */

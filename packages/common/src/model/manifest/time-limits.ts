@@ -3,9 +3,7 @@ import { isDuration, parseDuration } from '../../base/config/duration.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { referencedValue } from '../blueprint/parameter-reference.js';
 import type { Params } from '../spec/spec.js';
-import type { ManifestService as Service } from './manifest.js';
-
-type ManifestService = Service & { readonly extraTimeMs?: number };
+import type { ManifestService } from './manifest.js';
 
 /** The longest stop that fits into the usual deadlines, and that agents of version 0.2 wait for, ms. */
 export const usualStopMs: number = 90_000;

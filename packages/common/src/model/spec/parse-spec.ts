@@ -1,6 +1,7 @@
 import { validate } from '../../base/config/validate.js';
 import { compileSchema, type Validator } from '../../base/config/validator.js';
-import { parseYaml, parseYamlInTurns } from '../../base/config/yaml-document.js';
+import { parseYaml, parseYamlInTurns, type YamlDocument } from '../../base/config/yaml-document.js';
+import { withInherited } from './extends.js';
 import type { Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
 
@@ -9,17 +10,21 @@ export const specValidator: Validator<Spec> = compileSchema<Spec>(specSchema);
 
 /** Parses a spec. Throws `invalid_input` with every problem and its position. */
 export function parseSpec(text: string, file: string): Spec {
-  return withDefaultNodes(validate(parseYaml(text, file), specValidator, 'spec-invalid'));
+  return specOf(parseYaml(text, file));
 }
 
 /** `parseSpec` with `parseYamlInTurns`. */
 export async function parseSpecInTurns(text: string, file: string): Promise<Spec> {
-  return withDefaultNodes(validate(await parseYamlInTurns(text, file), specValidator, 'spec-invalid'));
+  return specOf(await parseYamlInTurns(text, file));
 }
 
-/** Fills in `nodes`, which a valid service with a count can leave out. */
-export function withDefaultNodes(spec: Spec): Spec {
-  const services = Object.entries(spec.services).map(([name, service]) => [
+function specOf(document: YamlDocument): Spec {
+  return completeSpec(validate(document, specValidator, 'spec-invalid'), document);
+}
+
+/** Fills in what a service with `extends` or `count` can leave out. Throws like `withInherited`. */
+export function completeSpec(spec: Spec, document: YamlDocument): Spec {
+  const services = Object.entries(withInherited(spec.services, document)).map(([name, service]) => [
     name,
     { ...service, nodes: service.nodes ?? 'all' },
   ]);

@@ -90,6 +90,7 @@ const service: JsonSchema = {
       pattern: '^[a-z][a-z0-9-]*(@[0-9]+\\.[0-9]+\\.[0-9]+([+-][0-9A-Za-z.+-]+)?)?$',
       expected: "a blueprint's name, optionally with its version: nginx or nginx@1.0.0",
     },
+    extends: serviceName,
     nodes,
     count: { type: 'integer', minimum: 0, maximum: 10_000 },
     placement,
@@ -101,9 +102,8 @@ const service: JsonSchema = {
     perNode: { type: 'object', propertyNames: nodeName, additionalProperties: params },
     tasks: { type: 'object', propertyNames: taskName, additionalProperties: task, maxProperties: 50 },
   },
-  required: ['blueprint'],
-  if: { required: ['count'] },
-  else: { required: ['nodes'] },
+  if: { required: ['extends'] },
+  else: { required: ['blueprint'], if: { required: ['count'] }, else: { required: ['nodes'] } },
   additionalProperties: false,
 };
 

@@ -49,6 +49,8 @@ export interface TaskSpec {
 export interface ServiceSpec {
   /** Name of the blueprint, optionally `name@version`. */
   readonly blueprint: string;
+  /** The service whose release and variables it shares. In a parsed spec, they are already among its own. */
+  readonly extends?: string;
   /** With `count`: the nodes to choose from, by default all. */
   readonly nodes: NodeSelector;
   /** On how many nodes it runs. Default: on all of `nodes`. */

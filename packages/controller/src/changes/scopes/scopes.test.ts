@@ -1,9 +1,18 @@
-import { createBlueprintSet, type Spec } from '@shoal/common';
+import { createBlueprintSet, parseSpec, type Spec } from '@shoal/common';
 import t from 'tap';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { Scopes, type ScopesComponents } from './scopes.js';
 
 const blueprints = createBlueprintSet([
+  {
+    name: 'app',
+    version: '1.0.0',
+    description: '',
+    steps: [],
+    process: {},
+    directory: '',
+    parameters: { environment: { type: 'object', description: '' } },
+  },
   {
     ...{ name: 'plain', version: '1.0.0', description: '', steps: [], process: {}, directory: '' },
     parameters: {
@@ -65,4 +74,18 @@ t.test("a caller with a scope can't change the port in an address that others us
   const move = (key: object) => running(listening(80, key)).admit(listening(81, key), wim);
   await t.rejects(move({ address: 'web' }), { message: /affects an address in service db$/ });
   await t.resolves(move({ host: 'web' }));
+});
+
+t.test('"extends" gives no access to the secrets of others, nor to their workers', async (t) => {
+  const revision = (services: object): RevisionContent => ({
+    ...content(['db']),
+    spec: parseSpec(JSON.stringify({ cluster: 'harbor', services }), 'cluster.yaml'),
+  });
+  const app = (KEY: unknown) => ({ blueprint: 'app', nodes: ['b1'], params: { environment: { KEY } } });
+  const db = app({ secret: 'key' });
+  await t.rejects(running(revision({ db })).admit(revision({ db, web: { extends: 'db' } }), wim), {
+    message: /the change uses secret key$/,
+  });
+  const withWorker = (value: string) => revision({ web: app(value), jobs: { extends: 'web' } });
+  await t.rejects(running(withWorker('1')).admit(withWorker('2'), wim), { message: /affects .*jobs/ });
 });

@@ -1,4 +1,4 @@
-import { type ManifestService, ShoalError } from '@shoal/common';
+import { hasLongStop, type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Vault } from '../../records/vault/vault.js';
 import type { Session } from './session.js';
@@ -13,6 +13,7 @@ const needed = [
   'runsApplications',
   'streamsTasks',
   'runsLocalProxies',
+  'waitsForLongStops',
   'fetchesUploads',
 ] as const;
 
@@ -46,6 +47,8 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('task with arguments', name));
     if (!session.can('fetchesUploads') && needsUploads(service))
       return new ShoalError('application-agent-too-old', text('upload or download headers', name));
+    if (!session.can('waitsForLongStops') && hasLongStop(service))
+      return new ShoalError('application-agent-too-old', text('stopTimeout above 90s', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));

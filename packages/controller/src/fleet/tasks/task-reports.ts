@@ -53,13 +53,18 @@ export class TaskReports {
       if (target?.undo)
         return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true, output: '' };
       const at = now();
+      const { service: owner = service, mayRun = true } = wanted.owner ?? {};
       const { failedRun, ...answer } = decideClaim(
         { id, version, since: turnSince(node), now: at },
-        taskRuns.of(service, task),
+        taskRuns.of(owner, task),
       );
+      if (answer.verdict === 'run' && !mayRun) {
+        const text = `the task ${task} of ${owner} must run first, on a node of ${owner}. If none has its turn, apply this release without ${service} first`;
+        return { ...answer, verdict: 'wait', text, output: '' };
+      }
       if (answer.verdict === 'run')
         await taskRuns.put(
-          begunRun({ id, service, task, node, version, trigger: 'rollout' }, wanted.timeoutMs, at),
+          begunRun({ id, service: owner, task, node, version, trigger: 'rollout' }, wanted.timeoutMs, at),
         );
       // This node's failure may be the first that the rollout hears of.
       return { ...answer, output: failedRun === undefined ? '' : await taskRuns.output(failedRun) };

@@ -24,6 +24,7 @@ const idle = { kinds: ['system-update', 'upgrade'], id: '', stage: '', state: ''
 class Scene {
   run: Run;
   readonly nodes = new Map<string, SeenNode>();
+  extraTimeMs = 0;
   #sight: Sight;
 
   constructor(names: string, kind = update, request: Partial<MaintenanceRequest> = {}) {
@@ -45,6 +46,7 @@ class Scene {
       kind,
       definitions: () => [],
       trafficProblem: () => '',
+      extraTimeMs: () => this.extraTimeMs,
     };
     const basis = { id: 1, by: 'ann', kind: kind.name, title: 'Test', params: { version: '2' }, timeoutMs };
     this.run = beginRun({ ...basis, ...request }, this.#sight, () => 0);
@@ -56,7 +58,7 @@ class Scene {
   }
 
   wait(ms: number): this {
-    this.#sight = { ...this.#sight, elapsed: this.#sight.elapsed + ms };
+    this.#sight = { ...this.#sight, at: this.#sight.at + ms, elapsed: this.#sight.elapsed + ms };
     for (let before: Run | undefined; before !== this.run; this.run = advance(before, this.#sight))
       before = this.run;
     return this;
@@ -144,6 +146,16 @@ t.test('a host that never returns stops the run, and stays drained', async (t) =
   t.equal(scene.wait(timeoutMs).states, 'failed: failed skipped');
   t.equal(scene.run.cause, "a: timed out after 1m: it didn't come back (last step: rebooting)");
   t.ok(scene.run.nodes[0]?.staysDrained);
+});
+
+t.test('a node gets the time that its services may take to stop, while it is connected', async (t) => {
+  const stopping = () =>
+    Object.assign(new Scene('ab').answer('a'), { extraTimeMs: 10 * timeoutMs }).wait(10 * timeoutMs);
+  t.equal(stopping().states, 'running: working pending');
+  t.equal(stopping().wait(2 * timeoutMs).states, 'failed: failed skipped');
+  const rebooting = stopping().set('a', {}, { presence: 'offline' });
+  t.equal(rebooting.wait(timeoutMs / 2).states, 'running: working pending');
+  t.equal(rebooting.wait(timeoutMs / 2).states, 'failed: failed skipped');
 });
 
 t.test('a failed node only gets requests again if its services work', async (t) => {

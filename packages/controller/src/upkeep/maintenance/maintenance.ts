@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import {
+  extraTimeOf,
   type GatePolicy,
   isRolloutEnded,
   type Logger,
@@ -240,6 +241,7 @@ export class Maintenance {
       kind,
       controllers,
       definitions: (name) => nodes.definitions(name),
+      extraTimeMs: (name) => extraTimeOf(nodes.definitions(name)),
       trafficProblem: (run, node) => this.#balancers.problem(run, node),
     };
   }

@@ -95,6 +95,10 @@ export interface Hello {
    */
   'fetchesUploads'?: (boolean);
   /**
+   * The agent waits for a service that takes more than 90 s to stop.
+   */
+  'waitsForLongStops'?: (boolean);
+  /**
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
@@ -110,6 +114,7 @@ export interface Hello {
   '_runsApplications'?: "runsApplications";
   '_streamsTasks'?: "streamsTasks";
   '_runsLocalProxies'?: "runsLocalProxies";
+  '_waitsForLongStops'?: "waitsForLongStops";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
@@ -209,6 +214,10 @@ export interface Hello__Output {
    */
   'fetchesUploads'?: (boolean);
   /**
+   * The agent waits for a service that takes more than 90 s to stop.
+   */
+  'waitsForLongStops'?: (boolean);
+  /**
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
@@ -224,6 +233,7 @@ export interface Hello__Output {
   '_runsApplications'?: "runsApplications";
   '_streamsTasks'?: "streamsTasks";
   '_runsLocalProxies'?: "runsLocalProxies";
+  '_waitsForLongStops'?: "waitsForLongStops";
   '_compressedManifests'?: "compressedManifests";
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
