@@ -44,6 +44,12 @@ parameters:
     expected: a path such as /healthz
     default: ""
     description: Path that each node is asked for every checkInterval, and has to answer with 2xx or 3xx; empty only connects
+  checkHost:
+    type: string
+    pattern: "^(|[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)$"
+    expected: a host name, with or without a port
+    default: ""
+    description: "The Host header for checkPath. Default: the service's name"
   checkInterval:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
@@ -72,6 +78,7 @@ parameters:
       A node whose host acknowledges nothing for so long (TCP_USER_TIMEOUT, with a probe each second) is lost: requests that wait for it are
       tried on another; however slow its answers, a host that is there acknowledges
   #include shared/balancers/client-parameters.yaml
+  #include shared/balancers/release-parameters.yaml
   shutdownTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m|h)$"
@@ -139,6 +146,7 @@ variables:
     {% for entry in params.tcp %}{{ entry.listenPort }}
     {% endfor %}
   #include shared/balancers/backend-variables.yaml
+  #include shared/balancers/release-variables.yaml
   # haproxy knows each of the cluster's certificates by a link, so that a new version needs no reload. A line each: "shop.pem /path/of/the/version.pem".
   links: "{{ directory }}/shoal-certificates"
   linked: |-
@@ -152,6 +160,17 @@ variables:
   privateMap: "{{ directory }}/shoal-private.map"
   checkScript: "{{ directory }}/shoal-check.lua"
   firstChecksScript: "{{ directory }}/shoal-first-checks.lua"
+  releaseScript: "{{ directory }}/shoal-release.lua"
+  # How clients reach the backends that have a checkPath: "shop/shop.example/https". The first entry of a backend counts.
+  checkedSites: >-
+    {%- capture all %}
+    {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
+    {%- capture client %}/{{ site.hosts | reject_exp: "name", "name contains '*'" | first | default: site.hosts.first | replace: "*", "www" }}/http{% if site.tls or params.tlsCertificate != "" %}s{% endif %}{% endcapture %}
+    {%- for route in routes %}{% if route.backend %}{% if params.backends[route.backend].checkPath %} {{ route.backend }}{{ client }}{% endif %}{% endif %}
+    {%- if route.split %}{% for share in route.split %}{% if params.backends[share[0]].checkPath %} {{ share[0] }}{{ client }}{% endif %}{% endfor %}{% endif %}
+    {%- endfor %}{% endfor %}
+    {%- endcapture %}
+    {{- all | strip | split: " " | uniq | join: " " }}
   # The backends of logins and forward authentication.
   checkers: >-
     {%- capture all %}
@@ -191,6 +210,10 @@ variables:
   hasStandbys: "{% assign all = groups | prepend: ' ' %}{% if all contains ' primary.' %}yes{% endif %}"
   # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
   pool: |-
+    {% assign all = releasedServices | split: " " -%}
+    {% for name in all -%}
+    shoal.releases {{ name }}_ 127.0.0.1 1 {{ service.releases.asks[name] | default: 0 | plus: 1 }}
+    {% endfor -%}
     {% assign all = targets | split: "," -%}
     {% for target in all -%}
     {% assign parts = target | split: " " -%}
@@ -314,6 +337,12 @@ steps:
     template: first-checks.lua
     notify: reload
     when: hasStandbys != ''
+  - id: release-script
+    type: file
+    path: "{{ releaseScript }}"
+    template: release.lua
+    notify: reload
+    when: releasedServices != ''
   - id: tell-script
     type: file
     path: "{{ service.directory }}/tell-members.sh"
@@ -362,7 +391,7 @@ steps:
         config=$1 members=$2 list=$3 stagedList=$4 links=$5 versions=$6
         shift 6
         [ -f "$config" ] && [ -f "$members" ] || exit 0
-        trap 'rm -f "$config.judged" "$config.list" "$config.sed"' EXIT
+        trap 'rm -f "$config.judged" "$config.members" "$config.list" "$config.sed"' EXIT
         {
           echo "s|crt-list '$list'|crt-list '$config.list'|"
           while [ $# -gt 0 ]; do [ -z "$1" ] || [ -z "$2" ] || printf 's|%s\\([ "\047]\\)|%s\\1|\n' "$1" "$2"; shift 2; done
@@ -374,7 +403,8 @@ steps:
           grep -qs 'BEGIN CERTIFICATE' "$ca" || { echo "clientCa: $ca is missing, or has no certificate in PEM"; exit 1; }
         done
         sed -f "$config.sed" "$config" > "$config.judged"
-        haproxy -c -f "$config.judged" -f "$members"
+        sed -f "$config.sed" "$members" > "$config.members"
+        haproxy -c -f "$config.judged" -f "$config.members"
       - haproxy
       - "{{ files.config.staged }}"
       - "{{ files.members.staged }}"
@@ -394,6 +424,8 @@ steps:
       - "{{ files.script.staged | default: '' }}"
       - "{{ firstChecksScript }}"
       - "{{ files['first-checks'].staged | default: '' }}"
+      - "{{ releaseScript }}"
+      - "{{ files['release-script'].staged | default: '' }}"
     when: *linking
   - id: names
     type: file

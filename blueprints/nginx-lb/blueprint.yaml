@@ -76,6 +76,7 @@ parameters:
     default: 30s
     description: How long a node may take nothing of a request
   #include shared/balancers/client-parameters.yaml
+  #include shared/balancers/release-parameters.yaml
   shutdownTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m|h)$"
@@ -176,6 +177,7 @@ variables:
   ownClientCa: "{{ service.directory }}/client-ca.pem"
   privateMap: "{{ service.directory }}/private.conf"
   #include shared/balancers/backend-variables.yaml
+  #include shared/balancers/release-variables.yaml
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName.
   protectionMode: >-
     {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off

@@ -335,6 +335,13 @@ export const subjects: readonly Subject[] = [
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
     [lab('together/together-guards. deploy/deploy-surge.')],
   ),
+  subject(
+    [
+      blueprints('haproxy/ nginx-lb/ shared/balancers/'),
+      agent('converge/attempt/ converge/drain/ converge/release/ local-api/release-'),
+    ],
+    [integration('release-visits.'), agent('local-api/release-answers.')],
+  ),
   subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(

@@ -80,6 +80,11 @@ backends:
         pattern: "^/[A-Za-z0-9/._~?&=%-]*$"
         expected: a path such as /healthz
         description: Only haproxy. Each server must answer this path with 2xx or 3xx
+      checkHost:
+        type: string
+        pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?$"
+        expected: a host name, with or without a port
+        description: "The Host header for checkPath. Default: hostHeader, or the name of the backend's first virtual host"
       primaryOnly:
         type: boolean
         description: Only haproxy, for tcp. Servers that fail checkPath are standbys, and never get connections

@@ -213,7 +213,7 @@ export * from './model/template/order-variables.js';
 export * from './model/template/render-template.js';
 export * from './model/template/service-tags.js';
 export * from './model/template/serving.js';
-export { backendId, type SurgePorts, surgeTag } from './model/template/surge.js';
+export { backendId, type SurgePorts, surgeTag, withSurges } from './model/template/surge.js';
 export * from './model/template/template-names.js';
 export * from './model/template/used-variables.js';
 export * from './wire/http/way-out.js';

@@ -29,7 +29,7 @@
     | nginx `stub_status` | `connections`, `accepted_total`, `handled_total`, `requests_total`, `reading`, `writing`, `waiting` |
     | Prometheus page | Up to 200 metrics by name. Series of one name are added up; histogram buckets and quantiles are left out. |
     | KrakenD `/__stats` | `requests_total`, `errors_total` (5xx), `connected`, `connected_total`, `heap_bytes`, `goroutines` |
-    | HAProxy statistics, up to 50 servers | `server.<host:port>.` with `connections` (open now), `up` (1, or 0 if its health checks fail; missing without checks) and `draining` (1; otherwise missing). In pools of more than 32 cluster members, they aren't read. |
+    | HAProxy statistics, up to 50 servers | `server.<host:port>.` with `connections` (open now), `up` (1, or 0 if its health checks fail; missing without checks), `check_status` (the HTTP status of a failed check) and `draining` (1; otherwise missing). In pools of more than 32 cluster members, they aren't read. |
     | KrakenD, up to 50 endpoints and 50 backends | `endpoint.<path>.` and `backend.<URL pattern>.` with `requests_total`, `errors_total` (backend: failed calls), `latency_p50_s`, `latency_p95_s` |
 
 - heading: "### A service's own metrics"

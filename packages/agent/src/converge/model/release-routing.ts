@@ -1,4 +1,4 @@
-import { servingMembers, type TemplateMember } from '@shoal/common';
+import { servingMembers, type TemplateMember, withSurges } from '@shoal/common';
 import type { PoolMember } from '../../membership/pool.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import { isHolding, phaseOf, type ReleasePhase, versionOf } from '../../membership/release-tags.js';
@@ -44,7 +44,7 @@ export function askLevel(members: readonly Instance[], service: string): number 
 
 /** Where to look for an asset: in the pool first, then at instances that have just left it for a change. */
 export function assetSources(members: readonly Instance[], service: string, port: number): VersionGroup[] {
-  const instances = members;
+  const instances = withSurges(members, service, port);
   const leaving = instances.filter(
     (one) => livePhase(one, service) === 'draining' && !runsRefused(one.tags, service),
   );

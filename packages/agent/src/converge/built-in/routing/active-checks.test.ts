@@ -3,8 +3,9 @@ import { createServer } from 'node:net';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
+import { parseHaproxyServers } from '../../../observe/host/haproxy-servers.js';
 import { serving, setMembers } from '../balancers.test.support.js';
-import { Edge, exchange, listen } from './edge.test.support.js';
+import { certificateFile, Edge, exchange, listen } from './edge.test.support.js';
 
 t.test('haproxy uses the servers that pass checkPath', { skip: needs('haproxy') }, async (t) => {
   const addresses = { one: '127.52.7.1', two: '127.52.7.2' };
@@ -57,6 +58,44 @@ t.test('haproxy uses the servers that pass checkPath', { skip: needs('haproxy') 
   primary = 'none';
   await reach(5000, '');
   await reach(5001, 'one two');
+});
+
+t.test('checks ask as clients do, and a refusal is reported', { skip: needs('haproxy') }, async (t) => {
+  const asked: Record<string, string> = {};
+  const server = createHttpServer(({ url = '', headers }, response) => {
+    asked[url] = `${headers['x-forwarded-proto']}://${headers.host}`;
+    response.writeHead(url === '/own' ? 400 : 200).end();
+  });
+  await listen(t, server, '127.52.7.21', 18400);
+  const edge = await Edge.start(t, 'haproxy', '127.52.7.29', [serving('a', '127.52.7.21', 'shop:h')]);
+  const backend = (checkPath: string) => ({ service: 'shop', port: 18400, checkPath });
+  await edge.apply({
+    ...backend('/service'),
+    checkHost: 'main.example',
+    adminPort: 8404,
+    backends: {
+      shop: backend('/site'),
+      wild: backend('/wild'),
+      inner: { ...backend('/inner'), hostHeader: 'inner.example' },
+      own: { ...backend('/own'), checkHost: 'own.example' },
+    },
+    sites: [
+      { hosts: ['*.shop.example', 'shop.example'], tls: certificateFile(t, 'shop'), backend: 'shop' },
+      { hosts: ['*.wild.example'], split: { shop: 25, wild: 25, inner: 25, own: 25 } },
+    ],
+  });
+  await until('all checks', () => Object.keys(asked).length === 5);
+  t.same(asked, {
+    '/service': 'http://main.example',
+    '/site': 'https://shop.example',
+    '/wild': 'http://www.wild.example',
+    '/inner': 'http://inner.example',
+    '/own': 'http://own.example',
+  });
+  await until('the status', async () => {
+    const page = await (await fetch(`http://${edge.address}:8404/servers;csv;no-maint`)).text();
+    return parseHaproxyServers(page)?.['server.127.52.7.21:18400.check_status'] === 400;
+  });
 });
 
 t.test('a standby gets no connection before its first check', { skip: needs('haproxy') }, async (t) => {
