@@ -221,9 +221,7 @@ variables:
     {%- else -%}{{ first }}{%- endif -%}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
   backslash: \
-  # All releases except the wanted one and two others: the one in the unit, then the newest.
-  oldReleases: |-
-    { grep -os "$0/[0-9a-f]*/" "$2"; ls -dt "$0"/*/ 2> /dev/null; } | awk -v wanted="$1/" '$0 != wanted && !seen[$0]++' | tail -n +3
+  #include shared/uploads/old-releases-variable.yaml
 
 steps:
   - id: supported

@@ -167,7 +167,7 @@ t.test('what templates render to is checked', async (t) => {
     [{ volumes: [{ path: '/a' }] }, /exactly one of "name", "hostPath" and "tmpfs"/],
     [{ files: { '/run/secrets/a': '' }, secrets: { a: '' } }, /\/run\/secrets\/a is mounted twice/],
     [{ ports: [{ port: 80 }] }, /needs "network: bridge"/],
-    [{ stopTimeout: '2m' }, /at most 90s/],
+    [{ stopTimeout: '25h' }, /at most 24h/],
   ];
   for (const [container, message] of mistakes) await t.rejects(render({}, { container }), { message });
   await t.rejects(render({ image: 'App' }), { message: /container.image: expected an image such as/ });

@@ -83,7 +83,7 @@ t.test('faults are told with file, line and column', async (t) => {
     [
       '30 s',
       '30s',
-      'web/blueprint.yaml:12:44: process.stopTimeout: expected a length of time such as 500ms, 10s, 5m, 24h or 7d, found string "30 s"',
+      'web/blueprint.yaml:12:44: process.stopTimeout: expected a length of time such as 500ms, 10s, 5m, 24h or 7d, or "{{ params.NAME }}", found string "30 s"',
     ],
     [
       'etc/web',
