@@ -26,7 +26,7 @@ for (const host of nodes) {
 }
 
 async function laptop(script: string, input = ''): Promise<string> {
-  const login = `cd; umask 077; export SHOAL_TOKEN=${token.trim()} SHOAL_SERVER=${controller.address}:9898`;
+  const login = `cd; umask 077; export SHOAL_VERBOSE=0 SHOAL_TOKEN=${token.trim()} SHOAL_SERVER=${controller.address}:9898`;
   const command = ['runuser', '-u', 'dev', '--', 'sh', '-ec', `${login}\n${script}`];
   const { code, stdout, stderr } = await controller.exec(command, {
     check: false,
@@ -56,7 +56,6 @@ async function underTraffic(
 t.test("the README's example runs as printed", { bail: true }, async (t) => {
   const readme = procedure('Run your own application', {}, '../README.md');
   await laptop('cat > cluster.yaml', readme('services:'));
-  t.match(await laptop('shoal apply cluster.yaml'), /^2: .*shoal deploy SERVICE PATH --spec/);
   t.match(await laptop(readme('--spec')), /^0: /);
   await lab.waitFor(async () => (await get(80)).status === 200, { what: 'the page' });
   await underTraffic(t, ['Hello', 'Hello again'], async () => t.match(await laptop(readme('again')), /^0: /));
@@ -85,6 +84,7 @@ t.test("the guide's application runs from a folder and from a single file", asyn
   const server = '#!/bin/sh\nexec python3 -m http.server $PORT\n';
   await laptop('shoal apply - --yes', 'cluster: shoal\nservices: {}');
   await laptop('cat > cluster.yaml', steps('services:'));
+  t.match(await laptop('shoal apply cluster.yaml'), /^2: .*shoal deploy SERVICE PATH --spec/);
   await laptop('mkdir build; echo secret > build/.env; cat > build/server; chmod u+x build/server', server);
   t.match(await laptop(steps('--spec')), /^0: .*left out .env/);
   t.same([(await get(8080, '/server')).body, (await get(8080, '/.env')).status], [server, 404]);
