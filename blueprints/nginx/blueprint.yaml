@@ -30,6 +30,17 @@ parameters:
     default: ""
     description: Directory whose files are served; empty serves body
   #include shared/uploads/parameter.yaml insteadOf="root, body"
+  assetPaths:
+    type: array
+    items:
+      type: string
+      pattern: '^[\w@][\w.@+-]*(/[\w@][\w.@+-]*)*$'
+      expected: a directory in the upload, such as assets
+    uniqueItems: true
+    maxItems: 20
+    default: []
+    examples: [[assets]]
+    description: Directories of the upload with hashed files. Those of the previous release stay available in them
   upstreams:
     type: array
     basic: true
@@ -103,10 +114,12 @@ variables:
   accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
   webRoot: "{% if supervisor == 'systemd' %}/var/www/shoal-{{ service.name }}{% else %}{{ service.directory }}/www{% endif %}"
-  releases: "{{ webRoot }}.releases"
+  releases: "{% if supervisor == 'systemd' %}/var/www/shoal.releases-{{ service.name }}{% else %}{{ service.directory }}/releases{% endif %}"
   release: "{{ releases }}/{{ params.upload | split: ':' | last | slice: 0, 16 }}"
   archive: "{{ release }}/{{ params.upload | split: '@' | first }}"
   #include shared/uploads/old-releases-variable.yaml
+  # The files of the release in $0 that the configuration $2 still serves, unless that is the wanted one, $1.
+  previousFiles: grep -os "$0/[0-9a-f]*/files" "$2" | grep -vxF "$1/files"
   documentRoot: "{% if params.upload != '' %}{{ release }}/files{% else %}{{ params.root | default: webRoot }}{% endif %}"
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName,
   # and replaces the limits in the host's own files.
@@ -159,6 +172,12 @@ steps:
     path: "{{ archive }}"
     when: *uploaded
   - { id: unpack, type: archive, source: "{{ archive }}", path: "{{ release }}/files", when: *uploaded }
+  - id: previous-release
+    type: exec
+    check: [sh, -c, '! old=$({{ previousFiles }}) || [ "$(readlink "$1/previous")" = "$old" ]', "{{ releases }}", "{{ release }}", "{{ config }}"]
+    command: [sh, -c, 'ln -sfn "$({{ previousFiles }})" "$1/previous"', "{{ releases }}", "{{ release }}", "{{ config }}"]
+    undo: [rm, -f, "{{ release }}/previous"]
+    when: params.upload != '' and params.assetPaths.size > 0
   #include shared/nginx/listener-step.yaml agent="{{ agentAddress }}" ports="{{ params.listenPort }}"
   - id: config
     type: file

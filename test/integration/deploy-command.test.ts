@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { sha256, type UploadView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
+import { startControllers } from '@shoal/controller/testing/controllers';
 import { test } from 'tap';
+import { Agents } from '../agents.js';
 import { ended, prepareDemo, run, shoal, startDemo, temporaryDirectory } from '../demo.js';
 
 const network = '127.219.0';
@@ -13,6 +15,27 @@ rollout: { gate: { observe: 0s }, watch: 0s, strategy: all-at-once }
 services:
   site: { blueprint: nginx, nodes: all, params: { listenPort: 8080, listenOn: node, workerProcesses: "1"${params} } }
 `;
+
+test('a node gets an upload from the next leader', { skip: needs('nginx', 'etcd') }, async (t) => {
+  const directory = await temporaryDirectory(t);
+  const controllers = await startControllers(t, { count: 1, config: { cluster: { name: 'demo' } } });
+  const [first, second] = [await controllers.leader(), await controllers.start(1)];
+  await until('the follower', () => first.roster?.members().length === 2);
+  const { token } = await first.parts.tokens.create({ ttlMs: 600_000, uses: 1, createdBy: 'ann' });
+  await new Agents(t, { directory, network, controller: second.addresses.grpc }).start(1, token);
+  const atSecond = (...args: string[]) => shoal(directory, '--credentials', second.credentialsFile, ...args);
+  const content = randomBytes(2e6).toString('hex');
+  await mkdir(join(directory, 'dist'));
+  await writeFile(join(directory, 'dist/index.html'), content);
+  await writeFile(join(directory, 'cluster.yaml'), specWith(''));
+  t.has(await atSecond('upload', 'add', 'site', 'dist'), { code: 0 });
+  await first.stop();
+  const { parts } = await controllers.leader();
+  await until('the node', () => parts.nodes.views().some(({ connected }) => connected));
+  t.has(await atSecond('apply', 'cluster.yaml'), { code: 0 });
+  t.ok((await (await fetch(`http://${network}.11:8080/`)).text()) === content);
+  t.has(await atSecond('service', 'rm', 'site', '--yes'), { code: 0 });
+});
 
 test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => {
   const cwd = await temporaryDirectory(t);

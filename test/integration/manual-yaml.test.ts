@@ -71,9 +71,18 @@ async function specMistakes(value: Mapping, hasAllParams = true): Promise<string
   }
 }
 
+/** With the uploads that the page's commands deploy. */
+function deployed(value: Mapping, page: Page): Mapping {
+  const services = Object.entries(value['services'] as Spec['services']).map(([name, service]) => {
+    const params = { ...service.params, upload: `${name}@sha256:${'a'.repeat(64)}` };
+    return [name, page.text.includes(`shoal deploy ${name} `) ? { ...service, params } : service];
+  });
+  return { ...value, services: Object.fromEntries(services) };
+}
+
 /** The mistakes of a block for each thing that it could be. */
 async function* readings(value: Mapping, page: Page): AsyncGenerator<string[]> {
-  if ('services' in value) return yield await specMistakes(value);
+  if ('services' in value) return yield await specMistakes(deployed(value, page));
   if (Object.values(value).every((service) => typeof service === 'object' && 'blueprint' in (service ?? {})))
     return yield await specMistakes({ services: value });
   yield faults('controller', value);

@@ -24,6 +24,7 @@ t.test('every key has a default', async (t) => {
     grpc: { listen: '0.0.0.0:9898', advertise: [] },
     gossip: { listen: '0.0.0.0:9896', encrypt: true, rotateOnRemoval: true },
     blueprints: [],
+    uploads: { maxBytes: 20 * 1024 ** 3, keepUnusedMs: 604_800_000 },
     apply: {},
     secondFactor: { required: false },
     log: { level: 'info' },

@@ -110,6 +110,24 @@ t.test("the author's own file never loses or reverts a release unasked", async (
   t.notMatch(await stored(), 'upload');
 });
 
+t.test('a worker follows the release of its application', async (t) => {
+  const { controller, manifests, nodes } = await cluster(t);
+  for (const node of nodes) node.close();
+  const spec = `cluster: shoal
+services:
+  shop: { blueprint: app, nodes: all, params: { command: [./shop] } }
+  worker: { extends: shop, params: { command: [./work] } }
+`;
+  const apply = (uploads = {}) =>
+    controller.parts.specChanges.apply({ spec, file: 'f', reason: '', uploads }, admin);
+  for (const text of ['one', 'two']) {
+    const shop = await upload(controller, 'shop', text);
+    const { revision } = await apply({ shop });
+    t.has((await manifests.content(revision)).spec.services['worker']?.params, { upload: shop });
+    await t.rejects(apply({ worker: shop }), /shares the release of shop/);
+  }
+});
+
 t.test('a release that was rolled back is not kept', async (t) => {
   const { controller, nodes, deploy, stored } = await cluster(t);
   const good = await deploy('good');

@@ -93,21 +93,30 @@ t.test("the guide's application runs from a folder and from a single file", asyn
   t.equal((await get(8080, '/shop.sh')).body, server);
 });
 
-t.test('a static site gets new ETags, keeps three releases, and can be undone', async (t) => {
+t.test('a static site gets new ETags, keeps its previous assets, and can be undone', async (t) => {
   const steps = guide('Deploy a static site');
-  await laptop('mkdir dist; cat >> cluster.yaml', steps('nginx'));
+  await laptop('mkdir -p dist/assets; cat >> cluster.yaml', steps('nginx'));
   const tags = new Set<string | undefined>();
   for (const version of ['v1', 'v2', 'v3', 'v4']) {
-    t.match(await laptop(`printf ${version} > dist/index.html\n${steps('deploy')}`), /^0: /);
+    t.match(
+      await laptop(
+        `rm -f dist/assets/*; printf ${version} | tee dist/assets/${version}.js > dist/index.html\n${steps('deploy')}`,
+      ),
+      /^0: /,
+    );
     const { body, headers } = await get(8000);
     t.equal(body, version);
     tags.add(headers['etag']);
   }
   t.equal(tags.size, 4);
+  const assets = () =>
+    Promise.all([2, 3, 4].map(async (number) => (await get(8000, `/assets/v${number}.js`)).status));
+  t.same(await assets(), [404, 200, 200]);
   t.equal((await get(8000, '/.shoal-archive')).status, 404);
-  t.equal((await node.exec('ls /var/www/shoal-site.releases | wc -l')).stdout.trim(), '3');
+  t.equal((await node.exec('ls /var/www/shoal.releases-site | wc -l')).stdout.trim(), '3');
   t.match(await laptop('shoal undo --yes'), /^0: /);
   t.equal((await get(8000)).body, 'v3');
+  t.same(await assets(), [404, 200, 200]);
   t.match(await laptop(guide('Free up space')('rm')), /^0: .*in use.*Nothing to remove/);
 });
 
