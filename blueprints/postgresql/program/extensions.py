@@ -23,10 +23,12 @@ def check(databases: dict[str, Any]) -> None:
     for node, available in ({host.NAME: own} | available_on_others()).items():
         for name in wanted:
             if name not in available:
-                guess = "".join(f' Did you mean "{one}"?' for one in get_close_matches(name, available, 1, 0.8))
+                guess = "".join(
+                    f' Did you mean "{one}"?' for one in get_close_matches(name, available, 1, 0.8)
+                )
                 raise Refused(
                     f'PostgreSQL {version} on {node} has no extension "{name}".{guess} '
-                    'If it needs a package, add that to "packages", and apply this before you add the extension'
+                    'If it needs a package, add that to "packages", and apply this before the extension'
                 )
 
 
@@ -44,6 +46,8 @@ def create(primary: Server, database: str, names: list[str]) -> None:
     with closing(Server(primary.name, primary.address, patience=60, database=database)) as server:
         for name in names:
             try:
-                server.query(sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name)))
+                server.query(
+                    sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name))
+                )
             except Refused as error:
                 raise Refused(f'the extension "{name}" can\'t be created in {database}: {error}') from error

@@ -19,7 +19,9 @@ def disable(database: str) -> None:
         provision.lock(server)
         if provision.load(server).applied != provision.version_of(databases):
             raise Refused("The databases are being changed. Try again after the rollout")
-        users = server.query("select rolname from pg_roles where rolname::text in (%s, %s)", database, f"{database}-2")
+        users = server.query(
+            "select rolname from pg_roles where rolname::text in (%s, %s)", database, f"{database}-2"
+        )
         # A failover must not lose it.
         server.query("set synchronous_commit = on")
         for (user,) in users:
@@ -37,5 +39,6 @@ def warning(server: Server) -> str | None:
         return None
     return (
         f"the users of databases that the spec doesn't list can still log in: {', '.join(names[:5])}. "
-        f"List each under databases, or run: shoal service run {host.SERVICE} disable-login database={names[0]}"
+        "List each under databases, or run: "
+        f"shoal service run {host.SERVICE} disable-login database={names[0]}"
     )
