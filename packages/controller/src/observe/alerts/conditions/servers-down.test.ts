@@ -40,6 +40,7 @@ t.test('backends that a load balancer reports as down are named', async (t) => {
   const down = { 'service.lb.server.10.0.0.2:80.up': 0, 'service.lb.server.10.0.0.3:80.up': 1 };
   const one = ['Service lb: backend 10.0.0.2:80 (web2) is down'];
   t.strictSame(texts(down), one);
+  t.match(texts({ ...down, 'service.lb.server.10.0.0.2:80.check_status': 400 }), [/status 400.*checkHost/]);
   t.strictSame(texts({ ...down, 'service.lb.server.10.0.0.3:80.up': 0 }), [
     'Service lb: backends 10.0.0.2:80 (web2), 10.0.0.3:80 are down',
   ]);
