@@ -91,7 +91,9 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
   const isPooled = ({ name }: TaggedService): number => Number(pooled.includes(name));
   const ordered = services.toSorted((a, b) => isPooled(b) - isPooled(a));
   const packed = { ...base, ...drainAll, [allServicesTag]: packServices(services) };
-  return withShortSite(withFirstServices(packed, ordered, limit), limit);
+  const listed = withFirstServices(packed, ordered, limit);
+  const { chg: _phases, hold: _answers, ...essential } = listed;
+  return encodedBytes(listed) <= limit ? listed : withShortSite(essential, limit);
 }
 
 /** Lists as many services as fit, for agents that only read `svc` and `drain`. */
