@@ -50,7 +50,10 @@ export const subjects: readonly Subject[] = [
       common('logs/traffic/'),
       docs('guides/rollouts.md'),
     ],
-    [lab('truth/ rollouts/alone/rolling-change.'), integration('traffic-gate. mixed-versions.')],
+    [
+      lab('truth/ deploy/deploy-broken. rollouts/alone/rolling-change.'),
+      integration('traffic-gate. mixed-versions.'),
+    ],
   ),
   subject(
     [

@@ -80,19 +80,28 @@ t.test('an older agent is refused what it would misread or ignore', async (t) =>
   t.match(nodes, [skipped, skipped]);
 });
 
-t.test('an agent that would drop the arguments of a task is refused them', async (t) => {
+t.test('an agent that would drop the arguments of a task, or healthHost, is refused them', async (t) => {
   const { parts, a } = await cluster(t);
   a.disconnect();
   await until('the link to close', () => !parts.nodes.view('a').connected);
   a.runsApplications = true;
+  a.fetchesUploads = false;
   await a.connect();
-  const plan = (more: object) => {
+  const plan = (more: object, params: object = { tasksOnly: true }) => {
     const tasks = { manage: { command: ['true'], ...more } };
-    const spec = specWith({ blueprint: 'app', nodes: ['a'], params: { tasksOnly: true }, tasks });
+    const spec = specWith({ blueprint: 'app', nodes: ['a'], params, tasks });
     return parts.planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
   };
   await t.resolves(plan({}));
   await t.rejects(plan({ arguments: true }), /on a is too old for the task with arguments/);
+  const checked = {
+    package: 'shop',
+    command: ['shop'],
+    port: 8080,
+    healthPath: '/up',
+    healthHost: 'shop.example',
+  };
+  await t.rejects(plan({}, checked), /on a is too old for the healthHost/);
   t.throws(() => parts.nodes.ask('a').action({ taskArguments: ['x'] }, 1000), /on a is too old/);
 });
 
@@ -130,6 +139,7 @@ t.test("the end of a failed action's output reaches the caller, but not the audi
   a.disconnect();
   await until('the link to close', () => !parts.nodes.view('a').connected);
   a.runsApplications = true;
+  a.fetchesUploads = false;
   await a.connect();
   const input = { name: 'web', action: 'import', node: 'a' };
   const call = dispatcher.call('service.run', input, admin, signal);

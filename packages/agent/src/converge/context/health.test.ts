@@ -58,6 +58,7 @@ t.test("a check asks with the load balancers' names, and at last without them", 
   t.match(await check('/400/200/400'), { healthy: true, warning: refused });
   t.match(await check('/400/400/200'), { healthy: true, warning: refused });
   t.match(await check('/403/403/200'), { healthy: true, warning: undefined }, 'hidden from clients');
+  t.match(await check('/500/302/400'), { healthy: true, warning: /answered 500$/ });
   t.match(await check('/400/400/400'), { healthy: false, detail: refused });
   t.match(await check('/500/500/301'), { healthy: false, detail: /answered 500$/ }, 'it forces HTTPS');
   t.match(await check('/400/200/400', { host: 'c.example' }), {

@@ -44,11 +44,15 @@ export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] 
   for (const headers of host === undefined ? forwarded : withHost(forwarded, host)) {
     const answer = await ask(url, { ...headers, 'x-forwarded-for': client, 'x-real-ip': client }, timeoutMs);
     first ??= answer;
-    if (answer.result.healthy) return resultOf(first, answer);
-    if (answer.status === 0) break;
+    if (answer.result.healthy) return withWarning(first, answer);
+    // Some programs close the connection for a name that they don't know.
+    if (answer.status === 0 && !answer.result.detail.endsWith('ECONNRESET')) break;
   }
   const direct = await ask(url, host === undefined ? {} : { host }, timeoutMs);
-  return resultOf(first ?? direct, direct);
+  first ??= direct;
+  // A program that forces HTTPS redirects this request, however broken it is.
+  const isBroken = !direct.result.healthy || (first.status >= 500 && direct.status >= 300);
+  return isBroken ? first.result : withWarning(first, direct);
 };
 
 interface Answer {
@@ -62,9 +66,7 @@ function withHost(forwarded: readonly RequestHeaders[], host: string): RequestHe
   return headers === undefined ? [] : [{ ...headers, host, 'x-forwarded-host': host }];
 }
 
-function resultOf(first: Answer, last: Answer): HealthResult {
-  // A program that forces HTTPS redirects other requests, however broken it is.
-  if (!last.result.healthy || (first.status >= 500 && last.status >= 300)) return first.result;
+function withWarning(first: Answer, last: Answer): HealthResult {
   // With 401, 403 or 404, it may just hide this path from clients.
   const hurtsClients = first.status === 400 || first.status === 421 || first.status >= 500;
   return hurtsClients ? { warning: first.result.detail, ...last.result } : last.result;

@@ -35,6 +35,13 @@ export async function assetLinks(html: string, page: URL): Promise<AssetLink[]> 
   return links;
 }
 
+/** The images and fonts of the stylesheet at this URL. */
+export function styleLinks(css: string, sheet: URL): URL[] {
+  return [...css.matchAll(/url\(["']?([^\s"'()]{1,300})["')]/g)].flatMap(
+    ([, target = '']) => URL.parse(target, sheet.href) ?? [],
+  );
+}
+
 function kindOf(
   element: string,
   { rel = '', type = '', ...others }: Record<string, string>,

@@ -17,23 +17,23 @@ const mostBytes = 16 * keptBytes;
 /** A big file that is silent for this long has stalled, milliseconds. */
 const silenceMs = 1000;
 
-/** Reads a body for up to `ms`, and closes the connection. `html`: its start, if it is a page. */
-export function readBody(response: IncomingMessage, ms: number): Promise<Body & { readonly html: string }> {
+/** Reads a body for up to `ms`, and closes the connection. `text`: the start of a page or stylesheet. */
+export function readBody(response: IncomingMessage, ms: number): Promise<Body & { readonly text: string }> {
   const type =
     /^[\w.+-]{1,40}\/[\w.+-]{1,80}/.exec(response.headers['content-type'] ?? '')?.[0].toLowerCase() ?? '';
-  const isPage = type.includes('html') && response.headers['content-encoding'] === undefined;
+  const isKept = /html|css/.test(type) && response.headers['content-encoding'] === undefined;
   const chunks: Buffer[] = [];
   let [bytes, readAt, isEmpty] = [0, 0, true];
   return new Promise((resolve) => {
     const finish = (end: Body['end']): void => {
       clearTimeout(timer);
-      resolve({ type, end, isEmpty, html: Buffer.concat(chunks.splice(0)).toString() });
+      resolve({ type, end, isEmpty, text: Buffer.concat(chunks.splice(0)).toString() });
       response.destroy();
     };
     const isFlowing = (): boolean => bytes > keptBytes && performance.now() - readAt < silenceMs;
     const timer = setTimeout(() => finish(isFlowing() ? 'unread' : 'stalled'), ms);
     response.on('data', (chunk: Buffer) => {
-      if (isPage && bytes < keptBytes) chunks.push(chunk);
+      if (isKept && bytes < keptBytes) chunks.push(chunk);
       isEmpty &&= chunk.toString('latin1').trim() === '';
       bytes += chunk.length;
       readAt = performance.now();

@@ -44,14 +44,14 @@ export interface Reply {
   readonly wantsHttps?: true;
   /** Only with 2xx. */
   readonly body?: Body;
-  /** Only for a page: what it needs from the service, and the paths of all files that it names there. */
+  /** Only for a page: what it needs from the service, and the paths of all files that it or its stylesheets name there. */
   readonly assets?: readonly Asset[];
   readonly names?: readonly string[];
 }
 
 /** A reply, with the parts that must not be stored. */
 export interface Answer extends Reply {
-  readonly html?: string;
+  readonly text?: string;
   /** Only for a redirect. */
   readonly location?: string;
 }
@@ -132,7 +132,7 @@ function get(
       const { statusCode: status = 0 } = response;
       // Also for other statuses: programs log an error if nobody reads it.
       const reading = readBody(response, bodyMs);
-      if (status < 300) return void reading.then(({ html, ...body }) => end({ status, body, html }));
+      if (status < 300) return void reading.then(({ text, ...body }) => end({ status, body, text }));
       const isMaintenance = status === 503 && response.headers['shoal-maintenance'] === 'on';
       const location = status < 400 ? response.headers.location : undefined;
       const url = URL.parse(location ?? '');

@@ -112,6 +112,14 @@ t.test('harmless changes pass without a warning', async (t) => {
     );
 });
 
+t.test('an image may go once no page or stylesheet names it', async (t) => {
+  const naming = { ...good, '/s/a.css': answer('text/css', 'a{background:url("b.png")}') };
+  const old = { ...naming, '/s/b.png': answer('image/png', 'a') };
+  const questions = [{}, { path: '/s/b.png' }];
+  t.match((await rehearse(old, good, questions)).text, /^found/);
+  t.match((await rehearse(old, naming, questions)).text, /^problem.*b.png .* 404/);
+});
+
 t.test('it only requests what a browser would, and what the service itself serves', async (t) => {
   const scripts = [
     'a.js',

@@ -1,5 +1,5 @@
 import { backendPath, isBelowAny } from '@shoal/common';
-import { assetLinks } from './page-assets.js';
+import { assetLinks, styleLinks } from './page-assets.js';
 import { type Answer, type Asset, type Question, type Reply, send } from './send.js';
 
 /** Of one page, so many scripts and styles are requested, and so many names are kept. */
@@ -32,10 +32,10 @@ export class Visitor {
 
   /** `before`: the old version's reply. */
   async visit(question: Question, before?: Reply): Promise<Reply> {
-    const { html, location: _, ...reply } = await send(question, before);
+    const { text, location: _, ...reply } = await send(question, before);
     const page = publicUrl(question);
-    if (!html || reply.status !== 200 || page === null) return reply;
-    const links = (await assetLinks(html, page)).flatMap(({ url, kind }) => {
+    if (!text || !reply.body?.type.includes('html') || reply.status !== 200 || page === null) return reply;
+    const links = (await assetLinks(text, page)).flatMap(({ url, kind }) => {
       const path = this.#ownPath(url, page, question);
       return path === undefined ? [] : [[path, { url, kind, path }] as const];
     });
@@ -44,11 +44,16 @@ export class Visitor {
       mostAssets,
     );
     const assets: Asset[] = [];
+    const named = new Set(links.map(([path]) => withoutQuery(path)));
     for (const end = performance.now() + assetsMs; needed.length > 0 && performance.now() < end; ) {
       const loading = needed.splice(0, atOnce).map(async ({ url, kind, path }): Promise<Asset> => {
         const first = await this.#load({ ...question, path }, kind);
         const moved = first.location && this.#ownPath(URL.parse(first.location, url.href), page, question);
         const answer = moved ? await this.#load({ ...question, path: moved }, kind) : first;
+        for (const link of styleLinks(answer.text ?? '', url)) {
+          const own = this.#ownPath(link, page, question);
+          if (own !== undefined) named.add(withoutQuery(own));
+        }
         const fault = faultOf(answer, kind);
         const isEmpty = answer.body?.end === 'complete' && answer.body.isEmpty;
         const isLate = answer.status === 0 || answer.body?.end === 'stalled';
@@ -56,8 +61,7 @@ export class Visitor {
       });
       assets.push(...(await Promise.all(loading)));
     }
-    const names = [...new Set(links.map(([path]) => withoutQuery(path)))].slice(0, mostNames);
-    return { ...reply, assets, names };
+    return { ...reply, assets, names: [...named].slice(0, mostNames) };
   }
 
   /** What the service gets for a URL in one of its pages; undefined if that leads elsewhere, or is excluded. */
@@ -108,7 +112,7 @@ function withoutQuery(path: string): string {
 
 /** Why a browser can't use a script or stylesheet; undefined: it can, or that isn't known. */
 function faultOf(
-  { status, error, body, isMaintenance, html = '' }: Answer,
+  { status, error, body, isMaintenance, text = '' }: Answer,
   kind: string,
 ): string | undefined {
   if (status === 0) return `got no answer (${error})`;
@@ -116,7 +120,7 @@ function faultOf(
   if (body?.end === 'truncated') return 'broke off';
   if (body?.end === 'stalled') return "didn't end";
   // Browsers run a script with a wrong type, but ignore such a stylesheet.
-  if (html.trimStart().startsWith('<')) return 'was answered with HTML';
+  if (text.trimStart().startsWith('<')) return 'was answered with HTML';
   const isIgnored = kind === 'stylesheet' && body?.type && body.type !== 'text/css';
   return isIgnored ? `was answered with ${body.type}` : undefined;
 }

@@ -49,6 +49,9 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('upload or download headers', name));
     if (!session.can('waitsForLongStops') && hasLongStop(service))
       return new ShoalError('application-agent-too-old', text('stopTimeout above 90s', name));
+    // Both came with the same version.
+    if (!session.can('fetchesUploads') && service.health?.host && service.params['healthHost'] !== '')
+      return new ShoalError('application-agent-too-old', text('healthHost', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);
     if (long !== undefined && !session.can('takesLongSecrets'))
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));

@@ -76,7 +76,9 @@ function atBalancers({
   if (after === undefined) return gap === '' && ms < starvedMs ? undefined : { gap };
   // The node has watched its own log for the time, or no requests are to be expected.
   const isOver = rules.adapts || own?.traffic === 'few';
-  if (isOver && before?.ms !== 0 && isIdle(before, rules) && after.requests === 0)
+  // Traffic that has only just begun looks idle over a minute, and the node needs a moment to return to the pool.
+  const isUnused = !before?.requests || ms >= rules.observeMs / 2;
+  if (isOver && before?.ms !== 0 && isIdle(before, rules) && isUnused && after.requests === 0)
     return { gap: `${seenBy} sent it no requests` };
   const judgment = judge(before, { ...after, missingFiles }, rules);
   const isEnough = after.requests >= rules.minRequests;
