@@ -2,9 +2,10 @@ import type { TrafficWindow } from './window.js';
 
 /** Any extension except those of pages. */
 const fileExtension = /\.(?!(?:html?|php|aspx?|jsp|do)$)[a-z][a-z0-9]{1,10}$/i;
-/** Next, Nuxt, SvelteKit, Astro and WebJars; or a folder for each build, as with Spring's fixed version. */
-const buildFolder =
-  /\/(?:_next\/(?:static|data)|_nuxt|_app\/immutable|_astro|webjars)\/|\/(?:[0-9a-f]{7,40}|v?\d[\d.]*)\/.*\.(?:m?js|css)$/;
+/** Next, Nuxt, SvelteKit, Astro and WebJars. */
+const buildFolder = /\/(?:_next\/(?:static|data)|_nuxt|_app\/immutable|_astro|webjars)\//;
+/** Spring's fixed version. Above other files than scripts and styles, it may be that of an API. */
+const versionFolder = /\/(?:[0-9a-f]{7,40}|v?\d[\d.]*)\//;
 /** Hexadecimal (webpack, Django, Spring, Rails), or eight characters that aren't a word (Vite, esbuild). */
 const contentHash = /(?<=[-./_])(?:[0-9a-f]{8,64}|(?![a-z-]{8})[\w-]{8})(?=(?:\.\w{1,11}){1,3}$)/;
 /** In Vite's folder, a hash that happens to look like a word. */
@@ -17,7 +18,7 @@ export function isHashedFile(target: string): boolean {
   if (target.length > longestPath || !target.includes('.')) return false;
   const [path = ''] = target.split('?', 1);
   if (!fileExtension.test(path)) return false;
-  if (buildFolder.test(path)) return true;
+  if (buildFolder.test(path) || (/\.(?:m?js|css)$/.test(path) && versionFolder.test(path))) return true;
   // `/orders/20240117.json` has an ID, not a hash.
   const isRecord = /\/[^./-]*\.(?:json|xml|pdf|csv|txt|zip)$/.test(path);
   return !isRecord && (contentHash.test(path) || viteName.test(path));
@@ -34,8 +35,8 @@ export function isFileRoute(name: string): boolean {
 }
 
 /**
- * A backend's own requests without its 404s for files. Its load balancer asks another backend for those, so only that
- * log shows what the client got.
+ * A backend's own requests without its 404s for files. Its load balancer looks for those at other backends, so only
+ * its log shows what the client got.
  */
 export function withoutMissingFiles({ routes = [], ...window }: TrafficWindow): TrafficWindow {
   return {

@@ -62,7 +62,7 @@ export function evidenceOf(known: Known): EvidenceView | undefined {
 
 function missingWords(count = 0): string {
   if (count === 0) return '';
-  return `${count} of the requests for hashed files got a 404 or a page instead. Keep the previous release's files available, in an app with assetPaths`;
+  return `${count} of the requests for hashed files got a 404 or a page instead. Keep the previous release's files available, for example with the parameter assetPaths`;
 }
 
 function atBalancers({
