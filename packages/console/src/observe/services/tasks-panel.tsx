@@ -1,5 +1,5 @@
 import type { TaskRunView, TaskView } from '@shoal/common';
-import { taskRunDetail, taskRunDuration, taskRunTitle, taskWhenWords } from '@shoal/common/words';
+import { taskRunDetail, taskRunDuration, taskWhenWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -52,7 +52,7 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
     ),
   };
   const runColumns: Column<TaskRunView>[] = [
-    { heading: 'Task', kind: 'name', cell: (run) => taskRunTitle(run, 24) },
+    { heading: 'Task', kind: 'name', cell: ({ task }) => task },
     { heading: 'Started', cell: ({ startedAt }) => absoluteTime(startedAt) },
     { heading: 'Node', cell: ({ node }) => node || '–' },
     { heading: 'By', cell: ({ trigger }) => trigger },
