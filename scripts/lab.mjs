@@ -41,6 +41,11 @@ const slowParts = {
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
+  'deploy-(django|node|spring|databases)': async () =>
+    (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
+  'deploy-django': () => framework('django', ['python3-venv']),
+  'deploy-node': () => framework('node', []),
+  'deploy-spring': () => framework('spring', ['maven', 'default-jdk-headless']),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>
@@ -89,6 +94,12 @@ function missingPrerequisite() {
   if (process.platform !== 'linux') return 'the lab runs on Linux only';
   if (process.getuid() !== 0) return 'the lab needs root: it makes namespaces, mounts and containers';
   return installPackages(needed);
+}
+
+async function framework(name, debianPackages) {
+  const missing = installPackages(debianPackages);
+  if (missing !== undefined) throw new Error(missing);
+  await (await lab('subjects/deploy/frameworks.js')).ensureDependencies(name);
 }
 
 function script(name, ...args) {

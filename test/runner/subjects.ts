@@ -431,6 +431,15 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('deploy/deploy-uploads.'), integration('deploy-command.')],
   ),
+  subject([blueprints('postgresql/'), controller('changes/databases/')], [lab('deploy/deploy-databases.')]),
+  subject(
+    [
+      ['test/interop/frameworks/'],
+      blueprints('app/'),
+      docs('guides/django.md guides/node.md guides/spring-boot.md'),
+    ],
+    [lab('deploy/deploy-django- deploy/deploy-node. deploy/deploy-spring.')],
+  ),
   subject(
     [['examples/miniflux/', 'test/interop/miniflux-', 'scripts/programs/miniflux.mjs']],
     [lab('apps/apps-miniflux.')],
