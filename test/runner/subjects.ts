@@ -450,7 +450,10 @@ export const subjects: readonly Subject[] = [
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
-    [lab('apps/ deploy/deploy-tasks.'), integration('apps-control. apps-addresses.')],
+    [
+      lab('apps/ deploy/deploy-tasks. deploy/deploy-prepare. deploy/deploy-signals. deploy/deploy-worker.'),
+      integration('apps-control. apps-addresses.'),
+    ],
   ),
   subject(
     [

@@ -27,6 +27,12 @@
   type: exec
   check: ["{{ config }}/prepare", check, "{{ release }}"]
   command: ["{{ config }}/prepare", start, "{{ release }}"]
-  undo: [sh, -c, '{ systemctl stop "$0"; systemctl reset-failed "$0"; } 2> /dev/null || true', "{{ prepareUnit }}"]
+  undo:
+    [
+      sh,
+      -c,
+      '{ systemctl stop "$0"; systemctl reset-failed "$0"; } 2> /dev/null || true',
+      "{{ prepareUnit }}",
+    ]
   timeout: "{{ params.prepareTimeout }}"
   when: params.prepare.size > 0 or params.assetPaths.size > 0

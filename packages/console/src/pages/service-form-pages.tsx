@@ -72,10 +72,10 @@ function LoadedForm({ name, blueprint: wanted }: { name?: string; blueprint?: st
             <Link to={blueprintPath(loaded.subject.reference)}>Show the blueprint</Link>
           </p>
           {loaded.subject.service?.extends !== undefined && (
-            <Notice tone="info" title={`This service extends ${loaded.subject.service.extends}.`}>
-              It gets its release, variables and files from there. This form only shows what it adds or
-              overrides.
-            </Notice>
+            <p>
+              This service extends <strong>{loaded.subject.service.extends}</strong>, and gets its release,
+              variables and files from there. This form only shows what it adds or overrides.
+            </p>
           )}
           <ServiceForm {...loaded} reload={query.reload} />
         </>
