@@ -1,0 +1,68 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer, get, type ServerResponse } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { needs } from '@shoal/common/testing/needs';
+import { until } from '@shoal/common/testing/until';
+import { t } from 'tap';
+import { requestOfLine } from '../../observe/traffic/request-of-line.js';
+import { member, startHost } from '../testing/harness.test.support.js';
+import { balancers, dataDirectory, fewer, manifest, programs, serving } from './balancers.test.support.js';
+
+/** More than a load balancer buffers before it begins its answer. */
+const part = 'a'.repeat(100_000);
+const begin = (response: ServerResponse, type = 'text/html') =>
+  response.writeHead(200, { 'content-type': type, 'content-length': 2 * part.length });
+/** By path: how the backend answers, and what the log should show. */
+const cases: Readonly<Record<string, readonly [(response: ServerResponse) => unknown, string | undefined]>> =
+  {
+    '/page': [(response) => begin(response).end(part + part), 'html'],
+    '/data': [(response) => begin(response, 'application/json').end(part + part), 'json'],
+    '/empty': [(response) => response.end(), 'empty'],
+    '/cut': [(response) => begin(response).write(part, () => response.socket?.end()), 'truncated'],
+    '/left/silent': [() => {}, 'abandoned'],
+    '/left/stalled': [(response) => begin(response).write(part), 'abandoned'],
+    '/left/events': [(response) => begin(response, 'text/event-stream').write(part), undefined],
+  };
+
+for (const [index, balancer] of balancers.entries()) {
+  t.test(
+    `the log of ${balancer} shows what clients got`,
+    { skip: needs(...programs[balancer]) },
+    async (t) => {
+      const [behind, own] = [`127.41.${171 + index}.1`, `127.41.${171 + index}.9`];
+      const backend = createServer(({ url = '' }, response) => cases[url]?.[0](response)).listen(
+        18400,
+        behind,
+      );
+      await once(backend, 'listening');
+      t.teardown(() => backend.close().closeAllConnections());
+      const members = [member('lb', own), serving('a', behind)];
+      const host = await startHost(t, { dataDir: dataDirectory(t), address: own, members });
+      await host.converge(manifest(balancer, 1, { listenOn: 'node', listenPort: 8080, ...fewer[balancer] }));
+      const lines = () =>
+        balancer === 'haproxy'
+          ? host.output
+          : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
+      for (const [path, [, body]] of Object.entries(cases)) {
+        const request = get(`http://${own}:8080${path}`, (response) => response.resume()).on(
+          'error',
+          () => {},
+        );
+        if (path.startsWith('/left/')) {
+          await (path === '/left/silent' ? once(backend, 'request') : once(request, 'response'));
+          // The client's patience.
+          await pause(600);
+          request.destroy();
+        }
+        const logged = () =>
+          lines()
+            .map((line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0))
+            .find((one) => one?.path === path);
+        await until('its log line', () => logged() !== undefined);
+        t.strictSame([logged()?.backend, logged()?.body], [`${behind}:18400`, body], path);
+      }
+    },
+  );
+}
