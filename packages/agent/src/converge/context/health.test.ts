@@ -67,3 +67,11 @@ t.test("a check asks with the load balancers' names, and at last without them", 
     warning: undefined,
   });
 });
+
+t.test("a program that doesn't answer in time isn't asked for its address", async (t) => {
+  const address = await serve(t, ({ headers }, response) => {
+    if (headers.host !== 'a.example') response.end();
+  });
+  const forwarded = [{ host: 'a.example' }];
+  t.match(await probeHealth({ url: `http://${address}/`, timeoutMs: 300, forwarded }), { healthy: false });
+});

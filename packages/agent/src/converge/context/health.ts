@@ -41,14 +41,18 @@ export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] 
   if (parsed.protocol === 'tcp:') return probePort(parsed, timeoutMs);
   const client = plainAddress(parsed.hostname);
   let first: Answer | undefined;
+  let lastHost = host;
   for (const headers of host === undefined ? forwarded : withHost(forwarded, host)) {
     const answer = await ask(url, { ...headers, 'x-forwarded-for': client, 'x-real-ip': client }, timeoutMs);
     first ??= answer;
     if (answer.result.healthy) return withWarning(first, answer);
     // Some programs close the connection for a name that they don't know.
-    if (answer.status === 0 && !answer.result.detail.endsWith('ECONNRESET')) break;
+    if (answer.status !== 0 || answer.result.detail.endsWith('ECONNRESET')) continue;
+    // It hasn't refused this name, and may be starting. Django would report a request for its address as an error.
+    lastHost = headers['host'];
+    break;
   }
-  const direct = await ask(url, host === undefined ? {} : { host }, timeoutMs);
+  const direct = await ask(url, lastHost === undefined ? {} : { host: lastHost }, timeoutMs);
   first ??= direct;
   // A program that forces HTTPS redirects this request, however broken it is.
   const isBroken = !direct.result.healthy || (first.status >= 500 && direct.status >= 300);
