@@ -203,10 +203,10 @@ variables:
   config: /etc/shoal-app/{{ service.name }}
   home: /var/lib/shoal-app/{{ service.name }}
   releases: /opt/shoal-app/{{ service.name }}
-  # Another `prepare` makes another release, so that the running one stays as it is.
   checksum: "{{ params.upload | split: ':' | last | default: params.sha256 | downcase }}"
   # The name of a release that is a single file.
   file: "{{ params.upload | split: '@' | first | default: service.name }}"
+  # Another `prepare` makes another release, so that the running one stays as it is.
   release: |-
     {{ releases }}/{{ checksum | slice: 0, 16 }}
     {%- if params.prepare.size > 0 %}{{ params.prepare | json | append: account | sha256 | slice: 0, 8 }}{% endif -%}

@@ -22,7 +22,5 @@
     [Service]
     EnvironmentFile={{ config }}/surge-environment
     RuntimeDirectory=
-    RuntimeDirectory=%N
-    TemporaryFileSystem=/run/shoal-app
-    BindPaths=/run/%N:/run/shoal-app/{{ service.name }}
+    #include fragments/own-files.liquid
   when: params.surgePort > 0

@@ -59,6 +59,7 @@ const startController = 'systemctl reset-failed; systemctl restart shoal-control
 /** Everything that a soak draws from. */
 export const actions: Readonly<Record<string, Action>> = {
   release: { finish: release, retry: deploy },
+  deploy: { finish: ({ operator }) => operator.deployBuild() },
   'bad-release': {
     targets: ['broken', 'without-sale'],
     async begin({ operator, word }) {

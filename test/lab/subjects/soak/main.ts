@@ -62,10 +62,12 @@ function wholeNumber(name: string, value: string): number {
 function* drawRounds(flags: Flags): Generator<Round> {
   const seed = wholeNumber('seed', flags.seed ?? `${randomInt(1e6)}`);
   const end = Date.now() + wholeNumber('minutes', flags.minutes ?? '30') * 60_000;
-  // An upgrade would replace the released packages, and they can't rotate a password.
+  // An upgrade would replace the released packages, and they can't rotate a password or take uploads.
   const names =
     flags.only?.split(',') ??
-    Object.keys(actions).filter((name) => !flags.released || !['upgrade', 'password'].includes(name));
+    Object.keys(actions).filter(
+      (name) => !flags.released || !['upgrade', 'password', 'deploy'].includes(name),
+    );
   const unknown = names.find((name) => !Object.hasOwn(actions, name));
   if (unknown !== undefined) throw new Error(`--only: there is no action "${unknown}". See --help.`);
   const catalog = Object.fromEntries(Object.entries(actions).filter(([name]) => names.includes(name)));

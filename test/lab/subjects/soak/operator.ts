@@ -60,10 +60,20 @@ export class Operator {
 
   /** Publishes a version of the application, and makes it the desired one. `shop.py` has the kinds. */
   async publish(kind: string): Promise<void> {
-    const name = `${kind}-${this.next()}`;
-    const text = readFileSync(program, 'utf8').replace('@RELEASE@', name);
+    const { name, text } = this.#build(kind);
     await this.#testbed.cluster.lab.host('forge').write(`/srv/${name}`, text);
     this.desired.release = { name, sha256: sha256(text) };
+  }
+
+  /** Uploads a good version, and rolls it out: by `shoal deploy`, or as a pipeline does while the cluster follows Git. */
+  async deployBuild(): Promise<void> {
+    const { name, text } = this.#build('good');
+    await this.#testbed.cluster.controller.write(`/root/${name}`, text);
+    // Other operations apply the desired state meanwhile, so it must only name an upload that exists.
+    const upload = (await this.shoal(`upload add shop /root/${name}`)).trim();
+    this.desired.release = { name, sha256: sha256(text), upload };
+    if (this.#isFollowing) await this.deploy();
+    else await this.shoal(`deploy shop /root/${name} --spec - --yes`, this.#spec());
   }
 
   /** Rolls the desired state out: through Git while the cluster follows it. */
@@ -109,6 +119,11 @@ export class Operator {
       await git.write({ 'cluster.yaml': this.#spec() });
       await git.run('git add -A; git commit -q --allow-empty -m Deploy; git push -q origin main');
     });
+  }
+
+  #build(kind: string): { name: string; text: string } {
+    const name = `${kind}-${this.next()}`;
+    return { name, text: readFileSync(program, 'utf8').replace('@RELEASE@', name) };
   }
 
   #spec(): string {

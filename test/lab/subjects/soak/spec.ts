@@ -1,6 +1,6 @@
 /** What the operator wants the cluster to run. */
 export interface Desired {
-  release: { readonly name: string; readonly sha256: string };
+  release: { readonly name: string; readonly sha256: string; readonly upload?: string };
   /** Whether the host `extra` runs the application too. */
   hasExtra: boolean;
   /** The database's user, and the name of the secret with its password. */
@@ -9,14 +9,15 @@ export interface Desired {
   maxConnections: number;
 }
 
-/** The soak's spec. `isCurrent`: false for 0.2.0, which has no local proxy and no second password. */
+/** The soak's spec. `isCurrent`: false for 0.2.0, which has no local proxy, second password or `extends`. */
 export function specText(
   { release, hasExtra, login, maxConnections }: Desired,
   address: string,
   isCurrent: boolean,
 ): string {
-  const program = `url: http://forge:8000/${release.name}
-      sha256: "${release.sha256}"
+  const download = `url: http://forge:8000/${release.name}
+      sha256: "${release.sha256}"`;
+  const program = `${release.upload ? `upload: ${release.upload}` : download}
       environment:
         DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db${isCurrent ? ', via: proxy' : ''} }, "/shop"] }
         CACHE_PASSWORD: { secret: cache }
@@ -59,11 +60,11 @@ services:
       migrate: { command: [./shop, migrate], beforeRollout: true }
       report: { command: [./shop, report], schedule: "* * * * *", timeout: 30s }
   jobs:
-    blueprint: app
+    ${isCurrent ? 'extends: shop' : 'blueprint: app'}
     nodes: [lb1]
     params:
-      ${program}
-      command: [./jobs, work]
+      ${isCurrent ? '' : program}
+      command: [./${release.upload ? 'shop' : 'jobs'}, work]
   edge: { blueprint: haproxy, nodes: [lb1, lb2], params: { service: shop, checkPath: /healthz } }
   address: { blueprint: keepalived, nodes: [lb1, lb2], needs: [edge], params: { service: edge, addresses: [${address}] } }
 `;
