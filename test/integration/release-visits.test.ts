@@ -82,7 +82,7 @@ async function visitsDuring(nodes: readonly number[], work: () => Promise<unknow
   return [...new Set(await Promise.all(visits))].sort();
 }
 
-t.test('no visit fails in a cluster', options, async (t) => {
+t.test('no visit fails in a cluster', { ...options }, async (t) => {
   const cwd = await temporaryDirectory(t);
   const [one, three] = [['node-1'], ['node-1', 'node-2', 'node-3']];
   const balancers = { haproxy: ['node-1', 'node-3'], 'nginx-lb': ['node-2'] };
@@ -110,7 +110,7 @@ t.test('no visit fails in a cluster', options, async (t) => {
   t.same(await release('a1b2c3d3', three), ['a1b2c3d2', 'a1b2c3d3'], 'a release on three instances');
 });
 
-t.test('nor on a standalone host', options, async (t) => {
+t.test('nor on a standalone host', { ...options }, async (t) => {
   const cwd = await temporaryDirectory(t);
   const config = {
     node: { name: 'alone' },

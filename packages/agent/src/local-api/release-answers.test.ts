@@ -112,7 +112,7 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
 for (const [index, balancer] of balancers.entries()) {
   const options = { skip: needs(...programs[balancer]), timeout: 200_000 };
 
-  t.test(`${balancer} finds assets while two versions serve`, options, async (t) => {
+  t.test(`${balancer} finds assets while two versions serve`, { ...options }, async (t) => {
     const { edge, agent, seen, instance, gossip, answers } = await scene(
       t,
       balancer,
@@ -184,7 +184,7 @@ for (const [index, balancer] of balancers.entries()) {
     t.same(await answers('/new.js'), ['200 new /new.js'], 'without the agent');
   });
 
-  t.test(`${balancer} holds requests while the only instance restarts`, options, async (t) => {
+  t.test(`${balancer} holds requests while the only instance restarts`, { ...options }, async (t) => {
     const short = { clientTimeout: '2s', readTimeout: '2s' };
     const { edge, router, agent, seen, instance, gossip, answers } = await scene(
       t,
@@ -230,7 +230,7 @@ for (const [index, balancer] of balancers.entries()) {
     t.same(await orphans, ['200 new /'], 'if the agent ends, they continue');
   });
 
-  t.test(`${balancer} holds them only for holdTimeout`, options, async (t) => {
+  t.test(`${balancer} holds them only for holdTimeout`, { ...options }, async (t) => {
     const { servers, instance, gossip, answers } = await scene(t, balancer, `127.53.${5 + index}`, 1, {
       holdTimeout: '3s',
     });

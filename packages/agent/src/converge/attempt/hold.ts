@@ -3,6 +3,7 @@ import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
 import { throwIfStopped } from '../context/signals.js';
 import { elsewhere } from '../drain/elsewhere.js';
 import { inPlace } from '../drain/guards.js';
+import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -66,22 +67,29 @@ export function releaseRequests(
 }
 
 function needsHold(service: string, { journal, host, drains, facts, followers }: Holding): boolean {
-  const { members, node, membersFrozen } = facts();
-  if (followers === undefined || membersFrozen || isStopped(service, host.state.current)) return false;
+  const { members, node } = facts();
+  if (followers === undefined || isStopped(service, host.state.current)) return false;
   if (drains.phases.isHeld(service) || journal.draining().includes(service)) return false;
   // A hand-over can be reversed if the restart doesn't follow at once.
   const handsOver = host.state.current.services.some(
     ({ name, drain }) => drain?.handOver !== undefined && (name === service || drain.guards === service),
   );
-  return !handsOver && members.some(followsPhases) && elsewhere(members, node.name, service) !== 'serves';
+  return !handsOver && balancersOf(facts()).length > 0 && elsewhere(members, node.name, service) !== 'serves';
+}
+
+/** Outside the gossip, only a load balancer on this node follows the phases in time. */
+function balancersOf({ members, node, membersFrozen }: TemplateFacts): TemplateFacts['members'] {
+  return members.filter(
+    (member) => followsPhases(member) && (membersFrozen ? member.name === node.name : !member.isOffline),
+  );
 }
 
 /** The nodes of load balancers that hold the service's requests, and those that haven't answered. */
 function answersTo(service: string, { facts, followers }: Holding): Record<'holding' | 'silent', string[]> {
-  const { members, node } = facts();
+  const { node } = facts();
   // A load balancer that this attempt has changed isn't in force yet, so the tags don't show it.
   const holdsHere = followers?.rendering?.services.some(({ asks }) => asks?.[service] === askLevels.all);
-  const balancers = members.filter((member) => followsPhases(member) && !member.isOffline);
+  const balancers = balancersOf(facts());
   const answering = (answer: boolean | undefined): string[] =>
     balancers
       .filter(
