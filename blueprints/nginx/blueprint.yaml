@@ -159,13 +159,26 @@ steps:
   - id: old-releases
     type: exec
     check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ config }}"]
-    command: [sh, -c, "{{ oldReleases }} | xargs -r -d '\\n' rm -rf", "{{ releases }}", "{{ release }}", "{{ config }}"]
+    command:
+      [
+        sh,
+        -c,
+        "{{ oldReleases }} | xargs -r -d '\\n' rm -rf",
+        "{{ releases }}",
+        "{{ release }}",
+        "{{ config }}",
+      ]
     # The controller still has them.
     undo: ["true"]
     when: &uploaded params.upload != ''
   - { id: releases, type: directory, path: "{{ releases }}", when: *uploaded }
   - { id: release, type: directory, path: "{{ release }}", when: *uploaded }
-  - { id: unzip, type: package, name: unzip, when: "supervisor == 'systemd' and params.upload contains '.zip@'" }
+  - {
+      id: unzip,
+      type: package,
+      name: unzip,
+      when: "supervisor == 'systemd' and params.upload contains '.zip@'",
+    }
   - id: download
     type: download
     upload: "{{ params.upload }}"
@@ -174,8 +187,24 @@ steps:
   - { id: unpack, type: archive, source: "{{ archive }}", path: "{{ release }}/files", when: *uploaded }
   - id: previous-release
     type: exec
-    check: [sh, -c, '! old=$({{ previousFiles }}) || [ "$(readlink "$1/previous")" = "$old" ]', "{{ releases }}", "{{ release }}", "{{ config }}"]
-    command: [sh, -c, 'ln -sfn "$({{ previousFiles }})" "$1/previous"', "{{ releases }}", "{{ release }}", "{{ config }}"]
+    check:
+      [
+        sh,
+        -c,
+        '! old=$({{ previousFiles }}) || [ "$(readlink "$1/previous")" = "$old" ]',
+        "{{ releases }}",
+        "{{ release }}",
+        "{{ config }}",
+      ]
+    command:
+      [
+        sh,
+        -c,
+        'ln -sfn "$({{ previousFiles }})" "$1/previous"',
+        "{{ releases }}",
+        "{{ release }}",
+        "{{ config }}",
+      ]
     undo: [rm, -f, "{{ release }}/previous"]
     when: params.upload != '' and params.assetPaths.size > 0
   #include shared/nginx/listener-step.yaml agent="{{ agentAddress }}" ports="{{ params.listenPort }}"

@@ -276,7 +276,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/'), ['bench/routing']],
+    [
+      blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/'),
+      ['bench/routing'],
+    ],
     [
       lab('edge/ rollouts/alone/rolling-change. protection/alone/'),
       lab('membership/alone/gateway-loss. observe/traffic. license/lease. rollouts/cluster.'),
@@ -423,7 +426,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ nginx/ shared/uploads/'),
+      blueprints('app/ nginx/ shared/uploads/ shared/systemd/ shared/nginx/ shared/web/'),
       controller('changes/uploads/'),
       cli('tasks/uploads/'),
       docs('guides/deploy.md'),
@@ -431,11 +434,14 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('deploy/deploy-uploads.'), integration('deploy-command.')],
   ),
-  subject([blueprints('postgresql/'), controller('changes/databases/')], [lab('deploy/deploy-databases.')]),
+  subject(
+    [blueprints('postgresql/ shared/python/'), controller('changes/databases/')],
+    [lab('deploy/deploy-databases.')],
+  ),
   subject(
     [
       ['test/interop/frameworks/'],
-      blueprints('app/'),
+      blueprints('app/ shared/systemd/ shared/uploads/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
     ],
     [lab('deploy/deploy-django- deploy/deploy-node. deploy/deploy-spring.')],
@@ -446,7 +452,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/systemd/'),
+      blueprints('app/ shared/systemd/ shared/uploads/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
@@ -457,7 +463,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('container/'),
+      blueprints('container/ shared/systemd/'),
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),

@@ -175,17 +175,15 @@ export class Tasks {
     const { taskRuns, nodes } = this.#parts;
     let refusal: string;
     try {
-      const asked = nodes
-        .ask(run.node)
-        .action(
-          {
-            service: run.service,
-            action: run.task,
-            taskRun: run.id,
-            taskArguments: [...(run.arguments ?? [])],
-          },
-          startTimeoutMs,
-        );
+      const asked = nodes.ask(run.node).action(
+        {
+          service: run.service,
+          action: run.task,
+          taskRun: run.id,
+          taskArguments: [...(run.arguments ?? [])],
+        },
+        startTimeoutMs,
+      );
       refusal = (await asked.catch(() => undefined))?.error ?? '';
     } catch (thrown) {
       refusal = messageOf(thrown);
