@@ -435,7 +435,11 @@ export const subjects: readonly Subject[] = [
     [lab('deploy/deploy-uploads.'), integration('deploy-command.')],
   ),
   subject(
-    [blueprints('postgresql/ shared/python/'), controller('changes/databases/')],
+    [
+      blueprints('postgresql/ shared/python/'),
+      controller('changes/databases/'),
+      docs('guides/postgresql.md'),
+    ],
     [lab('deploy/deploy-databases.')],
   ),
   subject(
