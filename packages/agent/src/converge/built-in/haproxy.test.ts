@@ -101,6 +101,18 @@ t.test('members that the running process was told of are untold with what is und
   t.equal(readFileSync(join(host.dataDir, 'services/lb/haproxy.cfg'), 'utf8'), config, 'without a reload');
 });
 
+t.test('the only member serves until its successor does', { skip }, async (t) => {
+  const [own, first, next] = ['127.41.16.9', '127.41.16.1', '127.41.16.2'];
+  await backends(t, [first, next]);
+  const { host, url, base } = await balance(t, own, [serving('one', first)]);
+  host.members = [member('lb', own), serving('two', next)];
+  host.events.length = 0;
+  await host.converge(manifest('haproxy', 2, { ...base, holdTimeout: '30s' }));
+  const told = host.events.filter(({ step, kind }) => step === 'tell' && kind === 'output');
+  t.match(told.map(({ text }) => text).join(), /gateway_18400\/s2 state ready.*gateway_18400\/s1 state maint/s);
+  t.same(await answering(url), [`${next}:18400`]);
+});
+
 t.test('more members than there are places for are taken in by a reload', { skip }, async (t) => {
   const own = '127.41.4.100';
   const addresses = Array.from({ length: 20 }, (_, i) => `127.41.4.${i + 10}`);
