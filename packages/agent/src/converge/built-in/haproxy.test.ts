@@ -109,7 +109,10 @@ t.test('the only member serves until its successor does', { skip }, async (t) =>
   host.events.length = 0;
   await host.converge(manifest('haproxy', 2, { ...base, holdTimeout: '30s' }));
   const told = host.events.filter(({ step, kind }) => step === 'tell' && kind === 'output');
-  t.match(told.map(({ text }) => text).join(), /gateway_18400\/s2 state ready.*gateway_18400\/s1 state maint/s);
+  t.match(
+    told.map(({ text }) => text).join(),
+    /gateway_18400\/s2 state ready.*gateway_18400\/s1 state maint/s,
+  );
   t.same(await answering(url), [`${next}:18400`]);
 });
 
