@@ -123,7 +123,11 @@ t.test('the unchanged spec applies, and brings the new blueprints', async (t) =>
   await controller.write('/root/cluster.yaml', specText());
   const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
   t.same([plan.changes, plan.warnings], [[], []]);
-  t.same(plan.blueprints.map(({ before }) => before).sort(), ['haproxy@1.5.0', 'postgresql@1.1.0']);
+  t.same(plan.blueprints.map(({ before }) => before).sort(), [
+    'app@1.0.0',
+    'haproxy@1.5.0',
+    'postgresql@1.1.0',
+  ]);
   const load = startLoad();
   t.teardown(() => load.stop());
   await cluster.shoal(['git', 'retry'], patiently);
