@@ -56,9 +56,7 @@ t.test('the examples plan without a warning', async (t) => {
   for (const name of folders) {
     const environment = name === 'environments' ? 'production' : undefined;
     const { spec: text } = await renderSpecFolder(specDirectory(join(examples, name)), environment);
-    const spec = text
-      .replace(/^cluster: .*/m, 'cluster: shoal')
-      .replace(/(?<=sha256: )[A-Z_]+/g, 'a'.repeat(64));
+    const spec = text.replace(/^cluster: .*/m, 'cluster: shoal');
     const nodes = [...spec.matchAll(/(?<=nodes: \[).*(?=\])/g)].flatMap(([list]) => list.split(', '));
     await t.test(name, async (t) => {
       const sites = Object.fromEntries([...nodes, 'x', 'y', 'z'].map((node) => [node, 'default']));
@@ -72,7 +70,9 @@ t.test('the examples plan without a warning', async (t) => {
           name: certificate,
           hosts: ['*.example', '*.example.com', '*.internal'],
         });
-      t.strictSame((await call(admin, 'spec.preview', { spec })).warnings, []);
+      // Its README sets it up with shoal deploy.
+      const release = name === 'miniflux' && { uploads: { feeds: `feeds@sha256:${'a'.repeat(64)}` } };
+      t.strictSame((await call(admin, 'spec.preview', { spec, ...release })).warnings, []);
     });
   }
 });
