@@ -58,14 +58,6 @@ parameters:
       additionalProperties: false
     default: {}
     description: Databases by name. Each belongs to a user of the same name. Removing one disables that user's login, and keeps its data
-  packages:
-    type: array
-    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
-    uniqueItems: true
-    maxItems: 100
-    default: []
-    examples: [[postgresql-15-postgis-3]]
-    description: Packages with extensions that don't come with PostgreSQL
   clients:
     type: array
     items:
@@ -74,6 +66,14 @@ parameters:
       expected: all, or a network such as 10.0.0.0/8
     default: [all]
     description: Networks from which these users can connect. TLS is always required
+  packages:
+    type: array
+    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
+    uniqueItems: true
+    maxItems: 100
+    default: []
+    examples: [[postgresql-15-postgis-3]]
+    description: Packages with extensions that don't come with PostgreSQL
   maxConnections:
     { type: integer, minimum: 20, maximum: 10000, default: 200, description: Most connections to one server }
   settings:
