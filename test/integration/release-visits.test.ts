@@ -95,8 +95,7 @@ t.test('no visit fails in a cluster', { ...options }, async (t) => {
   const during = (code: number, ...args: string[]) =>
     visitsDuring([1, 2, 3], async () => {
       const { child, output } = run(t, cwd, ...args);
-      t.equal(await ended(child), code, args.join(' '));
-      t.comment(output());
+      if (!t.equal(await ended(child), code, args.join(' '))) t.comment(output());
     });
   const release = async (name: string, nodes: readonly string[], code = 0) => {
     await writeFile(join(cwd, 'spec.yaml'), spec(name, nodes, balancers));

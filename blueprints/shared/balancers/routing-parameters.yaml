@@ -84,7 +84,7 @@ backends:
         type: string
         pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?$"
         expected: a host name, with or without a port
-        description: "The Host header for checkPath. Default: hostHeader, or the name of the backend's first virtual host"
+        description: "The Host header for checkPath. Default: hostHeader, tls.serverName, or the name of the backend's first virtual host"
       primaryOnly:
         type: boolean
         description: Only haproxy, for tcp. Servers that fail checkPath are standbys, and never get connections
