@@ -18,7 +18,7 @@ export const servingFilter: FilterImplOptions = function (
     throw new Error('serving: expected a list of members and a service\'s name: members | serving: "web"');
   }
   this.context.memoryLimit.use(members.length);
-  const instances = port === undefined ? members : withSurges(members, service, portOf(port));
+  const instances = port === undefined ? members : withSurges(members, service, Number(port));
   const pool = servingMembers(instances, service);
   const context = this.context.environments as { members?: unknown; [poolMemory]?: PoolMemory };
   const memory = context[poolMemory];
