@@ -48,6 +48,7 @@ import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Out
 import type { LinkClient as _shoal_v1_LinkClient, LinkDefinition as _shoal_v1_LinkDefinition } from './shoal/v1/Link.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from './shoal/v1/LiveTraffic.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from './shoal/v1/LogBatch.js';
+import type { LogBlock as _shoal_v1_LogBlock, LogBlock__Output as _shoal_v1_LogBlock__Output } from './shoal/v1/LogBlock.js';
 import type { LogRecord as _shoal_v1_LogRecord, LogRecord__Output as _shoal_v1_LogRecord__Output } from './shoal/v1/LogRecord.js';
 import type { ManifestDelta as _shoal_v1_ManifestDelta, ManifestDelta__Output as _shoal_v1_ManifestDelta__Output } from './shoal/v1/ManifestDelta.js';
 import type { ManifestDeltaPart as _shoal_v1_ManifestDeltaPart, ManifestDeltaPart__Output as _shoal_v1_ManifestDeltaPart__Output } from './shoal/v1/ManifestDeltaPart.js';
@@ -178,6 +179,7 @@ export interface ProtoGrpcType {
       Link: SubtypeConstructor<typeof grpc.Client, _shoal_v1_LinkClient> & { service: _shoal_v1_LinkDefinition }
       LiveTraffic: MessageTypeDefinition<_shoal_v1_LiveTraffic, _shoal_v1_LiveTraffic__Output>
       LogBatch: MessageTypeDefinition<_shoal_v1_LogBatch, _shoal_v1_LogBatch__Output>
+      LogBlock: MessageTypeDefinition<_shoal_v1_LogBlock, _shoal_v1_LogBlock__Output>
       LogRecord: MessageTypeDefinition<_shoal_v1_LogRecord, _shoal_v1_LogRecord__Output>
       ManifestDelta: MessageTypeDefinition<_shoal_v1_ManifestDelta, _shoal_v1_ManifestDelta__Output>
       ManifestDeltaPart: MessageTypeDefinition<_shoal_v1_ManifestDeltaPart, _shoal_v1_ManifestDeltaPart__Output>

@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { LogRecord as _shoal_v1_LogRecord, LogRecord__Output as _shoal_v1_LogRecord__Output } from '../../shoal/v1/LogRecord.js';
+import type { LogBlock as _shoal_v1_LogBlock, LogBlock__Output as _shoal_v1_LogBlock__Output } from '../../shoal/v1/LogBlock.js';
 
 export interface LogBatch {
   /**
@@ -9,6 +10,10 @@ export interface LogBatch {
    */
   'spoolId'?: (string);
   'records'?: (_shoal_v1_LogRecord)[];
+  /**
+   * Only after `Welcome.log_blocks`. Both lists are sorted by sequence number, and their numbers may interleave.
+   */
+  'blocks'?: (_shoal_v1_LogBlock)[];
 }
 
 export interface LogBatch__Output {
@@ -18,4 +23,8 @@ export interface LogBatch__Output {
    */
   'spoolId': (string);
   'records': (_shoal_v1_LogRecord__Output)[];
+  /**
+   * Only after `Welcome.log_blocks`. Both lists are sorted by sequence number, and their numbers may interleave.
+   */
+  'blocks': (_shoal_v1_LogBlock__Output)[];
 }

@@ -20,6 +20,11 @@ export interface Welcome {
    * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
    */
   'sendsNodeList'?: (boolean);
+  /**
+   * The controller accepts `LogBatch.blocks`.
+   */
+  'logBlocks'?: (boolean);
+  '_logBlocks'?: "logBlocks";
   '_sendsNodeList'?: "sendsNodeList";
 }
 
@@ -42,5 +47,10 @@ export interface Welcome__Output {
    * Absent: the controller was rolled back to a version without `NodeList`, so the node drops its list.
    */
   'sendsNodeList'?: (boolean);
+  /**
+   * The controller accepts `LogBatch.blocks`.
+   */
+  'logBlocks'?: (boolean);
+  '_logBlocks'?: "logBlocks";
   '_sendsNodeList'?: "sendsNodeList";
 }
