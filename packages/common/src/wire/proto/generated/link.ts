@@ -59,6 +59,7 @@ import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_Node
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
 import type { OfferedPackage as _shoal_v1_OfferedPackage, OfferedPackage__Output as _shoal_v1_OfferedPackage__Output } from './shoal/v1/OfferedPackage.js';
+import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } from './shoal/v1/Pace.js';
 import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoal_v1_PackageList__Output } from './shoal/v1/PackageList.js';
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from './shoal/v1/PackagePart.js';
 import type { PackageQuery as _shoal_v1_PackageQuery, PackageQuery__Output as _shoal_v1_PackageQuery__Output } from './shoal/v1/PackageQuery.js';
@@ -190,6 +191,7 @@ export interface ProtoGrpcType {
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
       OfferedPackage: MessageTypeDefinition<_shoal_v1_OfferedPackage, _shoal_v1_OfferedPackage__Output>
+      Pace: MessageTypeDefinition<_shoal_v1_Pace, _shoal_v1_Pace__Output>
       PackageList: MessageTypeDefinition<_shoal_v1_PackageList, _shoal_v1_PackageList__Output>
       PackagePart: MessageTypeDefinition<_shoal_v1_PackagePart, _shoal_v1_PackagePart__Output>
       PackageQuery: MessageTypeDefinition<_shoal_v1_PackageQuery, _shoal_v1_PackageQuery__Output>

@@ -21,6 +21,7 @@ import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_Node
 import type { ActionRequest as _shoal_v1_ActionRequest, ActionRequest__Output as _shoal_v1_ActionRequest__Output } from '../../shoal/v1/ActionRequest.js';
 import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from '../../shoal/v1/ServiceFilesRequest.js';
 import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__Output as _shoal_v1_LeftoversRequest__Output } from '../../shoal/v1/LeftoversRequest.js';
+import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } from '../../shoal/v1/Pace.js';
 import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from '../../shoal/v1/PoolRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -118,6 +119,10 @@ export interface ControllerMessage {
   'action'?: (_shoal_v1_ActionRequest | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest | null);
+  /**
+   * Sent when it changes. Each connection begins with zeros.
+   */
+  'pace'?: (_shoal_v1_Pace | null);
   'pool'?: (_shoal_v1_PoolRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
@@ -128,6 +133,7 @@ export interface ControllerMessage {
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_claim'?: "claim";
+  '_pace'?: "pace";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
   '_nodeList'?: "nodeList";
@@ -228,6 +234,10 @@ export interface ControllerMessage__Output {
   'action'?: (_shoal_v1_ActionRequest__Output | null);
   'serviceFiles'?: (_shoal_v1_ServiceFilesRequest__Output | null);
   'leftovers'?: (_shoal_v1_LeftoversRequest__Output | null);
+  /**
+   * Sent when it changes. Each connection begins with zeros.
+   */
+  'pace'?: (_shoal_v1_Pace__Output | null);
   'pool'?: (_shoal_v1_PoolRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
@@ -238,6 +248,7 @@ export interface ControllerMessage__Output {
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_claim'?: "claim";
+  '_pace'?: "pace";
   '_address'?: "address";
   '_hostNames'?: "hostNames";
   '_nodeList'?: "nodeList";
