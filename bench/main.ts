@@ -4,6 +4,7 @@ import { typedApi } from './api/api.js';
 import { commandStarts } from './api/command-starts.js';
 import { consoleClicks } from './api/console.js';
 import { compareBalancers } from './balancers/balancers.js';
+import { busy } from './busy/busy.js';
 import { compareChange } from './change/change.js';
 import { demoChange } from './change/demo-change.js';
 import { footprint } from './footprint/footprint.js';
@@ -68,6 +69,13 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     options: ['trials'],
     needs: () => balancerNeeds,
     run: compareBalancers,
+  },
+  busy: {
+    summary:
+      'what agents and controller cost a busy gateway, beside mtail and rsyslog (6 minutes, root; --seconds N each phase, --trials N rounds, --packages DIR, --cpu-prof DIR)',
+    options: ['seconds', 'trials', 'packages', 'cpu-prof'],
+    needs: () => [rootUser, debian, networkNamespaces],
+    run: busy,
   },
   change: {
     summary:

@@ -1,10 +1,9 @@
-import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import type { BenchOptions } from '../shared/arguments.js';
+import { createCluster, prepareLab } from '../shared/lab-modules.js';
 import { type Figure, machine, type Report } from '../shared/report.js';
 import { AnsibleTool, installAnsible } from './ansible-tool.js';
-import { createCluster, ensureBase } from './lab-modules.js';
 import { Load } from './load.js';
 import { SaltTool, saltBinds, saltVersion } from './salt-tool.js';
 import { ShoalTool } from './shoal-tool.js';
@@ -12,7 +11,6 @@ import type { Tool } from './tool.js';
 import { type Times, Trials } from './trials.js';
 import { Watch } from './watch.js';
 
-const root = new URL('../../..', import.meta.url).pathname;
 const nodeNames = ['web-1', 'web-2', 'web-3', 'web-4', 'web-5'];
 /** The gate compares with the minute before a change, so the load runs that long first. */
 const gateHistoryMs = 60_000;
@@ -20,7 +18,7 @@ const gateHistoryMs = 60_000;
 /** One value of nginx's configuration changed and nginx reloaded on five real hosts: by Shoal, by Ansible and by Salt. */
 export async function compareChange(options: BenchOptions): Promise<Report> {
   const { trials: rounds = 7, progress } = options;
-  await prepareMachine(progress);
+  await prepareLab(progress);
   let salt = findSalt(progress);
   progress('a controller and five nodes ...');
   const cluster = await createCluster({ nodes: nodeNames, binds: salt.binds });
@@ -75,23 +73,6 @@ export async function compareChange(options: BenchOptions): Promise<Report> {
     await watch.stop();
     await cluster.destroy();
   }
-}
-
-/** What the lab and the packages need; none of it is measured. */
-async function prepareMachine(progress: (text: string) => void): Promise<void> {
-  const debian = [
-    'scripts/programs/debian-packages.mjs',
-    'systemd-container',
-    'debootstrap',
-    'iproute2',
-    'nftables',
-    'dpkg-dev',
-    'wrk',
-  ];
-  for (const script of [debian, ['scripts/package/lab-packages.mjs']]) {
-    execFileSync(process.execPath, script, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
-  }
-  await ensureBase(progress);
 }
 
 interface FoundSalt {

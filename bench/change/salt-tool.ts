@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host, Lab } from '../../test/lab/machine/lab.js';
-import { cacheDirectory } from './lab-modules.js';
+import { cacheDirectory } from '../shared/lab-modules.js';
 import type { Tool } from './tool.js';
 
 /** Where hosts see Salt: Debian 12 has no package of it, its own package index has one for Python. */

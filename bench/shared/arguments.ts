@@ -25,6 +25,9 @@ export interface BenchFlags {
   readonly restart: boolean;
   /** Of `logs`: gigabytes of text, one run each. */
   readonly sizes: readonly number[] | undefined;
+  /** Of `busy`: a directory with other packages to measure, and one to write CPU profiles to. */
+  readonly packages: string | undefined;
+  readonly 'cpu-prof': string | undefined;
   /** Of those that leave something to chance: what determines it. */
   readonly seed: number | undefined;
 }
@@ -48,6 +51,8 @@ const settings = {
     encrypted: { type: 'boolean' },
     seed: { type: 'string' },
     links: { type: 'string' },
+    packages: { type: 'string' },
+    'cpu-prof': { type: 'string' },
     sizes: { type: 'string' },
     restart: { type: 'boolean' },
   },
@@ -76,6 +81,8 @@ export function readArguments(
     seed: wholeAbove0('seed', seed),
     links: values.links?.split(',').flatMap((text) => wholeAbove0('links', text) ?? []),
     sizes: values.sizes?.split(',').flatMap((text) => above0('sizes', text) ?? []),
+    packages: values.packages,
+    'cpu-prof': values['cpu-prof'],
     restart: values.restart ?? false,
   };
   return { name: help ? undefined : name, flags, json };

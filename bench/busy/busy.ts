@@ -1,0 +1,128 @@
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Cluster } from '../../test/lab/cluster/cluster.js';
+import type { BenchOptions } from '../shared/arguments.js';
+import { createBusyGateway, ensureLogPeersLayers, prepareLab } from '../shared/lab-modules.js';
+import { type Figure, machine, type Report } from '../shared/report.js';
+import { costFigures, effectFigures, peerFigures, type Series, totalFigures } from './figures.js';
+import { cpuMeter, gatewaysOf, received } from './meters.js';
+import { measurePeers, receiverName, startPeers } from './peers.js';
+import { type Load, type PackedPhase, Phases } from './phases.js';
+import { profile } from './profiles.js';
+
+const moderateRate = 500;
+/** Agents send their counts, and the controller maintains its files, this often. */
+const roundSeconds = 10;
+
+type Results = Pick<Report, 'figures' | 'versions'>;
+
+const nameOf = ({ rate }: Load): string => (rate === undefined ? 'full load' : `${rate}/s`);
+
+/** The processor time and memory that Shoal needs beside HAProxy and nginx under load, and what clients notice. */
+export async function busy(options: BenchOptions): Promise<Report> {
+  const { seconds = 15, trials = 2, packages, 'cpu-prof': profiles, progress } = options;
+  if (packages !== undefined) process.env['SHOAL_LAB_PACKAGES'] = resolve(packages);
+  await prepareLab(progress);
+  const peers = await ensureLogPeersLayers();
+  progress('a controller, HAProxy and nginx ...');
+  const layers = { lb: peers, web: peers, [receiverName]: peers };
+  const cluster = await createBusyGateway({ spares: [receiverName], layers });
+  try {
+    const loads = [undefined, moderateRate].map((rate) => ({ seconds, rate }));
+    const { figures, versions } =
+      profiles === undefined
+        ? await measure(cluster, loads, trials, progress)
+        : await measureProfiled(cluster, seconds, profiles);
+    const output = async (command: string): Promise<string> =>
+      (await cluster.controller.exec(command)).stdout.trim();
+    return {
+      benchmark: 'busy',
+      date: new Date().toISOString(),
+      machine: machine(),
+      versions: {
+        shoal: await output('shoal --version'),
+        'packaged Node': await output('/usr/lib/shoal/node --version'),
+        ...versions,
+      },
+      setup: {
+        packages: packages ?? 'this checkout',
+        'each phase (s)': seconds,
+        ...(profiles === undefined ? { rounds: trials } : { 'slowed by the profiler, see': profiles }),
+        µs: 'processor time for a request',
+      },
+      figures,
+    };
+  } finally {
+    await cluster.destroy();
+  }
+}
+
+async function measure(
+  cluster: Cluster,
+  loads: readonly Load[],
+  rounds: number,
+  progress: BenchOptions['progress'],
+): Promise<Results> {
+  const phases = new Phases(cluster);
+  const gateways = gatewaysOf(cluster);
+  const start = await received(cluster);
+  progress('warming up ...');
+  await phases.untilPacked({ seconds: 3, rate: undefined });
+  const measured: [Load, Series][] = [];
+  for (const load of loads) measured.push([load, await alternate(phases, load, rounds, progress)]);
+
+  // The peers start only now, because they take processor time from the services.
+  progress('beside mtail and rsyslog ...');
+  const versions = await startPeers(cluster);
+  const idleUs = await idleCost(cluster);
+  const figures: Figure[] = [];
+  for (const [load, series] of measured) {
+    const peers = await measurePeers(cluster, () => phases.untilStored(load));
+    const all = [
+      ...costFigures(series, gateways, idleUs),
+      ...effectFigures(series),
+      ...peerFigures(peers, gateways),
+    ];
+    figures.push(...all.map((figure) => ({ ...figure, name: `${nameOf(load)}: ${figure.name}` })));
+  }
+
+  await delay(1.2 * roundSeconds * 1000);
+  const end = await received(cluster);
+  const requests = end.requests.map((count, index) => count - (start.requests[index] ?? 0));
+  figures.push(...totalFigures(phases.results, { lines: end.lines - start.lines, requests }));
+  return { figures, versions };
+}
+
+/** Phases take turns, so that a change in the machine's speed affects both kinds. */
+async function alternate(
+  phases: Phases,
+  load: Load,
+  rounds: number,
+  progress: BenchOptions['progress'],
+): Promise<Series> {
+  const series: Record<keyof Series, PackedPhase[]> = { running: [], paused: [] };
+  for (let round = 0; round < rounds; round++) {
+    for (const agents of ['paused', 'running'] as const) {
+      const phase = await phases.untilPacked(load, agents);
+      series[agents].push(phase);
+      const rate = Math.round(phase.requests / phase.seconds);
+      progress(`${nameOf(load)}, agents ${agents}: ${rate} requests/s, p99 ${phase.p99Ms.toFixed(1)} ms`);
+    }
+  }
+  return series;
+}
+
+/** The controller's processor time in a second without load, µs. */
+async function idleCost({ controller }: Cluster): Promise<number> {
+  const used = cpuMeter(controller, 'shoal-controller');
+  await delay(roundSeconds * 1000);
+  return used() / roundSeconds;
+}
+
+function measureProfiled(cluster: Cluster, seconds: number, directory: string): Promise<Results> {
+  return profile(cluster, directory, async () => {
+    const running = [await new Phases(cluster).untilPacked({ seconds, rate: undefined })];
+    const figures = costFigures({ running, paused: [] }, gatewaysOf(cluster), await idleCost(cluster));
+    return { figures, versions: {} };
+  });
+}
