@@ -1,7 +1,7 @@
 import type { Logger, LogLine } from '@shoal/common';
 import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
-import { type LineBlock, logLineOf, type NewLine } from './log-line.js';
+import { type LineBlock, type LogItem, logLineOf } from './log-line.js';
 import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
 import { createLineFilter, fitsNode } from './search/line-filter.js';
 import { Newest } from './search/newest.js';
@@ -26,7 +26,7 @@ interface Head {
 
 /** The batches that arrived since a time, up to `end`. */
 async function* blocksSince(
-  journal: Journal<NewLine>,
+  journal: Journal<LogItem>,
   since: number,
   end: ReadPosition,
   logger: Logger,
@@ -46,7 +46,7 @@ async function* blocksSince(
  * gets them. `since`: ms since the epoch.
  */
 export async function* arrivedLines(
-  { journals, logger }: { readonly journals: JournalSet<NewLine>; readonly logger: Logger },
+  { journals, logger }: { readonly journals: JournalSet<LogItem>; readonly logger: Logger },
   query: LogQuery,
   since: number,
 ): AsyncGenerator<Arrival> {

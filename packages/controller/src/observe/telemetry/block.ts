@@ -26,6 +26,13 @@ export interface BlockHeader {
    * `bytes`, so that earlier versions take the block for an incomplete end.
    */
   readonly details?: number;
+  /**
+   * The payload is `CompressedLines`, which would take about this many bytes as `Columns`. For the same reason, such a
+   * header is stored with `size`.
+   */
+  readonly inflated?: number;
+  /** Length of their filter, which is between details and text. */
+  readonly bloom?: number;
   /** Earliest and latest time of a record, ms since the epoch. */
   readonly min: number;
   readonly max: number;
@@ -70,8 +77,25 @@ export function encodeColumnBlock(header: Omit<BlockHeader, 'bytes'>, { details,
   return Buffer.concat([Buffer.from(`${checksum(head, details, text)} ${head}\n`), details, text]);
 }
 
+/** Encodes a block of log lines that an agent has compressed. */
+export function encodeCompressedBlock(
+  header: Omit<BlockHeader, 'bytes'>,
+  { details, bloom, text }: Columns & { readonly bloom: Uint8Array },
+): Buffer {
+  const size = details.length + bloom.length + text.length;
+  const head = JSON.stringify({ ...header, details: details.length, bloom: bloom.length, size });
+  return Buffer.concat([
+    Buffer.from(`${checksum(head, details, bloom, text)} ${head}\n`),
+    details,
+    bloom,
+    text,
+  ]);
+}
+
 function checksum(head: string, ...payload: Uint8Array[]): string {
+  // zlib resets the checksum if a buffer has no memory.
   return payload
+    .filter((part) => part.length > 0)
     .reduce((crc, part) => crc32(part, crc), crc32(head))
     .toString(16)
     .padStart(8, '0');
@@ -94,8 +118,8 @@ export function blockAt(segment: Buffer, offset: number, verify: boolean): Place
 
 function parseHeader(head: string): BlockHeader | undefined {
   try {
-    const header = JSON.parse(head) as BlockHeader & { length?: number };
-    if (header.length !== undefined) Object.assign(header, { bytes: header.length });
+    const header = JSON.parse(head) as BlockHeader & { length?: number; size?: number };
+    Object.assign(header, { bytes: header.size ?? header.length ?? header.bytes });
     return typeof header.spool === 'string' && Number.isSafeInteger(header.bytes) && header.bytes >= 0
       ? header
       : undefined;

@@ -1,5 +1,6 @@
+import { deflateSync } from 'node:zlib';
 import { createLogger, type Logger, type LogRecord__Output, type StatSample__Output } from '@shoal/common';
-import type { LineBytes } from './storage.js';
+import type { LineBytes, ReceivedBlock } from './storage.js';
 
 export const silent: Logger = createLogger({ name: 'test', level: 'silent' });
 
@@ -19,6 +20,26 @@ export function logRecords(
     fields: {},
     ...rest,
   }));
+}
+
+/** Consecutive records of one source as a block. */
+export function logBlock(records: readonly LogRecord__Output[]): ReceivedBlock {
+  const { sequence, service, source, fields, parser = '' } = records[0] as LogRecord__Output;
+  const text = Buffer.from(records.map(({ line }) => `${line}\n`).join(''));
+  const starts = records.flatMap(({ atMs }, index) =>
+    atMs === records[index - 1]?.atMs ? [] : [{ atMs, index }],
+  );
+  return {
+    firstSequence: sequence,
+    service,
+    source,
+    parser,
+    fields,
+    text: deflateSync(text, { level: 1 }),
+    textBytes: text.length,
+    timesMs: starts.map(({ atMs }) => atMs),
+    lineCounts: starts.map(({ index }, run) => (starts[run + 1]?.index ?? records.length) - index),
+  };
 }
 
 /** Lines in one buffer, as those of a batch that has arrived. */

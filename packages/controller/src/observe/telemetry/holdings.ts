@@ -37,7 +37,11 @@ export function nodesOf(holdings: Holdings): string[] {
 }
 
 /** From the first to the last record of a batch; undefined if it is empty. */
-export function runOf(records: readonly { readonly sequence: number }[]): Run | undefined {
+export function runOf(
+  records: readonly { readonly sequence: number; readonly count?: number }[],
+): Run | undefined {
   const [first, last] = [records[0], records.at(-1)];
-  return first === undefined || last === undefined ? undefined : [first.sequence, last.sequence];
+  return first === undefined || last === undefined
+    ? undefined
+    : [first.sequence - (first.count ?? 1) + 1, last.sequence];
 }

@@ -166,6 +166,8 @@ t.test('retention that fails in the background is logged', async (t) => {
     await storage.append('web1', 'a', logRecords(from, from + 19));
   }
   t.match(messages.join(''), /old telemetry not deleted/);
+  // Packing must end before the directory is removed.
+  await storage.close();
 });
 
 t.test('a full disk accepts no records and loses none', async (t) => {

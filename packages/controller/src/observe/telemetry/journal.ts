@@ -14,7 +14,7 @@ import { type DiskIo, SegmentWriter } from './segment-writer.js';
 
 /** Durable records and their position. */
 export interface StoredBatch<T> {
-  readonly header: Pick<BlockHeader, 'spool' | 'shared' | 'received'>;
+  readonly header: Pick<BlockHeader, 'spool' | 'shared' | 'received' | 'count'>;
   readonly segment: number;
   readonly offset: number;
   readonly records: readonly JournalRecord<T>[];
@@ -24,7 +24,7 @@ export interface JournalOptions<T> {
   readonly dir: string;
   readonly now: () => number;
   readonly io: DiskIo;
-  /** Segments are closed at this size. */
+  /** Segments are closed at this size, or at four times as much when decompressed. */
   readonly segmentBytes: number;
   /** How many spools are tracked. Default: enough for one node. */
   readonly maxSpools?: number;
@@ -143,8 +143,8 @@ export class Journal<T> {
   }
 
   /** Where a segment is, and how long it is now. */
-  placeOf({ number, bytes }: Readonly<Segment>): SegmentPlace {
-    return { dir: this.#options.dir, number, bytes };
+  placeOf({ number, bytes, inflated }: Readonly<Segment>): SegmentPlace {
+    return { dir: this.#options.dir, number, bytes, inflated };
   }
 
   /** The durable content of an unpacked segment; empty if retention has just deleted it. */
@@ -218,11 +218,12 @@ export class Journal<T> {
     }
     for (const { header, records, data } of prepared) {
       const offset = segment.bytes;
-      addBlock(segment, { ...header, count: records.length, bytes: data.length }, data.length);
+      addBlock(segment, { ...header, bytes: data.length }, data.length);
       this.#held.raise(header);
       this.#options.onStored({ header, segment: segment.number, offset, records });
     }
-    if (segment.bytes >= this.#options.segmentBytes) await this.#close();
+    if (Math.max(segment.bytes, (segment.inflated ?? 0) / 4) >= this.#options.segmentBytes)
+      await this.#close();
   }
 
   async #open(): Promise<{ segment: Segment; writer: SegmentWriter }> {

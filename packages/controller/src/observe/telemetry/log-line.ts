@@ -1,10 +1,11 @@
 import { fieldsOfLine, type LogLine } from '@shoal/common/log-threads';
 import type { BlockHeader } from './block.js';
 import type { JournalRecord } from './new-blocks.js';
+import type { CompressedLines } from './packs/compressed-lines.js';
 import type { ReceivedLine } from './storage.js';
 
 /** Longest stored line, in characters; agents already cut lines at 64 KiB. */
-const longestLine = 65_536;
+export const longestLine = 65_536;
 /** How far a line's time can be after its arrival, ms. Otherwise, it would stay the newest line until then. */
 const mostAheadMs = 300_000;
 
@@ -22,10 +23,24 @@ export type StoredLine<Text = string> = readonly [
 /** A line on its way to the disk. */
 export type NewLine = StoredLine<ReceivedLine['line']>;
 
-/** Converts a record to its stored form. An invalid or future time is replaced by the current one. */
+/** What the journals of logs store. */
+export type LogItem = NewLine | CompressedLines;
+
+/** The lines of a new block. Compressed ones are its only record. */
+export function contentOf(records: readonly JournalRecord<LogItem>[]): NewLine[] | CompressedLines {
+  const first = records[0]?.item;
+  return first !== undefined && 'text' in first ? first : records.map(({ item }) => item as NewLine);
+}
+
+/** An invalid or future time is replaced by the current one. Both are ms since the epoch. */
+export function storedTime(at: number, now: number): number {
+  return Number.isSafeInteger(at) && at > 0 && at <= now + mostAheadMs ? at : now;
+}
+
+/** Converts a record to its stored form. */
 export function toJournalRecord(record: ReceivedLine, now: number): JournalRecord<NewLine> {
   const { sequence, atMs, service, source, fields, parser } = record;
-  const at = Number.isSafeInteger(atMs) && atMs > 0 && atMs <= now + mostAheadMs ? atMs : now;
+  const at = storedTime(atMs, now);
   const line = record.line.length > longestLine ? textOf(record.line).slice(0, longestLine) : record.line;
   return { sequence, at, item: [sequence, at, service, source, line, fields, parser ?? ''] };
 }

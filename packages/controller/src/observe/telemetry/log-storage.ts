@@ -4,14 +4,17 @@ import { type Arrival, arrivedLines } from './arrived-lines.js';
 import { type Holdings, runOf } from './holdings.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
-import { decoded, logLineOf, type NewLine, toJournalRecord } from './log-line.js';
+import { lastSequence, writesOf } from './log-intake.js';
+import { contentOf, decoded, type LineBlock, type LogItem, logLineOf } from './log-line.js';
+import { mayHaveAll } from './packs/bloom.js';
 import { encodeLineBlock } from './packs/columns.js';
+import { decodeCompressed } from './packs/compressed-lines.js';
 import { packSegment } from './packs/pack-segment.js';
 import { Packer } from './packs/packer.js';
 import { isWorthPacking } from './packs/worth-packing.js';
 import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
 import { type CountQuery, countLines, countQuery } from './search/histogram.js';
-import { createLineFilter, fitsNode } from './search/line-filter.js';
+import { createLineFilter, fitsNode, type LineFilter } from './search/line-filter.js';
 import { searchLogs } from './search/log-search.js';
 import { isSmall, type ScanComponents } from './search/scan.js';
 import { inWorker, workerCount } from './search/workers.js';
@@ -23,6 +26,7 @@ import type {
   LogHistogram,
   LogQuery,
   LogStorage,
+  ReceivedBlock,
   ReceivedLine,
 } from './storage.js';
 
@@ -79,15 +83,24 @@ export const defaultBacklog = 20;
 const followBudgetMs = 100;
 const retainEveryMs = 10_000;
 
-type Follower = (node: string, batch: StoredBatch<NewLine>) => void;
+type Follower = (node: string, batch: StoredBatch<LogItem>) => void;
 
 function isAfter(line: LogLine, last: ReadonlyMap<string, string>): boolean {
   return last.size === 0 || line.cursor > (last.get(cursorSeries(line)) ?? '');
 }
 
+/** A new batch for a follower, unless it certainly has no match. */
+function blocksFor(filter: LineFilter, { records, ...place }: StoredBatch<LogItem>): LineBlock[] {
+  const content = contentOf(records);
+  if (Array.isArray(content)) return [{ ...place, lines: content.map(decoded) }];
+  if (!filter.hasSource(content.service, content.source) || !mayHaveAll(content.bloom, filter.words))
+    return [];
+  return [{ ...place, ...decodeCompressed(content, place.header.count, filter) }];
+}
+
 class FileLogStorage implements OpenLogStorage {
   readonly #now: () => number;
-  readonly #journals: JournalSet<NewLine>;
+  readonly #journals: JournalSet<LogItem>;
   readonly #scan: ScanComponents;
   readonly #packer: Packer;
   readonly #followers: Set<Follower>;
@@ -97,7 +110,7 @@ class FileLogStorage implements OpenLogStorage {
 
   constructor(
     { now, logger, searchMs = 15_000 }: LogStorageOptions,
-    journals: JournalSet<NewLine>,
+    journals: JournalSet<LogItem>,
     packer: Packer,
     followers: Set<Follower>,
   ) {
@@ -106,8 +119,8 @@ class FileLogStorage implements OpenLogStorage {
     this.#scan = { journals, logger, searchMs };
     this.#packer = packer;
     this.#followers = followers;
-    followers.add((_node, { records }) => {
-      this.#lines += records.length;
+    followers.add((_node, { header }) => {
+      this.#lines += header.count;
     });
   }
 
@@ -119,12 +132,25 @@ class FileLogStorage implements OpenLogStorage {
     return this.#journals.bytes;
   }
 
-  async append(node: string, spoolId: string, records: readonly ReceivedLine[]): Promise<number> {
-    const now = this.#now();
-    const converted = records.map((record) => toJournalRecord(record, now));
-    const upto = await this.#journals.append(node, spoolId, converted, runOf(records));
-    this.#offered += records.length;
-    return upto;
+  async append(
+    node: string,
+    spoolId: string,
+    lines: readonly ReceivedLine[],
+    blocks: readonly ReceivedBlock[] = [],
+  ): Promise<number> {
+    const numbered = blocks.filter((block) => Number.isSafeInteger(lastSequence(block)));
+    let upto = 0;
+    for await (const records of writesOf(lines, numbered, {
+      node,
+      now: this.#now(),
+      logger: this.#scan.logger,
+    })) {
+      upto = await this.#journals.append(node, spoolId, records, runOf(records));
+      this.#offered += records.reduce((sum, { count = 1 }) => sum + count, 0);
+    }
+    // The node also waits for the acknowledgment of an invalid block.
+    const last = numbered.at(-1);
+    return last === undefined || upto > last.firstSequence ? upto : lastSequence(last);
   }
 
   search(query: LogQuery): Promise<FoundLines> {
@@ -200,10 +226,12 @@ class FileLogStorage implements OpenLogStorage {
 
   #subscribe(query: LogQuery): { queue: BoundedQueue<LogLine>; stop: () => void } {
     const filter = createLineFilter(query, followBudgetMs);
-    const follower: Follower = (node, { records, ...place }) => {
+    const follower: Follower = (node, batch) => {
       if (!fitsNode(node, query)) return;
-      const block = { ...place, lines: records.map(({ item }) => decoded(item)) };
-      for (const placed of filter.select(node, [block])) queue.push(logLineOf(node, placed));
+      const lines = filter.select(node, blocksFor(filter, batch)).map((placed) => logLineOf(node, placed));
+      // One compressed block can have more lines than a follower may be behind.
+      if (batch.records.length === 1) queue.pushAll(lines);
+      else for (const line of lines) queue.push(line);
     };
     const queue = new BoundedQueue<LogLine>(maxLag, () => {
       this.#followers.delete(guarded);
@@ -238,7 +266,7 @@ class FileLogStorage implements OpenLogStorage {
 export async function openLogStorage(options: LogStorageOptions): Promise<OpenLogStorage> {
   const followers = new Set<Follower>();
   let packer: Packer | undefined;
-  const journals = await JournalSet.open<NewLine>({
+  const journals = await JournalSet.open<LogItem>({
     ...options,
     encode: encodeLineBlock,
     retainEveryMs,

@@ -6,6 +6,8 @@ import type { Run } from './holdings.js';
 export interface JournalRecord<T> {
   /** Increases within its spool. */
   readonly sequence: number;
+  /** It stands for this many records, of which `sequence` is the last, and gets a block of its own. */
+  readonly count?: number;
   /** ms since the epoch. */
   readonly at: number;
   /** Start of the period that it is about, which ends at `at`. Default: `at`. */
@@ -26,19 +28,24 @@ export interface Batch<T> {
 
 /** A block that is ready to be written. */
 export interface NewBlock<T> {
-  readonly header: Omit<BlockHeader, 'bytes' | 'count'>;
+  readonly header: Omit<BlockHeader, 'bytes'>;
   readonly records: readonly JournalRecord<T>[];
   readonly data: Buffer;
 }
 
-/** Creates the bytes of a block. */
-export type Encode<T> = (header: NewBlock<T>['header'], records: readonly JournalRecord<T>[]) => Buffer;
+/** Creates the bytes of a block, and can add to its header. `count` there excludes what was stored before. */
+export type Encode<T> = (
+  header: NewBlock<T>['header'],
+  records: readonly JournalRecord<T>[],
+) => Omit<NewBlock<T>, 'records'>;
 
-const encodeTexts: Encode<unknown> = (header, records) =>
-  encodeBlock(
+const encodeTexts: Encode<unknown> = (header, records) => ({
+  header,
+  data: encodeBlock(
     header,
     records.map(({ text = 'null' }) => text),
-  );
+  ),
+});
 
 /** Creates blocks of the new records, skipping duplicates among the batches as well. */
 export function newBlocks<T>(
@@ -50,19 +57,38 @@ export function newBlocks<T>(
   const upto = new Map<string, number>();
   const blocks: NewBlock<T>[] = [];
   for (const { spool, records: offered, sent } of batches) {
-    let last = upto.get(spool) ?? held.upto(spool);
-    const records = offered.filter(({ sequence }) => {
-      if (sequence <= last) return false;
-      last = sequence;
-      return true;
-    });
-    if (records.length === 0) continue;
-    upto.set(spool, last);
     const from = sent === undefined ? 1 : held.startOf(spool, sent);
-    const header = { spool, upto: last, ...timesOf(records), ...common, ...(from > 1 ? { from } : {}) };
-    blocks.push({ header, records, data: encode(header, records) });
+    for (const { records, ...range } of newGroups(offered, upto.get(spool) ?? held.upto(spool))) {
+      upto.set(spool, range.upto);
+      const header = { spool, ...range, ...timesOf(records), ...common, ...(from > 1 ? { from } : {}) };
+      blocks.push({ records, ...encode(header, records) });
+    }
   }
   return blocks;
+}
+
+interface Group<T> {
+  readonly records: JournalRecord<T>[];
+  upto: number;
+  count: number;
+}
+
+/** The records after the sequence number `stored`, for each block. */
+function newGroups<T>(offered: readonly JournalRecord<T>[], stored: number): Group<T>[] {
+  const groups: Group<T>[] = [];
+  let group: Group<T> | undefined;
+  for (const record of offered) {
+    const last = group?.upto ?? stored;
+    if (record.sequence <= last) continue;
+    if (group === undefined || record.count !== undefined || group.records[0]?.count !== undefined) {
+      group = { records: [], upto: last, count: 0 };
+      groups.push(group);
+    }
+    group.records.push(record);
+    group.count += Math.min(record.count ?? 1, record.sequence - last);
+    group.upto = record.sequence;
+  }
+  return groups;
 }
 
 function timesOf<T>(records: readonly JournalRecord<T>[]): Pick<BlockHeader, 'min' | 'max'> {

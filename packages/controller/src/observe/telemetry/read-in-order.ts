@@ -1,6 +1,6 @@
 import type { Logger } from '@shoal/common';
 import type { Journal } from './journal.js';
-import type { LineBlock, NewLine } from './log-line.js';
+import type { LineBlock, LogItem } from './log-line.js';
 import { isDamage } from './packs/pack-file.js';
 import { withPieces } from './packs/pieces.js';
 
@@ -20,7 +20,7 @@ export interface ReadBlocks {
 const windowBytes = 512 * 1024;
 
 /** The position after all lines that a journal has now. */
-export function endOf(journal: Journal<NewLine>): ReadPosition {
+export function endOf(journal: Journal<LogItem>): ReadPosition {
   const last = journal.segments.at(-1);
   return { segment: last?.number ?? 0, offset: last?.bytes ?? 0 };
 }
@@ -30,7 +30,7 @@ export function endOf(journal: Journal<NewLine>): ReadPosition {
  * skipped, and so are damaged ones, which is logged. `receivedSince`: earlier batches can be skipped too.
  */
 export async function readAfter(
-  journal: Journal<NewLine>,
+  journal: Journal<LogItem>,
   { segment: number, offset }: ReadPosition,
   logger: Logger,
   receivedSince = 0,

@@ -7,6 +7,8 @@ export interface Segment {
   bytes: number;
   /** Size of the pack that has replaced its file. Absent: it isn't packed. */
   packedBytes?: number | undefined;
+  /** About how many bytes its compressed blocks take when they are read. Default: 0. */
+  inflated?: number;
   records: number;
   /** Earliest and latest time of a record; Infinity and -Infinity if empty. */
   min: number;
@@ -50,6 +52,7 @@ export function emptySegment(number: number): Segment {
 /** Updates the segment after adding a block. */
 export function addBlock(segment: Segment, header: BlockHeader, length: number): void {
   segment.bytes += length;
+  if (header.inflated !== undefined) segment.inflated = (segment.inflated ?? 0) + header.inflated;
   segment.records += header.count;
   segment.min = Math.min(segment.min, header.min);
   segment.max = Math.max(segment.max, header.max);

@@ -23,6 +23,19 @@ export interface ReceivedLine extends Omit<LogRecord__Output, 'line'> {
   readonly line: string | LineBytes;
 }
 
+/** `LogBlock` in link.proto, not yet checked. */
+export interface ReceivedBlock {
+  readonly firstSequence: number;
+  readonly service: string;
+  readonly source: string;
+  readonly parser: string;
+  readonly fields: Readonly<Record<string, string>>;
+  readonly text: Buffer;
+  readonly textBytes: number;
+  readonly timesMs: readonly number[];
+  readonly lineCounts: readonly number[];
+}
+
 export interface LogQuery {
   readonly node?: string;
   readonly service?: string;
@@ -73,9 +86,14 @@ export interface LogStorage {
   /**
    * Stores the new records of a batch, and resolves once they are durable. Records up to the highest stored
    * sequence number of this node and spool are dropped, so that nothing is stored twice, even after a crash
-   * before the acknowledgment. Returns the highest stored sequence number.
+   * before the acknowledgment. Returns the sequence number to acknowledge.
    */
-  append(node: string, spoolId: string, records: readonly ReceivedLine[]): Promise<number>;
+  append(
+    node: string,
+    spoolId: string,
+    records: readonly ReceivedLine[],
+    blocks?: readonly ReceivedBlock[],
+  ): Promise<number>;
   search(query: LogQuery): Promise<FoundLines>;
   histogram(query: HistogramQuery): Promise<LogHistogram>;
   follow(query: FollowQuery, signal: AbortSignal): AsyncIterable<LogLine>;

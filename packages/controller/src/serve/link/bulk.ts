@@ -6,6 +6,7 @@ import { onAbort } from './on-abort.js';
 interface Batch {
   readonly spoolId: string;
   readonly records: readonly unknown[];
+  readonly blocks?: readonly unknown[];
 }
 
 /**
@@ -33,8 +34,8 @@ export async function serveBulk<M, B extends Batch>(
     // By default the iterator destroys the stream at its end, and no status would be sent.
     for await (const message of call.iterator({ destroyOnReturn: false })) {
       const batch = batchOf(message as M);
-      const { spoolId, records } = batch;
-      if (records.length === 0) continue;
+      const { spoolId, records, blocks = [] } = batch;
+      if (records.length + blocks.length === 0) continue;
       const sequence = await append(batch);
       if (gone.signal.aborted) return;
       if (!call.write({ spoolId, sequence })) await whenWritable(call, gone.signal);

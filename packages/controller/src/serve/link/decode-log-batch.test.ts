@@ -20,20 +20,31 @@ function randomBatch(): LogBatch {
     parser: text(),
     fields: Object.fromEntries(Array.from({ length: below(3) }, () => [text(), text()])),
   }));
-  return { spoolId: text(), records };
+  const blocks = records.slice(below(6)).map(({ sequence, atMs, line, ...names }) => ({
+    ...names,
+    firstSequence: sequence,
+    text: Buffer.from(line),
+    textBytes: below(2 ** 20),
+    timesMs: [atMs, atMs + 1].slice(below(3)),
+    lineCounts: [1, 300].slice(below(3)),
+  }));
+  return { spoolId: text(), records, blocks };
 }
 
 t.test('batches are decoded as the library decodes them, also with fields of later versions', async (t) => {
   const later = Buffer.from([0x78, 0x81, 0x01, 0x7a, 1, 0, 0x7d, 0, 0, 0, 0, 0x79, 0, 0, 0, 0, 0, 0, 0, 0]);
   for (let round = 0; round < 200; round += 1) {
-    const message = Buffer.concat([later, requestSerialize(randomBatch())]);
-    const { spoolId, records } = decodeLogBatch(Buffer.from(message));
+    const message = Buffer.concat([later, requestSerialize(randomBatch()), requestSerialize(randomBatch())]);
+    const { spoolId, records, blocks } = decodeLogBatch(Buffer.from(message));
     const decoded = records.map((record) => ({ ...record, line: textOf(record.line) }));
     const expected = requestDeserialize(message);
     const plain = expected.records.map(({ sequence, atMs, service, source, line, fields, parser }) => {
       return { sequence, atMs, service, source, line, fields, parser };
     });
-    t.same({ spoolId, decoded }, { spoolId: expected.spoolId, decoded: plain });
+    t.same(
+      { spoolId, decoded, blocks },
+      { spoolId: expected.spoolId, decoded: plain, blocks: expected.blocks },
+    );
   }
 });
 

@@ -1,20 +1,35 @@
-import type { LineBytes, ReceivedLine } from '../../observe/telemetry/storage.js';
+import type { LineBytes, ReceivedBlock, ReceivedLine } from '../../observe/telemetry/storage.js';
 
 /** `LogBatch` in link.proto. */
 export interface ReceivedLogBatch {
   readonly spoolId: string;
   readonly records: readonly ReceivedLine[];
+  readonly blocks: readonly ReceivedBlock[];
 }
 
 /** Field number and wire type (protobuf.dev/programming-guides/encoding). */
 const tags = {
-  batch: { spoolId: 0x0a, record: 0x12 },
+  batch: { spoolId: 0x0a, record: 0x12, block: 0x1a },
+  block: {
+    firstSequence: 0x08,
+    service: 0x12,
+    source: 0x1a,
+    parser: 0x22,
+    field: 0x2a,
+    text: 0x32,
+    textBytes: 0x38,
+    time: 0x40,
+    times: 0x42,
+    count: 0x48,
+    counts: 0x4a,
+  },
   record: { sequence: 0x08, atMs: 0x10, service: 0x1a, source: 0x22, line: 0x2a, field: 0x32, parser: 0x3a },
   entry: { key: 0x0a, value: 0x12 },
 } as const;
 
 /** In bytes. */
 const longestNumber = 10;
+const noBytes: Buffer = Buffer.alloc(0);
 const noFields = Object.freeze({});
 
 /** Reads one message within a buffer. */
@@ -57,6 +72,19 @@ class Reader {
     data[start + length] = 0x0a;
     this.#linesEnd = start + length + 1;
     return { data, start, length };
+  }
+
+  /** A copy, because later lines overwrite the original. */
+  bytes(): Buffer {
+    const start = this.#take(this.number());
+    return Buffer.from(this.#data.subarray(start, this.#position));
+  }
+
+  /** Reads a packed list. */
+  numbers(into: number[]): void {
+    const outer = this.enter();
+    while (this.hasMore) into.push(this.number());
+    this.leave(outer);
   }
 
   /** `likely`: saves decoding if it is the same. */
@@ -110,14 +138,16 @@ class Reader {
 export function decodeLogBatch(data: Buffer): ReceivedLogBatch {
   const reader = new Reader(data);
   const records: ReceivedLine[] = [];
+  const blocks: ReceivedBlock[] = [];
   let spoolId = '';
   while (reader.hasMore) {
     const tag = reader.number();
     if (tag === tags.batch.record) records.push(readRecord(reader, records.at(-1)));
+    else if (tag === tags.batch.block) blocks.push(readBlock(reader));
     else if (tag === tags.batch.spoolId) spoolId = reader.text();
     else reader.skip(tag);
   }
-  return { spoolId, records };
+  return { spoolId, records, blocks };
 }
 
 function readRecord(reader: Reader, before: ReceivedLine | undefined): ReceivedLine {
@@ -143,6 +173,31 @@ function readRecord(reader: Reader, before: ReceivedLine | undefined): ReceivedL
   reader.leave(outer);
   const fields = entries.length > 0 ? Object.fromEntries(entries) : noFields;
   return { sequence, atMs, service, source, line: line ?? reader.line(0), fields, parser };
+}
+
+function readBlock(reader: Reader): ReceivedBlock {
+  const block = { firstSequence: 0, service: '', source: '', parser: '', text: noBytes, textBytes: 0 };
+  const timesMs: number[] = [];
+  const lineCounts: number[] = [];
+  const entries: [string, string][] = [];
+  const outer = reader.enter();
+  while (reader.hasMore) {
+    const tag = reader.number();
+    if (tag === tags.block.firstSequence) block.firstSequence = reader.number();
+    else if (tag === tags.block.service) block.service = reader.text();
+    else if (tag === tags.block.source) block.source = reader.text();
+    else if (tag === tags.block.parser) block.parser = reader.text();
+    else if (tag === tags.block.field) entries.push(readEntry(reader));
+    else if (tag === tags.block.text) block.text = reader.bytes();
+    else if (tag === tags.block.textBytes) block.textBytes = reader.number();
+    else if (tag === tags.block.times) reader.numbers(timesMs);
+    else if (tag === tags.block.time) timesMs.push(reader.number());
+    else if (tag === tags.block.counts) reader.numbers(lineCounts);
+    else if (tag === tags.block.count) lineCounts.push(reader.number());
+    else reader.skip(tag);
+  }
+  reader.leave(outer);
+  return { ...block, timesMs, lineCounts, fields: Object.fromEntries(entries) };
 }
 
 function readEntry(reader: Reader): [string, string] {

@@ -130,7 +130,8 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
         void serveBulk(
           call,
           (batch): ReceivedLogBatch => batch,
-          ({ spoolId, records }) => stillNode(caller, callers, () => logs.append(name, spoolId, records)),
+          ({ spoolId, records, blocks }) =>
+            stillNode(caller, callers, () => logs.append(name, spoolId, records, blocks)),
           logger.child({ node: name, bulk: 'logs' }),
           stopping,
         );
@@ -302,6 +303,7 @@ class ControlLink implements SessionListener {
       gossipSeeds: [...gossipSeeds(this.#call.getHost())],
       reportIntervalS,
       logParsers: [...parserNames],
+      logBlocks: true,
       sendsNodeList: true,
     };
     const { outbox } = this.#session;

@@ -4,9 +4,9 @@ import { hashWords } from './words.js';
 const bitsPerWord = 10;
 const probes = 6;
 
-/** A Bloom filter of the words in a text. */
-export function bloomOf(text: Uint8Array): Buffer {
-  const hashes = distinctWords(text);
+/** A Bloom filter of the words in a text and in `others`. */
+export function bloomOf(text: Uint8Array, others: readonly string[] = []): Buffer {
+  const hashes = distinctWords(text, Buffer.from(others.join(' ')));
   const bloom = Buffer.alloc(Math.ceil((hashes.length * bitsPerWord) / 8) + 1);
   for (let index = 0; index < hashes.length; index += 1) {
     const hash = hashes[index] as number;
@@ -27,6 +27,11 @@ export function mayHave(bloom: Uint8Array, hash: number): boolean {
   return true;
 }
 
+/** False if one of the words is certainly missing. An empty filter stands for none. */
+export function mayHaveAll(bloom: Uint8Array, hashes: readonly number[] = []): boolean {
+  return bloom.length === 0 || hashes.every((hash) => mayHave(bloom, hash));
+}
+
 function bitOf(hash: number, probe: number, bytes: number): number {
   const step = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d) | 1;
   return ((hash + Math.imul(probe, step)) & 0x7fffffff) % (bytes << 3);
@@ -39,9 +44,11 @@ let scratch = new Int32Array(0);
 const fewSlots = 2 ** 14;
 
 /** A `Set` is too slow for this, so it uses a table with open addressing. Valid until the next call. */
-function distinctWords(text: Uint8Array): Int32Array {
-  if (scratch.length < 4 * text.length + fewSlots) scratch = new Int32Array(5 * text.length + fewSlots);
-  const count = hashWords(text, scratch);
+function distinctWords(text: Uint8Array, more: Uint8Array): Int32Array {
+  const length = text.length + more.length;
+  if (scratch.length < 4 * length + fewSlots) scratch = new Int32Array(5 * length + fewSlots);
+  const inText = hashWords(text, scratch);
+  const count = inText + hashWords(more, scratch.subarray(inText));
   const hashes = scratch.subarray(0, count);
   const withSlots = (slots: number): Int32Array => scratch.subarray(count, count + slots).fill(0);
   const distinct =

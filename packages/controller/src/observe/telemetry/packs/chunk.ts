@@ -10,7 +10,8 @@ import { type TextParts, textParts } from './text-parts.js';
 export interface Chunk extends Columns {
   /** The words of texts, stored fields, services and sources. */
   readonly bloom: Buffer;
-  readonly hasFields: boolean;
+  /** Present if it is one block of `CompressedLines` instead. `crc`: the CRC-32 of its details. */
+  readonly whole?: (Pick<BlockHeader, 'spool' | 'shared'> & { readonly crc: number }) | undefined;
 }
 
 /** A block of a segment, with its position there. */
@@ -44,8 +45,7 @@ export function encodeChunk(blocks: readonly ColumnBlock[]): Chunk {
   return {
     text: deflateSync(text, { level, memLevel: 9, chunkSize: outputBytes }),
     details: deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(tableOf(blocks))}\n`), details])),
-    bloom: bloomOf(Buffer.concat([text, Buffer.from(others.join(' '))])),
-    hasFields: names.fields !== undefined,
+    bloom: bloomOf(text, others),
   };
 }
 

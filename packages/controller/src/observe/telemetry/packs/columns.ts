@@ -1,6 +1,13 @@
 import { isAscii } from 'node:buffer';
-import { type Columns, encodeColumnBlock } from '../block.js';
-import { decoded, hasOwnFields, type NewLine, type StoredLine } from '../log-line.js';
+import { type Columns, encodeColumnBlock, encodeCompressedBlock } from '../block.js';
+import {
+  contentOf,
+  decoded,
+  hasOwnFields,
+  type LogItem,
+  type NewLine,
+  type StoredLine,
+} from '../log-line.js';
 import type { Encode } from '../new-blocks.js';
 import type { LineBytes } from '../storage.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
@@ -142,5 +149,9 @@ function decodeDetails<Text>(
 }
 
 /** How the journals of logs encode a batch. */
-export const encodeLineBlock: Encode<NewLine> = (header, records) =>
-  encodeColumnBlock({ ...header, count: records.length }, encodeColumns(records.map(({ item }) => item)));
+export const encodeLineBlock: Encode<LogItem> = (header, records) => {
+  const content = contentOf(records);
+  if (Array.isArray(content)) return { header, data: encodeColumnBlock(header, encodeColumns(content)) };
+  const full = { ...header, inflated: content.inflated };
+  return { header: full, data: encodeCompressedBlock(full, content) };
+};

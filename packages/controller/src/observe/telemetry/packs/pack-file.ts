@@ -27,11 +27,10 @@ export interface PackSummary {
 }
 
 /** A chunk in the index, with the lengths of its parts in bytes. */
-interface Entry extends Span {
+interface Entry extends Span, Pick<Chunk, 'whole'> {
   readonly bloom: number;
   readonly details: number;
   readonly text: number;
-  readonly hasFields: boolean;
 }
 
 interface Index extends PackSummary {
@@ -39,7 +38,7 @@ interface Index extends PackSummary {
 }
 
 /** A chunk of an open pack. */
-export interface PackedChunk extends Span, Pick<Chunk, 'bloom' | 'hasFields'> {
+export interface PackedChunk extends Span, Pick<Chunk, 'bloom' | 'whole'> {
   read(): Promise<Pick<Chunk, 'details' | 'text'>>;
 }
 
@@ -48,11 +47,13 @@ export interface PackedChunk extends Span, Pick<Chunk, 'bloom' | 'hasFields'> {
  * They are followed by the index as JSON, all filters, and the details and text of each chunk.
  */
 const magic = Buffer.from('SHL2');
+/** Instead, if it has chunks that earlier versions would misread. */
+const newerMagic = Buffer.from('SHL3');
 const headBytes = 16;
 
 export function encodePack(summary: PackSummary, chunks: readonly (readonly [Span, Chunk])[]): Buffer {
   const entries = chunks.map(
-    ([{ start, end, count, min, max, received }, { bloom, details, text, hasFields }]): Entry => {
+    ([{ start, end, count, min, max, received }, { bloom, details, text, whole }]): Entry => {
       return {
         start,
         end,
@@ -63,13 +64,13 @@ export function encodePack(summary: PackSummary, chunks: readonly (readonly [Spa
         bloom: bloom.length,
         details: details.length,
         text: text.length,
-        hasFields,
+        whole,
       };
     },
   );
   const index = Buffer.from(JSON.stringify({ ...summary, chunks: entries }));
   const blooms = Buffer.concat(chunks.map(([, { bloom }]) => bloom));
-  const head = Buffer.concat([magic], headBytes);
+  const head = Buffer.concat([entries.some(({ whole }) => whole) ? newerMagic : magic], headBytes);
   head.writeUInt32BE(crc32(blooms, crc32(index)), 4);
   head.writeUInt32BE(index.length, 8);
   head.writeUInt32BE(blooms.length, 12);
@@ -95,7 +96,8 @@ export async function readPack(
   path: string,
 ): Promise<PackSummary & { chunks: PackedChunk[] }> {
   const [head, { size }] = await Promise.all([readPart(file, 0, headBytes), file.stat()]);
-  if (head.length < headBytes || !head.subarray(0, 4).equals(magic)) throw damaged(path);
+  if (head.length < headBytes || ![magic, newerMagic].some((known) => head.subarray(0, 4).equals(known)))
+    throw damaged(path);
   const indexBytes = head.readUInt32BE(8);
   const data = await readPart(file, headBytes, Math.min(size, indexBytes + head.readUInt32BE(12)));
   if (crc32(data) !== head.readUInt32BE(4)) throw damaged(path);
@@ -103,7 +105,7 @@ export async function readPack(
   let bloomEnd = indexBytes;
   let dataEnd = headBytes + data.length;
   const chunks = index.chunks.map(
-    ({ start, end, count, min, max, received, hasFields, ...lengths }): PackedChunk => {
+    ({ start, end, count, min, max, received, whole, ...lengths }): PackedChunk => {
       const position = dataEnd;
       bloomEnd += lengths.bloom;
       dataEnd += lengths.details + lengths.text;
@@ -118,7 +120,7 @@ export async function readPack(
         min,
         max,
         received,
-        hasFields,
+        whole,
         bloom: data.subarray(bloomEnd - lengths.bloom, bloomEnd),
         read,
       };

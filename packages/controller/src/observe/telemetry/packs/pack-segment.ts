@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { diskFullBytes, requireSpace, writeFileAtomic } from '@shoal/common/log-threads';
 import { blocksOf } from '../block.js';
 import { packFile, segmentFile, summarize } from '../segment.js';
-import { encodeChunk } from './chunk.js';
 import { damaged, encodePack } from './pack-file.js';
 import { rawPieces, type SegmentPlace } from './pieces.js';
 
@@ -16,9 +15,7 @@ export async function packSegment({ dir, number, bytes }: SegmentPlace): Promise
   const data = (await readFile(path)).subarray(0, bytes);
   const blocks = blocksOf(data, false);
   if (blocks.at(-1)?.end !== bytes) throw damaged(path);
-  const chunks = rawPieces({ dir, number }, data, blocks, 0).map(
-    (piece) => [piece, encodeChunk(piece.columns())] as const,
-  );
+  const chunks = rawPieces({ dir, number }, data, blocks, 0).map((piece) => [piece, piece.chunk()] as const);
   const runs = new Map(
     blocks.map(({ header: { spool, from = 1, upto, received } }) => [
       `${from} ${spool}`,

@@ -1,7 +1,7 @@
 import type { Logger } from '@shoal/common';
 import type { Journal } from '../journal.js';
 import type { JournalSet } from '../journal-set.js';
-import type { NewLine } from '../log-line.js';
+import type { LogItem } from '../log-line.js';
 import type { Segment } from '../segment.js';
 import type { SegmentPlace } from './pieces.js';
 
@@ -10,7 +10,7 @@ const retryMs = 60_000;
 
 /** Packs the closed segments of all nodes in the background. */
 export class Packer {
-  readonly #journals: JournalSet<NewLine>;
+  readonly #journals: JournalSet<LogItem>;
   readonly #pack: (place: SegmentPlace) => Promise<number>;
   readonly #logger: Logger;
   readonly #now: () => number;
@@ -22,7 +22,7 @@ export class Packer {
 
   /** `pack`: see `packSegment`. `atOnce`: how many segments are packed at the same time. */
   constructor(
-    journals: JournalSet<NewLine>,
+    journals: JournalSet<LogItem>,
     pack: (place: SegmentPlace) => Promise<number>,
     { logger, now, atOnce }: { readonly logger: Logger; readonly now: () => number; readonly atOnce: number },
   ) {
@@ -66,7 +66,7 @@ export class Packer {
       this.#logger.warn({ err: failures[0], files: failures.length }, 'logs not compressed');
   }
 
-  *#due(): Generator<readonly [Journal<NewLine>, Readonly<Segment>]> {
+  *#due(): Generator<readonly [Journal<LogItem>, Readonly<Segment>]> {
     for (const journal of this.#journals.all) {
       for (const segment of journal.deletable) {
         if (this.#stopped) return;

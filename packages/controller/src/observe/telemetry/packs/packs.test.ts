@@ -4,7 +4,7 @@ import { createLogger, type LogLine } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { lineBytes, logRecords, silent } from '../fixtures.test.support.js';
 import { JournalSet } from '../journal-set.js';
-import { type NewLine, toJournalRecord } from '../log-line.js';
+import { type LogItem, toJournalRecord } from '../log-line.js';
 import type { OpenLogStorage } from '../log-storage.js';
 import type { ReadPosition } from '../read-in-order.js';
 import { emptySegment } from '../segment.js';
@@ -188,7 +188,7 @@ t.test('with many nodes, smaller segments are packed, and sooner', async (t) => 
 t.test('several segments are packed at the same time, and each of them once', async (t) => {
   const dir = t.testdir({});
   const options = { dir, retention: { ageMs: 1e13, bytes: 1e10 }, now: () => now, logger: silent };
-  const journals = await JournalSet.open<NewLine>({
+  const journals = await JournalSet.open<LogItem>({
     ...options,
     segmentBytes: 1,
     encode: encodeLineBlock,

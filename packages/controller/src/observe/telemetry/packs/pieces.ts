@@ -1,11 +1,13 @@
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { blockAt, blocksOf, type Columns, type PlacedBlock, recordsOf } from '../block.js';
 import type { LineBlock, StoredLine } from '../log-line.js';
 import { openIfExists, readPart } from '../read-part.js';
 import { packFile, segmentFile } from '../segment.js';
-import { mayHave } from './bloom.js';
-import { type ColumnBlock, decodeChunk, decodeText } from './chunk.js';
+import { mayHaveAll } from './bloom.js';
+import { type Chunk, decodeChunk, decodeText, encodeChunk } from './chunk.js';
 import { decodeColumns, encodeColumns } from './columns.js';
+import { decodeCompressed } from './compressed-lines.js';
 import { damaged, type PackedChunk, readPack, type Span } from './pack-file.js';
 import type { Trace } from './sieve.js';
 import { textParts } from './text-parts.js';
@@ -16,6 +18,8 @@ export interface SegmentPlace {
   readonly number: number;
   /** Its durable length as it was written. */
   readonly bytes: number;
+  /** See `Segment`. */
+  readonly inflated?: number | undefined;
 }
 
 /** What a reader needs. Lines can be left out or lack their text, if that is allowed here. */
@@ -38,12 +42,12 @@ export interface Piece extends Span {
 
 /** A piece of a segment that isn't packed. */
 export interface RawPiece extends Piece {
-  /** Its blocks, without decoding their lines. @throws ShoalError `log-file-damaged` */
-  columns(): ColumnBlock[];
+  /** Its form in a pack. @throws ShoalError `log-file-damaged` */
+  chunk(): Chunk;
 }
 
 /** A piece ends with the block that reaches this size. Larger ones compress better, but take longer to search. */
-const pieceBytes = 240 * 1024;
+export const pieceBytes: number = 240 * 1024;
 
 /**
  * Calls `use` with the pieces that end after the offset `from`, in order of arrival. The first one can begin before
@@ -79,63 +83,109 @@ export function rawPieces(
   blocks: readonly PlacedBlock[],
   from: number,
 ): RawPiece[] {
-  const groups: PlacedBlock[][] = [];
-  for (const block of blocks) {
-    const last = groups.at(-1);
-    if (last === undefined || block.offset - (last[0]?.offset ?? 0) >= pieceBytes) groups.push([block]);
-    else last.push(block);
-  }
   const verified = (block: PlacedBlock): PlacedBlock => {
     if (blockAt(data, block.offset, true) === undefined) throw damaged(join(dir, segmentFile(segment)));
     return block;
   };
-  return groups.map((group) => ({
+  return groupsOf(blocks).map((group) => ({
     start: from + (group[0]?.offset ?? 0),
     end: from + (group.at(-1)?.end ?? 0),
     count: group.reduce((sum, { header }) => sum + header.count, 0),
     min: Math.min(...group.map(({ header }) => header.min)),
     max: Math.max(...group.map(({ header }) => header.max)),
     received: Math.max(...group.map(({ header }) => header.received)),
-    read: async ({ receivedSince = 0, traces } = {}) =>
+    read: async (wanted = {}) =>
       group
-        .filter(({ header }) => header.received >= receivedSince)
+        .filter(({ header }) => header.received >= (wanted.receivedSince ?? 0))
         .map(verified)
         .map((block) => ({
           header: block.header,
           segment,
           offset: from + block.offset,
-          ...linesOf(data, block, traces),
+          ...linesOf(data, block, wanted),
         })),
-    columns: () =>
-      group
-        .map(verified)
-        .map((block) => ({ header: block.header, offset: from + block.offset, ...columnsOf(data, block) })),
+    chunk: () => chunkOf(data, group.map(verified), from),
   }));
+}
+
+/** A block with a filter stays by itself. */
+function groupsOf(blocks: readonly PlacedBlock[]): PlacedBlock[][] {
+  const groups: PlacedBlock[][] = [];
+  let size = pieceBytes;
+  for (const block of blocks) {
+    const { bloom, inflated = block.end - block.offset } = block.header;
+    if (bloom || size >= pieceBytes) {
+      groups.push([]);
+      size = 0;
+    }
+    groups.at(-1)?.push(block);
+    size += bloom ? pieceBytes : inflated;
+  }
+  return groups;
+}
+
+function chunkOf(data: Buffer, group: readonly PlacedBlock[], from: number): Chunk {
+  const [first] = group;
+  if (!first?.header.bloom)
+    return encodeChunk(
+      group.map((block) => ({
+        header: block.header,
+        offset: from + block.offset,
+        ...columnsOf(data, block),
+      })),
+    );
+  const { spool, shared } = first.header;
+  const parts = partsOf(data, first);
+  return { ...parts, whole: { spool, ...(shared && { shared }), crc: crc32(parts.details) } };
 }
 
 /** Earlier versions wrote JSON. */
 function linesOf(
   data: Buffer,
   block: PlacedBlock,
-  traces: Wanted['traces'],
+  wanted: Wanted = {},
 ): Pick<LineBlock, 'lines' | 'indexes'> {
-  if (block.header.details === undefined) return { lines: recordsOf<StoredLine>(data, block) };
-  const { details, text } = columnsOf(data, block);
-  return decodeColumns(details, textParts(text), traces);
+  const { details, inflated, count } = block.header;
+  if (details === undefined) return { lines: recordsOf<StoredLine>(data, block) };
+  const parts = partsOf(data, block);
+  if (inflated === undefined) return decodeColumns(parts.details, textParts(parts.text), wanted.traces);
+  return mayHaveAll(parts.bloom, wanted.words) ? decodeCompressed(parts, count, wanted) : { lines: [] };
 }
 
 function columnsOf(data: Buffer, block: PlacedBlock): Columns {
-  if (block.header.details === undefined) return encodeColumns(recordsOf<StoredLine>(data, block));
-  const textStart = block.payloadStart + block.header.details;
-  return { details: data.subarray(block.payloadStart, textStart), text: data.subarray(textStart, block.end) };
+  const { details, inflated } = block.header;
+  return details === undefined || inflated !== undefined
+    ? encodeColumns(linesOf(data, block).lines)
+    : partsOf(data, block);
+}
+
+function partsOf(data: Buffer, { header, payloadStart, end }: PlacedBlock): Omit<Chunk, 'whole'> {
+  const bloomStart = payloadStart + (header.details ?? 0);
+  const textStart = bloomStart + (header.bloom ?? 0);
+  return {
+    details: data.subarray(payloadStart, bloomStart),
+    bloom: data.subarray(bloomStart, textStart),
+    text: data.subarray(textStart, end),
+  };
 }
 
 function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
-  const { start, end, count, min, max, received } = chunk;
-  const read: Piece['read'] = async ({ words = [], traces, needsText = true } = {}) => {
-    if (!words.every((hash) => mayHave(chunk.bloom, hash))) return [];
+  const { start, end, count, min, max, received, whole } = chunk;
+  const read: Piece['read'] = async (wanted = {}) => {
+    const { words, traces, needsText = true } = wanted;
+    if (!mayHaveAll(chunk.bloom, words)) return [];
     const parts = await chunk.read();
+    if (whole && whole.crc !== crc32(parts.details)) throw damaged(path);
     try {
+      if (whole)
+        return [
+          {
+            header: { ...whole, received },
+            segment,
+            offset: start,
+            ...decodeCompressed(parts, count, wanted),
+          },
+        ];
       return decodeChunk(
         segment,
         parts.details,

@@ -49,7 +49,11 @@ export function lineReader(
     if (end >= part.length) return acrossParts(length);
     start = end + 1;
     if (traces.length === 0) return part.slice(from, end);
-    // A copy, because a slice would keep its whole part in memory.
-    return sieve.passes(from, end) ? `${part.slice(from, end)}\n`.slice(0, -1) : undefined;
+    return sieve.passes(from, end) ? detached(part.slice(from, end)) : undefined;
   };
+}
+
+/** A copy of a line, because a slice would keep its whole part in memory. */
+export function detached(line: string): string {
+  return `${line}\n`.slice(0, -1);
 }

@@ -23,6 +23,7 @@ export interface Period {
 export interface LineFilter extends Wanted {
   /** Whether only the time decides. */
   readonly takesAll: boolean;
+  hasSource(service: string, source: string): boolean;
   /** `period`: replaces that of the query. @throws ShoalError `pattern-too-slow` */
   select(node: string, blocks: readonly LineBlock[], period?: Period): PlacedLine[];
 }
@@ -30,6 +31,15 @@ export interface LineFilter extends Wanted {
 /** Whether a query includes the lines of a node. */
 export function fitsNode(node: string, query: LogQuery): boolean {
   return (query.node === undefined || query.node === node) && (query.within?.hasNode(node) ?? true);
+}
+
+/** Whether a query includes the lines of a source. */
+export function fitsSource(service: string, source: string, query: PlainQuery): boolean {
+  return (
+    (query.service ?? service) === service &&
+    (query.source ?? source) === source &&
+    (query.within?.services?.includes(service) ?? true)
+  );
 }
 
 /**
@@ -46,7 +56,9 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
     expression && patternFilter(createMatcher(grep ?? '', budgetMs), shortFormMatters(expression));
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));
   const hasSkip = skip !== undefined && Object.keys(skip).length > 0;
+  const hasSource = (service: string, source: string): boolean => fitsSource(service, source, query);
   return {
+    hasSource,
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
     words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
@@ -58,9 +70,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
           const fits =
             stored[1] >= since &&
             stored[1] <= until &&
-            (service === undefined || service === stored[2]) &&
-            (source === undefined || source === stored[3]) &&
-            (services === undefined || services.includes(stored[2])) &&
+            hasSource(stored[2], stored[3]) &&
             !(hasSkip && holds(skip, node, block.header.spool, stored[0])) &&
             hasTraces(stored[4]) &&
             (terms === undefined || terms.matches(stored, node));

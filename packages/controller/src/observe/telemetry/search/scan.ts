@@ -2,7 +2,7 @@ import type { Logger } from '@shoal/common';
 import { spoolKey } from '../holdings.js';
 import type { Journal } from '../journal.js';
 import type { JournalSet } from '../journal-set.js';
-import type { NewLine } from '../log-line.js';
+import type { LogItem } from '../log-line.js';
 import type { SegmentPlace } from '../packs/pieces.js';
 import type { Segment } from '../segment.js';
 import type { LogQuery } from '../storage.js';
@@ -13,7 +13,7 @@ import { inWorker, workerCount } from './workers.js';
 
 /** Where and how long to search. */
 export interface ScanComponents {
-  readonly journals: JournalSet<NewLine>;
+  readonly journals: JournalSet<LogItem>;
   readonly logger: Logger;
   /** Time limit, ms. */
   readonly searchMs: number;
@@ -22,15 +22,15 @@ export interface ScanComponents {
 /** A segment of a node. */
 export interface NodeSegment {
   readonly node: string;
-  readonly journal: Journal<NewLine>;
+  readonly journal: Journal<LogItem>;
   readonly segment: Readonly<Segment>;
 }
 
 const fewSegments = 100;
 
 /** Whether a segment isn't worth another thread. */
-export function isSmall({ bytes }: SegmentPlace): boolean {
-  return bytes <= 256 * 1024;
+export function isSmall({ bytes, inflated = 0 }: SegmentPlace): boolean {
+  return bytes + inflated <= 256 * 1024;
 }
 
 /** The segments of the nodes that a query includes. */

@@ -1,8 +1,10 @@
 import type { LogLine } from '@shoal/common';
 import { cursorOf, logLineOf, type PlacedLine } from '../log-line.js';
+import { type Inspection, inspectBlock } from '../packs/compressed-lines.js';
 import { isDamage } from '../packs/pack-file.js';
 import { packSegment } from '../packs/pack-segment.js';
 import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
+import type { ReceivedBlock } from '../storage.js';
 import { type Steps, stepCount } from '../traffic/steps.js';
 import { Gathered } from './gathered.js';
 import { Hits } from './hits.js';
@@ -20,12 +22,13 @@ export interface Read {
   readonly damage?: string | undefined;
 }
 
-/** Work on one segment. Inputs and outputs can be sent to another thread. */
+/** Work on one segment, or on blocks for it. Inputs and outputs can be sent to another thread. */
 export const segmentTasks: {
   readonly search: typeof search;
   readonly count: typeof count;
   readonly pack: typeof packSegment;
-} = { search, count, pack: packSegment };
+  readonly inspect: (blocks: readonly ReceivedBlock[]) => Promise<Inspection[]>;
+} = { search, count, pack: packSegment, inspect: async (blocks) => blocks.map(inspectBlock) };
 
 export type TaskName = keyof typeof segmentTasks;
 export type TaskInput<Name extends TaskName> = Parameters<(typeof segmentTasks)[Name]>[0];
