@@ -53,6 +53,11 @@ export class LineSplitter {
     let start = 0;
     for (;;) {
       const newline = chunk.indexOf(0x0a, start);
+      if (newline >= 0 && this.#unfinished.length === 0 && newline - start <= this.#limit) {
+        lines.push({ text: decodeLine(chunk, start, newline), end: this.#offset + newline + 1 });
+        start = newline + 1;
+        continue;
+      }
       const end = newline < 0 ? chunk.length : newline;
       this.#add(chunk.subarray(start, end));
       if (this.#unfinished.length > this.#limit) lines.push(...this.#shorten(this.#offset + end));
@@ -97,9 +102,12 @@ export class LineSplitter {
     this.#unfinished = nothing;
     this.#isCut = false;
     if (isCut) return { text: line.toString().replace(/\uFFFD+$/, ''), end, isCut };
-    const length = line.at(-1) === 0x0d ? line.length - 1 : line.length;
-    return { text: line.toString('utf8', 0, length), end };
+    return { text: decodeLine(line, 0, line.length), end };
   }
+}
+
+function decodeLine(bytes: Buffer, start: number, end: number): string {
+  return bytes.toString('utf8', start, bytes[end - 1] === 0x0d ? end - 1 : end);
 }
 
 /** How many of the first `limit` bytes end with a whole character, and not within a secret. */

@@ -8,7 +8,8 @@ import { contentDifference } from '../converge/files/file-difference.js';
 import type { RenderedFile, RenderedService } from '../converge/model/rendered.js';
 import { validateFile } from '../converge/steps/staging.js';
 import { absolutePath } from '../converge/template/values.js';
-import { LogCollector, type SpooledLine } from '../observe/log-collector.js';
+import type { SpooledLine, SpooledLog } from '../observe/blocks/spooled-lines.js';
+import { LogCollector } from '../observe/log-collector.js';
 import type { Spool } from '../observe/spool/spool.js';
 import { LineSplitter, maxLineBytes, type SplitLine } from './line-splitter.js';
 import { StepError } from './step-error.js';
@@ -142,14 +143,14 @@ t.test('a log line that is cut off never ends with a part of a secret', async (t
   const file = join(directory, 'log');
   writeFileSync(file, `${lines.join('\n')}\n`);
   const stored: SpooledLine[] = [];
-  const spool: Partial<Spool<SpooledLine>> = {
-    append: async (entries) => void stored.push(...entries.map(({ payload }) => payload)),
+  const spool: Partial<Spool<SpooledLog>> = {
+    append: async (entries) => void stored.push(...entries.map(({ payload }) => payload as SpooledLine)),
     mark: async () => undefined,
     positions: new Map(),
     createdAt: 0,
   };
   const collector = new LogCollector({
-    spool: spool as Spool<SpooledLine>,
+    spool: spool as Spool<SpooledLog>,
     logger: createLogger({ name: 'test', level: 'silent' }),
     redactor: () => secrets,
   });

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { createLogger, type LogSource, noRedactor, type Redactor } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
-import { LogCollector, type SpooledLine } from './log-collector.js';
+import { expandRecord, type SpooledLog } from './blocks/spooled-lines.js';
+import { LogCollector } from './log-collector.js';
 import type { Position } from './spool/entry.js';
 import { Spool } from './spool/spool.js';
 import { CountedPlaces } from './traffic/counted-places.js';
@@ -11,7 +12,7 @@ import { Traffic } from './traffic/traffic.js';
 /** A running collector of the service `web`. */
 export interface Collecting {
   readonly collector: LogCollector;
-  readonly spool: Spool<SpooledLine>;
+  readonly spool: Spool<SpooledLog>;
   readonly counted: CountedPlaces;
   /** The agent's own warnings. */
   readonly warnings: readonly string[];
@@ -34,7 +35,7 @@ export async function collect(
     level: 'warn',
     destination: { write: (line) => warnings.push(line) },
   });
-  const spool = await Spool.open<SpooledLine>({
+  const spool = await Spool.open<SpooledLog>({
     directory: join(directory, 'spool'),
     maxBytes: 1e8,
     syncIntervalMs: 10,
@@ -57,7 +58,7 @@ export async function collect(
   const texts: string[] = [];
   const upTo = async (last: string) => {
     await until(`the entry ${last}`, async () => {
-      for (const { payload } of await spool.read(texts.length)) texts.push(payload.l);
+      for (const { payload } of (await spool.read(texts.length)).flatMap(expandRecord)) texts.push(payload.l);
       return texts.some((text) => text.endsWith(last));
     });
     return [...texts];

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { LogCollector, type SpooledLine } from './log-collector.js';
+import type { SpooledLog } from './blocks/spooled-lines.js';
+import { LogCollector } from './log-collector.js';
 import { Spool } from './spool/spool.js';
 import { Traffic } from './traffic/traffic.js';
 
@@ -12,7 +13,7 @@ const logger = createLogger({ name: 'test', level: 'silent' });
 t.test('every request is counted once, also while the spool is full', async (t) => {
   const directory = t.testdir();
   const file = join(directory, 'access.log');
-  const spool = await Spool.open<SpooledLine>({
+  const spool = await Spool.open<SpooledLog>({
     directory: join(directory, 'spool'),
     maxBytes: 4000,
     syncIntervalMs: 10,

@@ -1,44 +1,26 @@
-import {
-  type LogSource,
-  noRedactor,
-  type ParserName,
-  type Redactor,
-  redactTexts,
-  SerialQueue,
-} from '@shoal/common';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type LogSource, noRedactor, type Redactor, SerialQueue } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
+import { encodeLines } from './blocks/encode-lines.js';
+import type { SpooledLog } from './blocks/spooled-lines.js';
+import { CpuThrottle } from './host/cpu-throttle.js';
 import type { ObservedService } from './model/observed-service.js';
-import { shownFields, shownLine } from './shown-line.js';
 import type { Spool } from './spool/spool.js';
 import { containerSelection } from './tail/container-lines.js';
 import { FileTail } from './tail/file-tail.js';
 import { JoiningSink } from './tail/joining-sink.js';
 import { JournalTail } from './tail/journal-tail.js';
-import type { LineSink, SourceLine } from './tail/line-sink.js';
+import type { LineSink } from './tail/line-sink.js';
 import { PatternTail } from './tail/pattern-tail.js';
 import { StdoutBuffer } from './tail/stdout-buffer.js';
 import { CountedPlaces } from './traffic/counted-places.js';
 import { CountingTail, type Tail } from './traffic/counting-tail.js';
 import type { Traffic } from './traffic/traffic.js';
 
-/** A log line in the spool. Names are short because every line has them. It is parsed when it is sent. */
-export interface SpooledLine {
-  /** Milliseconds since the epoch: when it was written if the source knows, otherwise when it was read. */
-  readonly t: number;
-  /** Service and source. */
-  readonly v: string;
-  readonly s: string;
-  readonly l: string;
-  /** Parser; absent: plain. */
-  readonly x?: ParserName;
-  /** Fields that the source itself provides. */
-  readonly f?: Readonly<Record<string, string>>;
-}
-
 /** What the collector needs. */
 export interface LogCollectorOptions {
-  readonly spool: Spool<SpooledLine>;
+  readonly spool: Spool<SpooledLog>;
   readonly logger: Logger;
   /** Removes what must not leave the host. Default: nothing. */
   readonly redactor?: () => Redactor;
@@ -48,16 +30,19 @@ export interface LogCollectorOptions {
   readonly counted?: CountedPlaces;
   /** Resolves when more requests can be counted. Default: at once. */
   readonly settled?: () => Promise<void>;
+  /** Slows the lines down while the services need the processor. Default: by this host's load. */
+  readonly throttle?: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   readonly now?: () => number;
 }
 
 /** Runs a tail for each log source of the services in force. All lines go to the spool. */
 export class LogCollector {
-  readonly #spool: Spool<SpooledLine>;
+  readonly #spool: Spool<SpooledLog>;
   readonly #logger: Logger;
   readonly #traffic: Traffic | undefined;
   readonly #counted: CountedPlaces;
   readonly #settled: () => Promise<void>;
+  readonly #throttle: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   readonly #now: () => number;
   readonly #redactor: () => Redactor;
   readonly #tails = new Map<string, Tail>();
@@ -70,6 +55,7 @@ export class LogCollector {
     this.#traffic = options.traffic;
     this.#counted = options.counted ?? new CountedPlaces();
     this.#settled = options.settled ?? (() => Promise.resolve());
+    this.#throttle = options.throttle ?? new CpuThrottle();
     this.#now = options.now ?? Date.now;
     this.#redactor = options.redactor ?? (() => noRedactor);
   }
@@ -154,7 +140,7 @@ export class LogCollector {
     const key = keyOf(service, source);
     return new CountingTail({
       sink: this.#sink(service, source),
-      hasRoom: () => this.#spool.hasRoom,
+      hasRoom: () => this.#spool.hasRoom && this.#throttle.delayMs === 0,
       open: (sink) => this.#reader(service, source, sink),
       isOwn: (other) => (key.endsWith(':') ? other.startsWith(key) : other === key),
       counted: this.#counted,
@@ -166,24 +152,16 @@ export class LogCollector {
   #sink(service: string, source: LogSource): LineSink {
     const spool = this.#spool;
     const parser = source.parser ?? 'plain';
-    const payload = (line: SourceLine, fields: SourceLine['fields']): SpooledLine => ({
-      t: line.at ?? this.#now(),
-      v: service,
-      s: source.source,
-      l: shownLine(line, this.#redactor()),
-      ...(parser === 'plain' ? {} : { x: parser }),
-      ...(fields === undefined ? {} : { f: redactTexts(fields, this.#redactor()) }),
-    });
+    const origin = { v: service, s: source.source, ...(parser === 'plain' ? {} : { x: parser }) };
     return {
-      append: (lines, signal) =>
-        spool.append(
-          lines.map((line) => ({
-            payload: payload(line, shownFields(line)),
-            ...(line.key === undefined ? {} : { key: line.key }),
-            ...(line.position === undefined ? {} : { position: line.position }),
-          })),
-          signal,
-        ),
+      append: async (lines, signal) => {
+        const encode = () => encodeLines(lines, origin, this.#redactor(), this.#now());
+        // A process's output can't wait in a file.
+        if (source.stdout === true) return spool.append(encode(), signal);
+        const { delayMs } = this.#throttle;
+        if (delayMs > 0) await pause(delayMs, undefined, { signal });
+        await spool.append(this.#throttle.charge(encode), signal);
+      },
       mark: (moved) => spool.mark(moved),
       positions: (prefix) => new Map([...spool.positions].filter(([key]) => key.startsWith(prefix))),
       since: spool.createdAt,

@@ -4,8 +4,9 @@ import { createLogger, type LogSource } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { statBatch } from '../cluster/link/batches.js';
+import type { SpooledLog } from './blocks/spooled-lines.js';
 import { HostSampler } from './host/host-sampler.js';
-import { LogCollector, type SpooledLine } from './log-collector.js';
+import { LogCollector } from './log-collector.js';
 import { timeBetweenSamples } from './sample-pace.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
@@ -163,7 +164,7 @@ t.test('each refused request is in a sample with new metrics', async (t) => {
 
 /** An agent's collectors with their spools, which continue where earlier ones in the directory stopped. */
 async function startCollecting(t: Test, directory: string, file: string, logBytes: number) {
-  const logs = await openSpool<SpooledLine>(join(directory, 'logs'), logBytes);
+  const logs = await openSpool<SpooledLog>(join(directory, 'logs'), logBytes);
   const spool = await openSpool<SpooledSample>(join(directory, 'stats'), 16 * 1024 * 1024);
   const traffic = new Traffic();
   const counted = new CountedPlaces(spool.positions);

@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, type Redactor, ShoalError } from '@shoal/common';
+import type { SpooledLog } from './blocks/spooled-lines.js';
 import type { MetricValues } from './host/host-sampler.js';
-import { LogCollector, type SpooledLine } from './log-collector.js';
+import { LogCollector } from './log-collector.js';
 import type { ObservedService } from './model/observed-service.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
@@ -12,7 +13,7 @@ import { Traffic } from './traffic/traffic.js';
 
 /** What waits on disk until the controller has it. */
 export interface Spools {
-  readonly logs: Spool<SpooledLine>;
+  readonly logs: Spool<SpooledLog>;
   readonly stats: Spool<SpooledSample>;
 }
 
@@ -59,7 +60,7 @@ export class Telemetry {
   /** Opens the spools. From then on, logs are collected. */
   async open(): Promise<void> {
     const { maxBytes, logger, redactor } = this.#options;
-    const logs = await Spool.open<SpooledLine>({
+    const logs = await Spool.open<SpooledLog>({
       directory: this.directories.logs,
       maxBytes,
       logger,

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { SpooledLine } from '../../observe/log-collector.js';
+import type { SpooledLine } from '../../observe/blocks/spooled-lines.js';
 import { logBatch } from './batches.js';
 
 const readAt = Date.UTC(2026, 10, 21, 9);

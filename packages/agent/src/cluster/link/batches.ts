@@ -1,36 +1,60 @@
-import { earliestLogTime, type LogBatch, parseLine, type StatBatch, type TrafficCounts } from '@shoal/common';
-import type { SpooledLine } from '../../observe/log-collector.js';
+import { type LogBatch, parseLine, type StatBatch, type TrafficCounts } from '@shoal/common';
+import {
+  expandRecord,
+  type SpooledBlock,
+  type SpooledLine,
+  type SpooledLog,
+  sentTime,
+} from '../../observe/blocks/spooled-lines.js';
 import type { SpoolRecord } from '../../observe/spool/entry.js';
 import type { SpooledSample } from '../../observe/stat-collector.js';
 import type { CountsRow } from '../../observe/traffic/slot-counts.js';
 
+type LogRecord = NonNullable<LogBatch['records']>[number];
+type LogBlock = NonNullable<LogBatch['blocks']>[number];
+
 /**
- * Log lines for sending. They are parsed here and not when read, so that the spool stores each line only
- * once. `controllerParsers`: their fields aren't sent, because the controller finds them when it needs them.
+ * Log lines for sending. `controllerParsers`: their fields aren't sent, because the controller finds them when it needs
+ * them. Blocks are only taken apart for a controller that can't use them.
  */
 export function logBatch(
   spoolId: string,
-  records: readonly SpoolRecord<SpooledLine>[],
+  spooled: readonly SpoolRecord<SpooledLog>[],
   controllerParsers: readonly string[] = [],
+  acceptsBlocks: boolean = false,
 ): LogBatch {
+  const records: LogRecord[] = [];
+  const blocks: LogBlock[] = [];
+  for (const record of spooled) {
+    const { sequence, payload } = record;
+    const isParsedLater = payload.x === undefined || controllerParsers.includes(payload.x);
+    if ('text' in payload && acceptsBlocks && isParsedLater) blocks.push(logBlock(sequence, payload));
+    else records.push(...expandRecord(record).map((line) => logRecord(line, isParsedLater)));
+  }
+  return { spoolId, records, blocks };
+}
+
+function logBlock(last: number, { v, s, x, f = {}, ...block }: SpooledBlock): LogBlock {
   return {
-    spoolId,
-    records: records.map(({ sequence, payload }) => {
-      const parsed = parseLine(payload.x ?? 'plain', payload.l, payload.t);
-      const record = {
-        sequence,
-        // With 0, the controller uses the time of arrival.
-        atMs: parsed.at ?? (payload.t < earliestLogTime ? 0 : payload.t),
-        service: payload.v,
-        source: payload.s,
-        line: payload.l,
-        fields: payload.f ?? {},
-      };
-      if (payload.x !== undefined && controllerParsers.includes(payload.x))
-        return { ...record, parser: payload.x };
-      return { ...record, fields: { ...payload.f, ...parsed.fields } };
-    }),
+    firstSequence: block.lineCounts.reduce((first, count) => first - count, last + 1),
+    service: v,
+    source: s,
+    parser: x ?? '',
+    fields: f,
+    text: Buffer.from(block.text, 'base64'),
+    textBytes: block.textBytes,
+    timesMs: [...block.timesMs],
+    lineCounts: [...block.lineCounts],
   };
+}
+
+function logRecord({ sequence, payload }: SpoolRecord<SpooledLine>, isParsedLater: boolean): LogRecord {
+  const { t, v, s, l, x, f = {} } = payload;
+  const record = { sequence, atMs: sentTime(x, l, t), service: v, source: s, line: l, fields: f };
+  if (x === undefined) return record;
+  return isParsedLater
+    ? { ...record, parser: x }
+    : { ...record, fields: { ...f, ...parseLine(x, l, t).fields } };
 }
 
 /** Samples for sending. `now`: milliseconds since the epoch. */

@@ -6,7 +6,7 @@ import { Shipper } from './shipper.js';
 
 /** Shippers for logs and metrics. They are paused until the link is open. */
 export function createShippers(
-  link: Pick<ControllerLink, 'client' | 'logParsers'>,
+  link: Pick<ControllerLink, 'client' | 'welcome'>,
   { logs, stats }: Spools,
   logger: Logger,
 ): readonly Pick<Shipper<unknown, unknown>, 'resume' | 'pause' | 'stop'>[] {
@@ -14,7 +14,8 @@ export function createShippers(
     new Shipper({
       spool: logs,
       open: () => link.client?.shipLogs(),
-      batch: (spoolId, records) => logBatch(spoolId, records, link.logParsers),
+      batch: (spoolId, records) =>
+        logBatch(spoolId, records, link.welcome?.logParsers, link.welcome?.logBlocks),
       logger,
       what: 'logs',
     }),

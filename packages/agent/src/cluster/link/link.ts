@@ -136,7 +136,7 @@ export class ControllerLink {
   #running: Promise<void> | undefined;
   #wake: () => void = () => undefined;
   #lastError = '';
-  #logParsers: readonly string[] = [];
+  #welcome: Welcome__Output | undefined;
   /** The newest claim when the last connection was dialed, or when its controller last sent something. */
   #linkClaim: string | undefined;
 
@@ -178,9 +178,9 @@ export class ControllerLink {
     return this.#state === 'connected' ? this.#dialed?.client : undefined;
   }
 
-  /** The parsers of log lines that the controller has. */
-  get logParsers(): readonly string[] {
-    return this.#logParsers;
+  /** What the last controller announced about itself. */
+  get welcome(): Welcome__Output | undefined {
+    return this.#welcome;
   }
 
   start(): void {
@@ -311,7 +311,7 @@ export class ControllerLink {
       return;
     }
     this.#state = 'connected';
-    this.#logParsers = welcome.logParsers;
+    this.#welcome = welcome;
     this.#options.controller.confirm();
     this.#lastError = '';
     this.#options.logger.info(

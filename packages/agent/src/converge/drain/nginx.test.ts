@@ -4,7 +4,8 @@ import { createLogger, type ManifestService } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
-import { LogCollector, type SpooledLine } from '../../observe/log-collector.js';
+import type { SpooledLog } from '../../observe/blocks/spooled-lines.js';
+import { LogCollector } from '../../observe/log-collector.js';
 import { Spool } from '../../observe/spool/spool.js';
 import { Traffic } from '../../observe/traffic/traffic.js';
 import { manifestOf, member, startHost } from '../testing/harness.test.support.js';
@@ -87,7 +88,7 @@ function ask(url: string): Promise<number> {
 async function observedHost(t: Test) {
   const directory = t.testdir();
   const logger = createLogger({ name: 'test', level: 'silent' });
-  const spool = await Spool.open<SpooledLine>({ directory: `${directory}/spool`, maxBytes: 1e8, logger });
+  const spool = await Spool.open<SpooledLog>({ directory: `${directory}/spool`, maxBytes: 1e8, logger });
   const traffic = new Traffic();
   const collector = new LogCollector({ spool, logger, traffic });
   const two = { ...member('two', '127.41.1.2'), tags: { svc: 'gateway:h' } };

@@ -6,10 +6,16 @@ export type Position = { readonly [key: string]: string | number };
 
 /** A record that waits to be sent. */
 export interface SpoolRecord<T> {
-  /** Increases by 1 within a spool, from 1; never reused. */
+  /** Increases within a spool, from 1; never reused. A block has one for each of its items, and this is the last. */
   readonly sequence: number;
   readonly payload: T;
 }
+
+/**
+ * `q`: of a single record. `b` and `n`: the last of a block, and how many it has. Versions without blocks skip those,
+ * because `q` is absent.
+ */
+export type SequenceNumbers = { readonly q: number } | { readonly b: number; readonly n: number };
 
 /** A line of a segment file. JSON with short keys, because every log line has them. */
 export type SpoolEntry<T> =
@@ -24,15 +30,14 @@ export type SpoolEntry<T> =
       readonly positions: Record<string, Position>;
     }
   /** A record, with the position that its source has been read to, or with several positions. */
-  | {
-      readonly q: number;
+  | (SequenceNumbers & {
       readonly d: T;
       /** A new id for this record and the following ones. */
       readonly i?: string | undefined;
       readonly k?: string;
       readonly p?: Position;
       readonly m?: Record<string, Position | null>;
-    }
+    })
   /** Positions that changed without a record; null: the source's file is finished. */
   | { readonly m: Record<string, Position | null> }
   /** The controller has everything up to this sequence number. */
@@ -45,6 +50,6 @@ export type SpoolHeader = Extract<SpoolEntry<never>, { spool: string }>;
 export function parseEntry<T>(line: string): SpoolEntry<T> | undefined {
   const value = jsonObject(line);
   if (value === undefined) return undefined;
-  const known = 'q' in value || 'm' in value || 'a' in value || 'spool' in value;
+  const known = 'd' in value || 'm' in value || 'a' in value || 'spool' in value;
   return known ? (value as unknown as SpoolEntry<T>) : undefined;
 }

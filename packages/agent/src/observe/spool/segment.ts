@@ -23,6 +23,8 @@ export interface SegmentState {
 }
 
 const suffix = '.segment';
+/** In one read. A compressed block can stand for a thousand times its size. */
+const mostBlocks = 4;
 
 /** Path of the segment that starts with this sequence number; names sort by age. */
 export function segmentPath(directory: string, first: number): string {
@@ -64,10 +66,11 @@ export async function recoverSegment(path: string): Promise<SegmentState | undef
 }
 
 function replay(state: SegmentState & { acked: number }, entry: SpoolEntry<unknown>): boolean {
-  if ('q' in entry) {
-    if (entry.q !== state.segment.last + 1) return false;
-    state.segment.last = entry.q;
-    if (entry.i !== undefined) state.ids.push({ id: entry.i, first: entry.q });
+  if ('d' in entry) {
+    const [first, last] = 'q' in entry ? [entry.q, entry.q] : [entry.b - entry.n + 1, entry.b];
+    if (first !== state.segment.last + 1) return false;
+    state.segment.last = last;
+    if (entry.i !== undefined) state.ids.push({ id: entry.i, first });
     if (entry.k !== undefined && entry.p !== undefined) state.positions.set(entry.k, entry.p);
     if (entry.m !== undefined) movePositions(state.positions, entry.m);
   } else if ('m' in entry) {
@@ -129,13 +132,15 @@ export class SegmentReader<T> {
 
   #take(buffer: Buffer, whole: number, upTo: number): { records: SpoolRecord<T>[]; bytes: number } {
     const records: SpoolRecord<T>[] = [];
-    let offset = 0;
-    while (offset < whole) {
+    let [offset, blocks] = [0, 0];
+    while (offset < whole && blocks < mostBlocks) {
       const end = buffer.indexOf(0x0a, offset);
       const entry = parseEntry<T>(buffer.toString('utf8', offset, end));
-      if (entry !== undefined && 'q' in entry) {
-        if (entry.q > upTo) break;
-        records.push({ sequence: entry.q, payload: entry.d });
+      if (entry !== undefined && 'd' in entry) {
+        const sequence = 'q' in entry ? entry.q : entry.b;
+        if (sequence > upTo) break;
+        records.push({ sequence, payload: entry.d });
+        if ('b' in entry) blocks += 1;
       }
       offset = end + 1;
     }

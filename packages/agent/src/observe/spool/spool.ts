@@ -29,6 +29,8 @@ export interface SpoolOptions {
 /** A payload, and the position that its source has been read to. */
 export interface SpoolInput<T> {
   readonly payload: T;
+  /** The payload is a block of so many items, each of which gets a sequence number. Default: 1. */
+  readonly count?: number;
   readonly key?: string;
   readonly position?: Position;
   /** Other positions that belong to the payload; null: the source's file is finished. */
@@ -62,6 +64,8 @@ export class Spool<T> {
   #syncTimer: NodeJS.Timeout | undefined;
   #syncedAt = 0;
   #blocked: ShoalError | undefined;
+  /** Blocks were written to the newest segment. */
+  #hasBlocks = false;
   #closed = false;
   readonly #roomWaiters = new Set<() => void>();
   readonly #durableListeners = new Set<() => void>();
@@ -212,7 +216,8 @@ export class Spool<T> {
   /** Saves pending data and closes the files. */
   async close(): Promise<void> {
     if (this.#closed) return;
-    await this.#serially(() => this.#sync()).catch(() => undefined);
+    // After a downgrade, the newest segment would be cut at its first block, and those lines sent again.
+    await this.#serially(() => (this.#hasBlocks ? this.#rotate() : this.#sync())).catch(() => undefined);
     this.#closed = true;
     clearTimeout(this.#syncTimer);
     for (const wake of [...this.#roomWaiters]) wake();
@@ -231,10 +236,11 @@ export class Spool<T> {
   async #write(inputs: readonly SpoolInput<T>[]): Promise<void> {
     await this.#rotateWhenLarge();
     let sequence = this.#last;
-    const lines = inputs.map(({ payload, key, position, moved }) => {
-      sequence += 1;
-      const id = sequence === this.#last + 1 ? this.#newId : undefined;
-      return JSON.stringify({ q: sequence, d: payload, i: id, k: key, p: position, m: moved });
+    const lines = inputs.map(({ payload, count = 1, key, position, moved }, index) => {
+      sequence += count;
+      const numbers = count === 1 ? { q: sequence } : { b: sequence, n: count };
+      const id = index === 0 ? this.#newId : undefined;
+      return JSON.stringify({ ...numbers, d: payload, i: id, k: key, p: position, m: moved });
     });
     await this.#writeLines(lines);
     if (this.#newId !== undefined) this.#ids.push({ id: this.#newId, first: this.#last + 1 });
@@ -246,6 +252,7 @@ export class Spool<T> {
     this.#last = sequence;
     const segment = this.#segments.at(-1);
     if (segment !== undefined) segment.last = sequence;
+    this.#hasBlocks ||= inputs.some(({ count = 1 }) => count > 1);
     this.#scheduleSync();
   }
 
@@ -295,6 +302,7 @@ export class Spool<T> {
     });
     const old = this.#current;
     this.#current = next.file;
+    this.#hasBlocks = false;
     this.#segments.push(next.segment);
     await old.close();
   }

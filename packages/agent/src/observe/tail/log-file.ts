@@ -3,7 +3,10 @@ import type { FilePosition } from './fingerprint.js';
 import type { LineSink } from './line-sink.js';
 import type { TailedFile } from './tailed-file.js';
 
-const pieceBytes = 64 * 1024;
+/** The lines of one read become one block. */
+const pieceBytes = 256 * 1024;
+/** An end of the file that was seen this recently still counts, milliseconds. A busy file always has a few more lines. */
+const freshMs = 100;
 /** After this time without new data, a last line without a line end is passed on, milliseconds. */
 export const restMs = 5000;
 /** Programs that write whole blocks leave a line unfinished until the next block, which may take longer. */
@@ -11,6 +14,9 @@ const blockBytes = 4096;
 const blockRestMs = 60_000;
 const utf16Notice =
   "[shoal] This log file is in UTF-16 and isn't collected. Configure the program to write UTF-8.";
+
+/** All files share it, unless two are read at the same moment. */
+let spareBuffer: Buffer | undefined;
 
 /** An open log file whose lines go to a sink, each with the position after it. */
 export class LogFile {
@@ -44,21 +50,24 @@ export class LogFile {
 
   /** Passes on all new lines; resolves with whether there were any. */
   async read(signal: AbortSignal, now: () => number): Promise<boolean> {
-    const buffer = Buffer.allocUnsafe(pieceBytes);
     let isNew = false;
     for (;;) {
       signal.throwIfAborted();
       const askedAt = now();
+      const buffer = spareBuffer ?? Buffer.allocUnsafe(pieceBytes);
+      spareBuffer = undefined;
       const { lines, bytes } = await this.file.read(buffer);
-      if (bytes === 0) {
-        this.#exhaustedAt = askedAt;
-        break;
+      spareBuffer = buffer;
+      if (bytes > 0) {
+        if (!isNew && now() - this.#grownAt > 1000) this.#grownBy = 0;
+        isNew = true;
+        this.#grownAt = now();
+        this.#grownBy += bytes;
+        await this.#deliver(lines, signal);
       }
-      if (!isNew && now() - this.#grownAt > 1000) this.#grownBy = 0;
-      isNew = true;
-      this.#grownAt = now();
-      this.#grownBy += bytes;
-      await this.#deliver(lines, signal);
+      if (bytes === pieceBytes) continue;
+      this.#exhaustedAt = askedAt;
+      if (bytes === 0 || now() - askedAt < freshMs) break;
     }
     const waitMs = this.#grownBy % blockBytes === 0 ? blockRestMs : restMs;
     if (!isNew && now() - this.#grownAt >= waitMs) await this.finish(signal);
@@ -78,8 +87,8 @@ export class LogFile {
     const after = this.#exhaustedAt;
     const position = await file.fullPositionAt(last.end);
     if (!file.isUtf16) {
-      const placed = lines.map(({ end, text, ...line }) => ({
-        ...line,
+      const placed = lines.map(({ end, text, isCut = false }) => ({
+        isCut,
         text: text.charCodeAt(0) === 0xfeff ? text.slice(1) : text,
         after,
         key,

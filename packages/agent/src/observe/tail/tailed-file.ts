@@ -118,7 +118,7 @@ export class TailedFile {
 
   /** The position after the line that ends at `offset`. */
   positionAt(offset: number): FilePosition {
-    return { i: this.inode, o: offset, ...this.#fingerprint };
+    return { i: this.inode, o: offset, n: this.#fingerprint.n, h: this.#fingerprint.h };
   }
 
   /** That position with all that identifies the file. It costs a read. */

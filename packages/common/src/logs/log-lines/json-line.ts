@@ -30,6 +30,11 @@ export function timeOfMembers(members: Readonly<Record<string, unknown>>): numbe
   return undefined;
 }
 
+/** The time of a line whose first member is `time`, as in the built-in access logs. */
+export function leadingTime(line: string): number | undefined {
+  return timeOf(/^\{"time":"([^"\\]*)"/.exec(line)?.[1]);
+}
+
 /** `room`: how many more fields there can be. Returns the room that is left. */
 function collect(
   members: Readonly<Record<string, unknown>>,

@@ -1,6 +1,6 @@
 import type { LogSource } from '../../model/blueprint/blueprint.js';
 import { parseCombined } from './combined.js';
-import { parseJsonLine } from './json-line.js';
+import { leadingTime, parseJsonLine } from './json-line.js';
 import { parseKrakend } from './krakend.js';
 import { parseLogfmt } from './logfmt.js';
 import { parseNginxError } from './nginx-error.js';
@@ -20,9 +20,17 @@ const mostAheadMs = 300_000;
  */
 export function parseLine(parser: ParserName, line: string, readAt: number): ParsedLine {
   const parsed = parseEntry(parser, line);
-  const believable =
-    parsed.at !== undefined && parsed.at >= earliestLogTime && parsed.at <= readAt + mostAheadMs;
-  return believable ? parsed : { fields: parsed.fields };
+  return isBelievable(parsed.at, readAt) ? parsed : { fields: parsed.fields };
+}
+
+/** The time that `parseLine` finds. If a JSON line begins with its time, the rest isn't read. */
+export function timeOfLine(parser: ParserName, line: string, readAt: number): number | undefined {
+  const at = (parser === 'json' ? leadingTime(line) : undefined) ?? parseEntry(parser, line).at;
+  return isBelievable(at, readAt) ? at : undefined;
+}
+
+function isBelievable(at: number | undefined, readAt: number): boolean {
+  return at !== undefined && at >= earliestLogTime && at <= readAt + mostAheadMs;
 }
 
 /** Of a stack trace, only the first line is parsed. A JSON object may span several lines. */

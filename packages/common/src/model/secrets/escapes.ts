@@ -7,7 +7,7 @@
 export interface Escapes {
   /** The character that each begins with. */
   readonly mark: string;
-  /** Matches one. It has the flag `g`. */
+  /** Matches one, never across a line end: so many lines can be searched at once. It has the flag `g`. */
   readonly pattern: RegExp;
   /** Matches one that the end of a text may have cut off. */
   readonly cutOff: RegExp;
@@ -31,7 +31,7 @@ const characterOf = (code: number): string => String.fromCodePoint(code <= 0x10f
 /** Of JSON, and of quoted strings in C, Go, Python, Ruby and nginx. An escaped byte becomes that Latin-1 character. */
 const backslashes: Escapes = {
   mark: '\\',
-  pattern: /\\(?:u[\da-fA-F]{4}|U[\da-fA-F]{8}|[ux]\{[\da-fA-F]{1,6}\}|x[\da-fA-F]{2}|[0-3][0-7]{2}|.)/gs,
+  pattern: /\\(?:u[\da-fA-F]{4}|U[\da-fA-F]{8}|[ux]\{[\da-fA-F]{1,6}\}|x[\da-fA-F]{2}|[0-3][0-7]{2}|[^\n])/g,
   cutOff: /\\(?:[uUx]\{?[\da-fA-F]{0,7}|[0-7]{0,2})$/,
   decode(sequence) {
     const letter = sequence.charAt(1);

@@ -1,5 +1,6 @@
 import { allEscapes, sourceIndexes, unescaped } from './escapes.js';
 import { noteSecretChanges } from './secret-changes.js';
+import { indexSubstrings } from './substring-index.js';
 
 /** A secret's value by its name. */
 export interface NamedValue {
@@ -51,31 +52,16 @@ export const noRedactor: Redactor = {
  */
 export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
   const named = new Map<string, string>();
-  const ofDocuments = new Map<string, string>();
   for (const { name, value } of secrets) {
     const isDocument = Buffer.byteLength(value.trim()) > longestPlainValue;
-    const known = isDocument ? ofDocuments : named;
-    for (const form of formsOf(value, isDocument)) if (!known.has(form)) known.set(form, name);
+    for (const form of formsOf(value, isDocument)) if (!named.has(form)) named.set(form, name);
   }
-  if (named.size + ofDocuments.size === 0) return noRedactor;
-  const few = [...named];
-  // Every log line passes here, so a document's lines are looked up by their start instead of being tried.
-  const byStart = new Map<string, Form[]>();
-  for (const form of ofDocuments) {
-    const start = form[0].slice(0, shortestDocumentLine);
-    if (byStart.has(start)) byStart.get(start)?.push(form);
-    else byStart.set(start, [form]);
-  }
-  const formsFor = (text: string): readonly Form[] => {
-    if (byStart.size === 0) return few;
-    const found = new Set<Form>();
-    for (let at = 0; at + shortestDocumentLine <= text.length; at += 1) {
-      for (const form of byStart.get(text.slice(at, at + shortestDocumentLine)) ?? [])
-        if (text.startsWith(form[0], at)) found.add(form);
-    }
-    return found.size === 0 ? few : [...few, ...found];
-  };
-  const all = [...named.keys(), ...ofDocuments.keys()];
+  if (named.size === 0) return noRedactor;
+  const all = [...named.keys()];
+  // Every log line passes here, and one private key alone has dozens of forms.
+  const candidatesIn = indexSubstrings(all);
+  const formsFor = (text: string): readonly Form[] =>
+    candidatesIn(text).map((form) => [form, named.get(form) as string]);
   return {
     text: (text) => withMarkers(text, matchesIn(text, formsFor)),
     finds: (text) => matchesIn(text, formsFor).length > 0,

@@ -1,6 +1,6 @@
 import type { Redactor } from '@shoal/common';
-import { maxLineBytes } from '../host/line-splitter.js';
-import type { SourceLine } from './tail/line-sink.js';
+import { maxLineBytes } from '../../host/line-splitter.js';
+import type { SourceLine } from '../tail/line-sink.js';
 
 /** Ends a line that was too long. */
 export const cutMark = ' [shoal: line cut at 64 KiB]';
