@@ -1,6 +1,6 @@
 import { type ImageReference, jsonObject, type RegistryAccess, sha256 } from '@shoal/common';
+import { isTemporary } from '@shoal/common/export';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
-import { isTemporary } from '../../observe/export/destinations/refusal.js';
 import {
   type Architectures,
   architecturesOf,

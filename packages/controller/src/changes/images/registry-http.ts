@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, plainText, type RegistryAccess } from '@shoal/common';
+import { isTemporary, retryAfterMs } from '@shoal/common/export';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { type Answer, send as sendOutgoing } from '../../base/outgoing/send.js';
-import { isTemporary, retryAfterMs } from '../../observe/export/destinations/refusal.js';
 import { avoidLocal, isLocal } from './local-addresses.js';
 import { RegistryError } from './registry-error.js';
 

@@ -1,9 +1,9 @@
 import { messageOf } from '@shoal/common';
+import { retryAfterMs } from '@shoal/common/export';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { send } from '../../base/outgoing/send.js';
-import { retryAfterMs } from '../../observe/export/destinations/refusal.js';
 
 const timeoutMs = 15_000;
 const longestAnswer = 65_536;

@@ -1,5 +1,5 @@
 import { counted, createNotice, formatDuration, type Notice, plainText, utcTime } from '@shoal/common';
-import type { SenderState } from './sender.js';
+import type { SenderState } from '@shoal/common/export';
 
 /** How long lost data is reported. */
 const lossShownMs = 3_600_000;

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import type { LogLine } from '@shoal/common';
+import type { Origin } from '@shoal/common/export';
 import type { Test } from 'tap';
-import type { Origin } from './destinations/destination.js';
 import { type ExportFile, type ExportSettings, readExportSettings } from './settings.js';
 
 export const origin: Origin = { cluster: { id: 'c-1', name: 'shoal' }, controller: 'c1' };

@@ -2,15 +2,14 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger, Notice, Parts } from '@shoal/common';
+import { type ExportData, type Gaps, type Origin, Sender, type SenderState } from '@shoal/common/export';
 import type { BaseConfig } from '../../base/config/base-config.js';
 import { logDestination, metricDestination } from './destinations/create-destination.js';
-import type { Origin } from './destinations/destination.js';
 import { exportNotices } from './export-notices.js';
 import { LogSource, type LogSourceComponents } from './log-source.js';
 import { MetricSpool } from './metric-spool.js';
 import { type MetricsReader, Sampler } from './sampler.js';
-import { type Gaps, Sender, type SenderState } from './sender.js';
-import type { ExportData, ExportSettings } from './settings.js';
+import type { ExportSettings } from './settings.js';
 
 export interface ExportsComponents {
   readonly config: Pick<BaseConfig, 'dataDir' | 'name'> & { readonly export?: readonly ExportSettings[] };

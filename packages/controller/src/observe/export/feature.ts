@@ -1,8 +1,8 @@
+import type { SenderState } from '@shoal/common/export';
 import type { Registry } from 'prom-client';
 import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Exports } from './exports.js';
-import type { SenderState } from './sender.js';
 import { exportSection } from './settings.js';
 
 /** Adds what was sent to each destination of `export`, and what wasn't. */

@@ -1,11 +1,11 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Logger, LogLine } from '@shoal/common';
+import type { Batch, Source } from '@shoal/common/export';
 import type { OpenLogStorage } from '../telemetry/log-storage.js';
 import type { ReadPosition } from '../telemetry/read-in-order.js';
 import { isBefore, type Position, type Progress, readProgress, writeProgress } from './log-positions.js';
 import type { ExportSettings } from './settings.js';
-import type { Batch, Source } from './source.js';
 
 export interface LogSourceComponents {
   readonly logs: Pick<OpenLogStorage, 'ends' | 'read'>;

@@ -10,8 +10,8 @@ import {
   requireSpace,
   writeFileAtomic,
 } from '@shoal/common';
+import type { Batch, Source } from '@shoal/common/export';
 import { type Point, pointsOf, type Snapshot } from './snapshot.js';
-import type { Batch, Source } from './source.js';
 
 export interface MetricSpoolComponents {
   readonly dir: string;

@@ -1,19 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Destination, Sender, type Source } from '@shoal/common/export';
 import { needs } from '@shoal/common/testing/needs';
 import { tinyDisk } from '@shoal/common/testing/tiny-disk';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { silent as logger } from '../telemetry/fixtures.test.support.js';
-import type { Destination } from './destinations/destination.js';
 import { otlpLogs, otlpMetrics } from './destinations/otlp.js';
 import { lineOf, origin, settingsOf, startServer } from './export.test.support.js';
 import { exportNotices } from './export-notices.js';
 import { MetricSpool, packSnapshot } from './metric-spool.js';
-import { Sender } from './sender.js';
 import { snapshotOf } from './snapshot.js';
-import type { Source } from './source.js';
 
 const mib = 1024 * 1024;
 const hour = 3_600_000;

@@ -6,14 +6,13 @@ import {
   ShoalError,
   sizeSchema,
 } from '@shoal/common';
+import type { ExportData } from '@shoal/common/export';
 import type { Section } from '../../base/config/base-config.js';
 import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { facilities, syslogTarget, syslogUrlSchema } from '../../base/config/syslog-settings.js';
 import type { TlsFiles } from '../../base/config/tls-files.js';
 import { checkUrl, httpUrlSchema } from '../alerts/settings.js';
 
-/** What can be exported. */
-export type ExportData = 'logs' | 'metrics';
 type Kind = 'otlp' | 'remoteWrite' | 'elasticsearch' | 'syslog';
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 import type { LogLine } from '@shoal/common';
+import type { Destination, Origin } from '@shoal/common/export';
 import type { ExportSettings } from '../settings.js';
 import type { Point } from '../snapshot.js';
-import type { Destination, Origin } from './destination.js';
 import { elasticsearchLogs } from './elasticsearch.js';
 import { syslogLogs } from './syslog.js';
 

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateAuthority } from '@shoal/common';
+import { type Outcome, retryAfterMs } from '@shoal/common/export';
 import t from 'tap';
 import {
   bulkAnswer,
@@ -12,11 +13,9 @@ import {
   startServer,
 } from '../export.test.support.js';
 import { pointsOf, snapshotOf } from '../snapshot.js';
-import type { Outcome } from './destination.js';
 import { elasticsearchLogs } from './elasticsearch.js';
 import { otlpLogs, otlpMetrics } from './otlp.js';
 import { post } from './post.js';
-import { retryAfterMs } from './refusal.js';
 import { remoteWrite } from './remote-write.js';
 
 const lines = [1, 2, 3, 4, 5].map((number) => lineOf(number));

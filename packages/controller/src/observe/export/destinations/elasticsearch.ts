@@ -1,10 +1,18 @@
 import { isIP } from 'node:net';
 import { jsonObject, type LogLine } from '@shoal/common';
+import {
+  type Answer,
+  type Destination,
+  isSetupError,
+  isTemporary,
+  lineId,
+  type Origin,
+  type Outcome,
+  refusalOf,
+  wellFormed,
+} from '@shoal/common/export';
 import type { ExportSettings } from '../settings.js';
-import type { Destination, Origin, Outcome } from './destination.js';
-import { lineId, wellFormed } from './line-facts.js';
-import { type Answer, post } from './post.js';
-import { isSetupError, isTemporary, refusalOf } from './refusal.js';
+import { post } from './post.js';
 
 interface ItemResult {
   readonly create?: {

@@ -1,6 +1,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { NamedValue } from '@shoal/common';
+import type { Answer } from '@shoal/common/export';
 import { readSecretFile } from '../../../base/config/secret-file.js';
 import { readTlsFiles } from '../../../base/config/tls-files.js';
 import { basicLogin } from '../../../base/outgoing/basic-login.js';
@@ -18,15 +19,6 @@ export interface Post {
   readonly signal: AbortSignal;
   /** For the whole request. Default: 30 s. */
   readonly timeoutMs?: number;
-}
-
-/** A server's answer. */
-export interface Answer {
-  readonly status: number;
-  readonly retryAfter: string | undefined;
-  readonly body: Buffer;
-  /** Removes the request's secrets from a text. Servers can repeat them in errors. */
-  readonly redact: (text: string) => string;
 }
 
 /** Longer answers are cut. The longest normal one has an error for each item of a bulk request. */

@@ -1,11 +1,9 @@
+import { type Destination, isTemporary, type Origin, refusalOf, wellFormed } from '@shoal/common/export';
 import protobuf from 'protobufjs/minimal.js';
 import { compress } from 'snappyjs';
 import type { ExportSettings } from '../settings.js';
 import type { Point } from '../snapshot.js';
-import type { Destination, Origin } from './destination.js';
-import { wellFormed } from './line-facts.js';
 import { post } from './post.js';
-import { isTemporary, refusalOf } from './refusal.js';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,9 +1,8 @@
 import type { LogLine } from '@shoal/common';
+import { type Destination, severityOf } from '@shoal/common/export';
 import { formatSyslog } from '../../../base/syslog/format.js';
 import { sendToSyslog } from '../../../base/syslog/transport.js';
 import type { ExportSettings } from '../settings.js';
-import type { Destination } from './destination.js';
-import { severityOf } from './line-facts.js';
 
 /** rsyslog accepts 8096 bytes by default. */
 const longestMessage = 8000;

@@ -1,7 +1,11 @@
-import { Backoff, type Logger, messageOf } from '@shoal/common';
-import type { Destination, Outcome } from './destinations/destination.js';
-import type { ExportData } from './settings.js';
+import type { Logger } from 'pino';
+import { messageOf } from '../../base/errors/message-of.js';
+import { Backoff } from '../../base/time/backoff.js';
+import type { Destination, Outcome } from './destination.js';
 import type { Gap, Source } from './source.js';
+
+/** What can be exported. */
+export type ExportData = 'logs' | 'metrics';
 
 export interface SenderComponents<T> {
   readonly name: string;
@@ -16,7 +20,7 @@ export interface SenderComponents<T> {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
 }
 
-/** How one kind of data gets to one destination. Counts are since the controller's start. */
+/** How one kind of data gets to one destination. Counts are since the sender's start. */
 export interface SenderState {
   readonly name: string;
   readonly data: ExportData;

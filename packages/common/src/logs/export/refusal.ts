@@ -1,6 +1,5 @@
-import { plainText } from '@shoal/common';
-import type { Outcome } from './destination.js';
-import type { Answer } from './post.js';
+import { plainText } from '../../base/text/plain-text.js';
+import type { Answer, Outcome } from './destination.js';
 
 const longestWaitMs = 3_600_000;
 

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { LogLine } from '@shoal/common';
+import type { LogLine } from '../../api/views.js';
 import type { Origin } from './destination.js';
 
 /** A level in the numbers of OpenTelemetry and of syslog. */
@@ -30,7 +30,7 @@ export function severityOf({ fields }: LogLine): Severity | undefined {
 }
 
 /** Identifies a line, also on another controller. The time is included because cursors start again in new storage. */
-export function lineId({ cursor, at }: LogLine, { cluster }: Origin): string {
+export function lineId({ cursor, at }: LogLine, { cluster }: Pick<Origin, 'cluster'>): string {
   return hash('sha256', `${cluster.id} ${cursor} ${at}`, 'base64url').slice(0, 22);
 }
 

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { Agent as PlainAgent } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { hostAuthorities, wayOut } from '@shoal/common';
+import { hostAuthorities } from '../identity/host-authorities.js';
+import { wayOut } from './way-out.js';
 
 /** Whom a request trusts, and its client certificate. All are PEM. Default: the host's authorities. */
 export interface Trust {
@@ -27,7 +28,7 @@ const plainPool = new PlainAgent(pooling);
 const mostKept = 16;
 const kept = new Map<string, Secured>();
 
-/** Parsing a host's authorities blocks the controller for tens of milliseconds, so the result is kept. */
+/** Parsing a host's authorities blocks the process for tens of milliseconds, so the result is kept. */
 async function securedBy({ ca: own, extraCa, insecure, cert, key }: Trust): Promise<Secured> {
   const ca = insecure ? [] : own ? [own] : [...(await hostAuthorities()), ...(extraCa ? [extraCa] : [])];
   const id = createHash('sha256')

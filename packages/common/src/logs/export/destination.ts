@@ -22,3 +22,12 @@ export interface Origin {
   readonly cluster: { readonly id: string; readonly name: string };
   readonly controller: string;
 }
+
+/** A server's answer. */
+export interface Answer {
+  readonly status: number;
+  readonly retryAfter: string | undefined;
+  readonly body: Buffer;
+  /** Removes the request's secrets from a text. Servers can repeat them in errors. */
+  readonly redact: (text: string) => string;
+}
