@@ -36,6 +36,26 @@ services.*.drift:
 services.*.reachableFrom:
   description: With balancers, its nodes refuse connections to its port from all hosts except its load balancers.
   default: all
+services.*.logs: Which of its log lines the agents send, and where. By default, all go to the controller.
+services.*.logs.sample: Keep only errors, slow requests and a sample of its access log. All requests are still counted.
+services.*.logs.sample.share: { description: The share of the other requests that is kept., default: 1% }
+services.*.logs.sample.slowerThan: { description: Requests that take longer are always kept., default: 1s }
+services.*.logs.sample.statusFrom:
+  { description: Requests with this status or a higher one are always kept., default: 400 }
+services.*.logs.otlp: Send its lines to an OpenTelemetry Collector instead of the controller.
+services.*.logs.otlp.url:
+  { description: The collector's address for OTLP/HTTP., examples: ["https://otel.example.com:4318"] }
+services.*.logs.otlp.sources:
+  { description: Send only these logs there. The others go to the controller., examples: [[access]] }
+services.*.logs.otlp.token: { description: A secret with a bearer token., examples: [{ secret: otel-token }] }
+services.*.logs.otlp.token.secret: { description: The secret's name., examples: [otel-token] }
+services.*.logs.otlp.headers:
+  { description: More request headers. Each is a text or a secret., examples: [{ X-Scope-OrgID: shop }] }
+services.*.logs.otlp.headers.*.secret: { description: The secret's name., examples: [otel-key] }
+services.*.logs.otlp.ca:
+  description: The authorities to trust instead of the host's, as PEM text.
+  examples: ["-----BEGIN CERTIFICATE-----..."]
+services.*.logs.otlp.parse: { description: Send the fields of each line as attributes., default: true }
 services.*.tasks: Commands that run with the service's program, user, environment and files, by name.
 services.*.tasks.*.command: { description: Program and arguments., examples: [[./shop, migrate]] }
 services.*.tasks.*.arguments:

@@ -199,7 +199,7 @@ export class HostConverger implements Converger {
   }
 
   observed(): readonly ObservedService[] {
-    return observedServices(this.#parts.host.state.current.services);
+    return observedServices(this.#parts.host.state.current);
   }
 
   draining(): readonly string[] {

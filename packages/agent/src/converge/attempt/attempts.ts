@@ -270,7 +270,7 @@ export class Attempts {
       traffic,
       tried: this.#tried,
       supply: this.#options.supply.services,
-      observed: new ObservedChanges(host.state, listener),
+      observed: new ObservedChanges(host.state, listener, journal.begin.manifest),
       redactor: () => this.#options.secrets.redactor,
       facts,
     };

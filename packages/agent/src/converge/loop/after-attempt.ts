@@ -54,7 +54,7 @@ export async function afterAttempt(
   await supply.tidy();
   if (outcome !== undefined) {
     await watcher.watch(services);
-    listener.observedChanged(observedServices(services));
+    listener.observedChanged(observedServices(host.state.current));
   }
   await images.update(postponed !== undefined);
   listener.reportChanged();

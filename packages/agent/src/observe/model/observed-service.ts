@@ -1,9 +1,11 @@
-import type { LogSource, MetricSource } from '@shoal/common';
+import type { LogSource, ManifestLogPolicy, MetricSource } from '@shoal/common';
 
 /** What to observe of a service in force, with rendered templates. */
 export interface ObservedService {
   readonly service: string;
   readonly logs: readonly LogSource[];
+  /** Absent: all lines go to the controller. */
+  readonly logPolicy?: ManifestLogPolicy;
   readonly metrics: readonly MetricSource[];
   /** The systemd unit that runs its container. Absent: it has none. */
   readonly containerUnit?: string;

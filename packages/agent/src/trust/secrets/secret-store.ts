@@ -4,6 +4,7 @@ import {
   type Manifest,
   type ManifestService,
   type NamedValue,
+  neededSecrets,
   noRedactor,
   openText,
   type Redactor,
@@ -164,6 +165,11 @@ export class SecretStore {
     });
   }
 
+  /** For memory only. Undefined if this node doesn't have it. */
+  reveal(name: string, version: string): string | undefined {
+    return this.#values.get(idOf(name, version))?.value;
+  }
+
   /** A digest in hex that reveals nothing about the text without this host's key. */
   digest(text: string): string {
     return keyedDigest(text, this.#known().digests);
@@ -203,9 +209,7 @@ export class SecretStore {
 }
 
 function neededIds(manifest: Manifest | null | undefined): string[] {
-  return (manifest?.services ?? []).flatMap(({ secrets = [] }) =>
-    secrets.map(({ name, version }) => idOf(name, version)),
-  );
+  return (manifest?.services ?? []).flatMap(neededSecrets).map(({ name, version }) => idOf(name, version));
 }
 
 function idOf(name: string, version: string): string {

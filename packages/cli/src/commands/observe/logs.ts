@@ -107,6 +107,11 @@ export async function warnAboutUnknown(
 
 async function follow({ context, client, filter, raw, limit }: LogRun): Promise<void> {
   await warnAboutUnknown(context, client, filter);
+  // The stream has no notes, but it reports errors by itself.
+  const found = await client
+    .call('log.search', { ...filter, since: 0, until: 1, limit: 1 })
+    .catch(() => undefined);
+  for (const note of found?.notes ?? []) context.note(note);
   const sought = soughtBy(filter);
   const order = new TimeOrder(holdMs);
   const text = (line: LogLine): string => logLineText(line, context.paint, raw, sought);

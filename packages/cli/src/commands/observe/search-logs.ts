@@ -35,7 +35,8 @@ function searchOf({ client }: LogRun): SearchLogs {
   return (input) => client.call('log.search', input);
 }
 
-function noteMissing({ context }: LogRun, { missing }: Pick<LogPage, 'missing'>): void {
+function noteMissing({ context }: LogRun, { missing, notes = [] }: Pick<LogPage, 'missing' | 'notes'>): void {
+  for (const note of notes) context.note(note);
   if (missing !== undefined) context.note(missingHistoryText(missing, 'log lines'));
 }
 
@@ -102,7 +103,7 @@ export async function printAll(run: LogRun): Promise<boolean> {
   const { context, filter, raw } = run;
   const sought = soughtBy(filter);
   const query = { until: Math.max(Date.now(), filter.since ?? 0), ...filter, oldest: true };
-  let incomplete: Pick<LogPage, 'missing'> = {};
+  let incomplete: Pick<LogPage, 'missing' | 'notes'> = {};
   let isFound = false;
   for await (const page of searchPages(searchOf(run), query, Number.POSITIVE_INFINITY)) {
     for (const line of page.lines) {
@@ -110,7 +111,7 @@ export async function printAll(run: LogRun): Promise<boolean> {
       if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
     }
     isFound ||= page.lines.length > 0;
-    incomplete = missingIn([incomplete, page]);
+    incomplete = { notes: page.notes ?? [], ...missingIn([incomplete, page]) };
     if (page.truncated && page.next === undefined)
       context.note(
         'The search took too long, so newer lines are missing. Narrow it with --node or --service.',

@@ -53,6 +53,8 @@ export interface TelemetryOperations {
       next?: string;
       /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
       missing?: readonly string[];
+      /** For people: which of the searched logs are sampled, or go to a collector. Absent: none. */
+      notes?: readonly string[];
     };
   };
   'log.histogram': {
@@ -72,6 +74,8 @@ export interface TelemetryOperations {
       truncated: boolean;
       /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
       missing?: readonly string[];
+      /** For people: which of the searched logs are sampled, or go to a collector. Absent: none. */
+      notes?: readonly string[];
     };
   };
   'log.watch': {

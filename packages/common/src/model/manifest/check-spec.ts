@@ -21,6 +21,7 @@ import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
 import { createFindings, withCreated } from './check-create.js';
+import { logPolicyMistakes } from './check-log-policy.js';
 import { loginMistakes } from './check-logins.js';
 import { reachabilityMistakes } from './reachability.js';
 import {
@@ -114,6 +115,7 @@ export function checkSpec(
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
     checkSecrets(service, ['services', name], surroundings, report);
+    checkLogs(service, blueprint, ['services', name, 'logs'], hasController, report);
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
       ...taskMistakes(service, blueprint, spec),
@@ -321,6 +323,17 @@ function checkParams(
   }
 }
 
+function checkLogs(
+  { logs = {} }: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  hasController: boolean,
+  report: Report,
+): void {
+  for (const [below, message] of logPolicyMistakes(logs, blueprint, hasController))
+    report([...path, ...below], `${formatPath([...path, ...below])}: ${message}`);
+}
+
 function checkSecrets(
   service: ServiceSpec,
   path: DocumentPath,
@@ -328,7 +341,7 @@ function checkSecrets(
   report: Report,
 ): void {
   const known = secrets?.names ?? [];
-  for (const layer of layersOf(service, path)) {
+  for (const layer of [...layersOf(service, path), { params: service.logs, path: [...path, 'logs'] }]) {
     for (const reference of secretReferences(layer.params, layer.path)) {
       if (known.includes(reference.name)) continue;
       const near = didYouMean(

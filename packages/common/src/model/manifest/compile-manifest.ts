@@ -78,6 +78,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
       ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(firewall && { firewall }),
+      ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
@@ -97,8 +98,18 @@ export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlac
   return JSON.stringify(placed);
 }
 
+function compileLogPolicy(
+  name: string,
+  { logs }: ServiceSpec,
+  versions: Readonly<Record<string, string>>,
+  problems: Problem[],
+): Pick<ManifestService, 'logPolicy'> {
+  if (logs?.sample === undefined && logs?.otlp === undefined) return {};
+  return { logPolicy: { ...logs, secrets: placeSecrets(logs, versions, `services.${name}.logs`, problems) } };
+}
+
 function placeSecrets(
-  params: Params,
+  params: object,
   versions: Readonly<Record<string, string>>,
   where: string,
   problems: Problem[],

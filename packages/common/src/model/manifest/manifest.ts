@@ -15,6 +15,7 @@ import type {
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
 import type { RequestHeaders } from '../routing/forwarding.js';
+import type { LogPolicy } from '../spec/log-policy.js';
 import type { NodeSelector, Params, TaskSpec } from '../spec/spec.js';
 
 /** A secret in a service's parameters: its path in `params`, its name and version. */
@@ -22,6 +23,11 @@ export interface ManifestSecret {
   readonly path: readonly (string | number)[];
   readonly name: string;
   readonly version: string;
+}
+
+/** A service's `logs`, with the versions of the secrets in it. */
+export interface ManifestLogPolicy extends LogPolicy {
+  readonly secrets: readonly ManifestSecret[];
 }
 
 /** A certificate in a service's parameters. It has no version, because a renewal isn't a new revision. */
@@ -142,6 +148,8 @@ export interface ManifestService {
   readonly drain?: DrainDefinition;
   readonly metrics: readonly MetricSource[];
   readonly logs: readonly LogSource[];
+  /** Absent: all lines go to the controller. It isn't rendered, so changing it leaves the service alone. */
+  readonly logPolicy?: ManifestLogPolicy;
   /** Absent: none. */
   readonly reports?: readonly ReportDefinition[];
   /** Absent: none. */

@@ -3,6 +3,7 @@ import type { JsonSchema } from '../../base/config/validator.js';
 import { nodeNameExpected, nodeNamePattern } from '../../wire/identity/node-name.js';
 import { signingKeysSchema } from '../signing-keys/key-settings.js';
 import { createSchema } from './create-schema.js';
+import { logPolicySchema } from './log-policy.js';
 import { rolloutSchema } from './rollout-schema.js';
 
 const nodeName: JsonSchema = {
@@ -97,6 +98,7 @@ const service: JsonSchema = {
     needs: { type: 'array', items: serviceName, uniqueItems: true },
     reachableFrom: { type: 'string', enum: ['all', 'balancers'] },
     drift: { type: 'string', enum: ['report', 'repair'] },
+    logs: logPolicySchema,
     params,
     perSite: { type: 'object', additionalProperties: params },
     perNode: { type: 'object', propertyNames: nodeName, additionalProperties: params },

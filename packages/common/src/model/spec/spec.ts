@@ -1,3 +1,5 @@
+import type { LogPolicy } from './log-policy.js';
+
 /** A parameter's value in a spec. */
 export type ParamValue =
   | string
@@ -65,6 +67,8 @@ export interface ServiceSpec {
   readonly drift?: DriftPolicy;
   /** `balancers`: its nodes refuse connections to its port from all hosts except its load balancers. Default `all`. */
   readonly reachableFrom?: 'all' | 'balancers';
+  /** Default: all lines go to the controller. */
+  readonly logs?: LogPolicy;
   /** Values of the blueprint's parameters on all nodes. */
   readonly params?: Params;
   /** Values that override `params` on the nodes of a site. */

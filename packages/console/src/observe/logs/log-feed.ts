@@ -21,6 +21,8 @@ export interface FeedState {
   readonly error: ApiError | undefined;
   /** The controllers whose lines are left out. */
   readonly missing: readonly string[] | undefined;
+  /** Which logs are sampled, or go elsewhere. */
+  readonly notes?: readonly string[];
 }
 
 /** New lines push out old ones beyond this number. */
@@ -94,7 +96,7 @@ export class LogFeed {
     this.#change({ search: 'running', error: undefined });
     try {
       let isStuck = false;
-      for await (const { lines, next, truncated, missing } of searchPages(
+      for await (const { lines, next, truncated, missing, notes = [] } of searchPages(
         searchUntil(signal),
         query,
         limit,
@@ -106,6 +108,7 @@ export class LogFeed {
           lines: mergeLines(state.lines, lines),
           older: isStuck ? state.older : next,
           missing: missing ?? state.missing,
+          notes,
         });
       }
       this.#change({ search: isStuck ? 'stopped' : 'done' });

@@ -13,7 +13,7 @@ import { useStore } from '../../data/state/store.js';
 import { CopyButton } from '../../ui/copy-button.js';
 import { Icon } from '../../ui/icon.js';
 import { MissingHistory } from '../../ui/missing-history.js';
-import { ErrorNotice } from '../../ui/notice.js';
+import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { DownloadLogs } from './download-logs.js';
 import { LogContext } from './log-context.js';
 import { LogFeed } from './log-feed.js';
@@ -35,7 +35,7 @@ interface LogPanelProps {
 /** Searches and follows logs. */
 export function LogPanel({ view, onView, isBrief = false }: LogPanelProps): JSX.Element {
   const { feed, filter, change, settings } = useSearch({ view, onView, isBrief });
-  const { lines, error, missing } = useStore(feed.state);
+  const { lines, error, missing, notes = [] } = useStore(feed.state);
   const [isDownloading, setDownloading] = useState(false);
   const fixed = () => ({ until: Date.now(), ...filter });
   const link = () => `${window.location.origin}${logViewPath({ ...viewOfFilter(fixed()), raw: view.raw })}`;
@@ -49,6 +49,13 @@ export function LogPanel({ view, onView, isBrief = false }: LogPanelProps): JSX.
       </div>
       {error !== undefined && <ErrorNotice error={error} />}
       <MissingHistory missing={missing} what="log lines" />
+      {notes.length > 0 && (
+        <Notice tone="warn" title="Not all lines are stored here">
+          {notes.map((note) => (
+            <p key={note}>{note}</p>
+          ))}
+        </Notice>
+      )}
       {!isBrief && (
         <LogHistogram view={view} searchId={feed} onChange={change} hidesError={error !== undefined} />
       )}

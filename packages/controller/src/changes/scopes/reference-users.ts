@@ -58,7 +58,7 @@ export function addedReferences(
   });
 }
 
-/** The references in each of a service's `params`, `perSite` and `perNode`. */
+/** The references in each of a service's `params`, `perSite`, `perNode` and `logs`. */
 function writtenIn(
   kind: ReferenceKind,
   { spec, blueprints }: RevisionContent,
@@ -67,12 +67,14 @@ function writtenIn(
   const definition = Object.hasOwn(spec.services, service) ? spec.services[service] : undefined;
   const blueprint = definition && blueprints.get(definition.blueprint);
   if (definition === undefined || blueprint === undefined) return [];
-  return paramLayers(definition).flatMap((layer) =>
-    namesIn(kind, blueprint, resolveLayers(blueprint, [layer]).params).map((name) => ({
+  const inLogs = namesIn(kind, blueprint, {}, definition.logs).map((name) => ({ key: `logs ${name}`, name }));
+  const inParams = paramLayers(definition).flatMap((layer) =>
+    namesIn(kind, blueprint, resolveLayers(blueprint, [layer]).params, undefined).map((name) => ({
       key: JSON.stringify([layer.path, name]),
       name,
     })),
   );
+  return [...inParams, ...inLogs];
 }
 
 function usesOf(
@@ -84,7 +86,7 @@ function usesOf(
     const blueprint = blueprints.get(definition.blueprint);
     if (blueprint === undefined) return [];
     const referencesAt = byPlacement(definition, (place) =>
-      namesIn(kind, blueprint, resolveParams(blueprint, definition, place)),
+      namesIn(kind, blueprint, resolveParams(blueprint, definition, place), definition.logs),
     );
     return places
       .filter((place) => runsOn(definition, place))

@@ -136,7 +136,9 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
     // Overrides count also where the service doesn't run: they apply as soon as it does.
     if (!runsOn(service, place)) return overrides.some(Boolean) ? { params: hashOf(overrides) } : {};
     const params = resolveParams(blueprint, service, place);
-    const versions = [...secretReferences(params)].map((secret) => own(content.secrets, secret.name) ?? '');
+    const versions = [...secretReferences([params, service.logs])].map(
+      (secret) => own(content.secrets, secret.name) ?? '',
+    );
     return { ...everywhere, params: hashOf([params, overrides]), secrets: hashOf(versions.sort()) };
   });
 }

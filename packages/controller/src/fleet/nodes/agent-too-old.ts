@@ -15,6 +15,7 @@ const needed = [
   'runsLocalProxies',
   'waitsForLongStops',
   'fetchesUploads',
+  'takesLogPolicies',
 ] as const;
 
 /**
@@ -49,6 +50,8 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('upload or download headers', name));
     if (!session.can('waitsForLongStops') && hasLongStop(service))
       return new ShoalError('application-agent-too-old', text('stopTimeout above 90s', name));
+    if (!session.can('takesLogPolicies') && service.logPolicy !== undefined)
+      return new ShoalError('application-agent-too-old', text('setting "logs"', name));
     // Both came with the same version.
     if (!session.can('fetchesUploads') && service.health?.host && service.params['healthHost'] !== '')
       return new ShoalError('application-agent-too-old', text('healthHost', name));

@@ -1,4 +1,11 @@
-import { type GatePolicy, type Logger, type Manifest, type SealedSecret, ShoalError } from '@shoal/common';
+import {
+  type GatePolicy,
+  type Logger,
+  type Manifest,
+  neededSecrets,
+  type SealedSecret,
+  ShoalError,
+} from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import {
@@ -94,7 +101,7 @@ export class Offers {
     const tooOld = agentTooOld(session, next, vault);
     if (tooOld !== undefined) throw tooOld;
     const { node, services } = next.manifest;
-    const used = services.flatMap(({ secrets = [] }) => secrets);
+    const used = services.flatMap(neededSecrets);
     const sizes = new Map(used.map(({ name, version }) => [name, vault.sealedBytes(name, version)]));
     if ([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0) <= mostSecretBytes) return;
     const text = `The secrets of node ${node} are larger than ${mostSecretBytes / 1024 ** 2} MiB together`;
@@ -165,7 +172,7 @@ export class Offers {
    */
   sealed(session: Session, manifest: Manifest, unstored?: readonly StoredValue[]): SealedSecret[] {
     const { vault, logger } = this.#parts;
-    const hasSecrets = manifest.services.some(({ secrets = [] }) => secrets.length > 0);
+    const hasSecrets = manifest.services.some((service) => neededSecrets(service).length > 0);
     if (!hasSecrets || session.publicKey === undefined) return [];
     try {
       return vault.sealFor(manifest, session.publicKey, unstored);

@@ -27,7 +27,9 @@ function givenAt({ spec, blueprints }: RevisionContent, place: NodePlace): { id:
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined || !runsOn(service, place)) return [];
     const params = resolveParams(blueprint, service, place);
-    const referred = kinds.flatMap((kind) => namesIn(kind, blueprint, params).map((one) => `${kind} ${one}`));
+    const referred = kinds.flatMap((kind) =>
+      namesIn(kind, blueprint, params, service.logs).map((one) => `${kind} ${one}`),
+    );
     return [
       ...referred.map((label) => ({ id: label, label })),
       ...plainSecrets(blueprint, params).map(({ path, value }) => ({

@@ -33,10 +33,11 @@ export interface SecretsComponents {
 
 /** Names of the secrets that a spec uses, without duplicates. */
 export function secretsOf(spec: Spec): readonly string[] {
-  const params = Object.values(spec.services).map(({ params, perSite, perNode }) => [
+  const params = Object.values(spec.services).map(({ params, perSite, perNode, logs }) => [
     params,
     perSite,
     perNode,
+    logs,
   ]);
   return [...new Set([...secretReferences(params)].map(({ name }) => name))].sort();
 }
@@ -189,7 +190,10 @@ export class Secrets {
       if (blueprint === undefined) continue;
       const nodesBySecret = new Map<string, Set<string>>();
       for (const place of places.filter((one) => runsOn(definition, one))) {
-        for (const { name } of secretReferences(resolveParams(blueprint, definition, place)))
+        for (const { name } of secretReferences([
+          resolveParams(blueprint, definition, place),
+          definition.logs,
+        ]))
           nodesBySecret.set(name, (nodesBySecret.get(name) ?? new Set<string>()).add(place.name));
       }
       for (const [name, nodes] of nodesBySecret)

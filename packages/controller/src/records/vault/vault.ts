@@ -3,6 +3,7 @@ import {
   atRest,
   forNode,
   type Manifest,
+  neededSecrets,
   openText,
   type SealedSecret,
   ShoalError,
@@ -261,7 +262,7 @@ export class Vault {
     unstored: readonly StoredValue[] = [],
   ): SealedSecret[] {
     const sealed = new Map<string, SealedSecret>();
-    for (const { name, version } of services.flatMap(({ secrets = [] }) => secrets)) {
+    for (const { name, version } of services.flatMap(neededSecrets)) {
       const id = idOf(name, version);
       const value = this.#values.get(id) ?? unstored.find((one) => idOf(one.name, one.version) === id);
       if (value === undefined || sealed.has(id)) continue;

@@ -112,6 +112,7 @@ export class FakeAgent {
   takesLongSecrets = true;
   runsApplications = false;
   fetchesUploads = true;
+  takesLogPolicies = true;
   /** Identifies the process. */
   instanceId = 'x';
   readonly offers: Manifest[] = [];
@@ -153,6 +154,7 @@ export class FakeAgent {
       takesLongSecrets: this.takesLongSecrets,
       runsApplications: this.runsApplications,
       fetchesUploads: this.fetchesUploads,
+      takesLogPolicies: this.takesLogPolicies,
       runsLocalProxies: this.runsApplications,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,

@@ -56,6 +56,7 @@ export function fakeTraffic(
     liveTraffic: { watch: () => undefined },
     services: {
       list: async () => [summary],
+      logNotes: async () => [],
       get: async (name) => {
         note('services.get', name);
         return { ...service, name };

@@ -55,7 +55,7 @@ export interface OperationParts {
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;
-  readonly services: Pick<Services, 'list' | 'get' | 'report'>;
+  readonly services: Pick<Services, 'list' | 'get' | 'report' | 'logNotes'>;
   readonly events: Pick<EventBus, 'subscribe'>;
   readonly timeline: Pick<Timeline, 'list' | 'follow'>;
 }

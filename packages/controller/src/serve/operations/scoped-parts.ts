@@ -74,6 +74,7 @@ function scopedContext<Parts extends OperationParts>(
         list: () => parts.services.list(reach),
         get: (name) => parts.services.get(name, reach),
         report: (input) => parts.services.report(input, reach),
+        logNotes: (filter) => parts.services.logNotes(filter, reach),
       },
     },
   };

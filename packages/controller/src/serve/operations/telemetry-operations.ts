@@ -20,6 +20,10 @@ async function refuseUnknownNode(
   }
 }
 
+function withNotes<T>(found: T, notes: readonly string[]): T {
+  return notes.length === 0 ? found : { ...found, notes };
+}
+
 async function* follow(
   query: Parameters<OperationParts['logs']['follow']>[0],
   parts: OperationParts,
@@ -39,7 +43,10 @@ export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
       await refuseUnknownNode(input.node, parts);
-      return parts.logs.search({ limit: 200, ...input });
+      return withNotes(
+        await parts.logs.search({ limit: 200, ...input }),
+        await parts.services.logNotes(input),
+      );
     },
   },
   'log.histogram': {
@@ -50,7 +57,7 @@ export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
     run: async (input, { parts }) => {
       checkRange(input.since, input.until);
       await refuseUnknownNode(input.node, parts);
-      return parts.logs.histogram(input);
+      return withNotes(await parts.logs.histogram(input), await parts.services.logNotes(input));
     },
   },
   'log.watch': {

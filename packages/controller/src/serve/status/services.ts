@@ -3,6 +3,7 @@ import {
   nearest,
   type OperationInput,
   type ReportView,
+  runsOn,
   type ServiceMember,
   type ServiceSpec,
   type ServiceSummary,
@@ -21,6 +22,7 @@ import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
+import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
 import { serviceAddresses } from './service-addresses.js';
 import { backendsOf } from './service-backends.js';
@@ -100,6 +102,38 @@ export class Services {
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
       nodes.ask(node).serviceReport(input.name, report, timeoutMs),
     );
+  }
+
+  /** Why a search doesn't find all lines. During a rollout, the settings of both revisions apply. */
+  async logNotes(
+    filter: Pick<OperationInput<'log.search'>, 'node' | 'service' | 'source'>,
+    reach?: Reach,
+  ): Promise<string[]> {
+    const { manifests, rollouts, nodes } = this.#parts;
+    const { active, latest } = rollouts.head;
+    const revisions = [...new Set([active, rollouts.newest?.undone ? active : latest])].filter(Boolean);
+    const contents = await Promise.all(revisions.map((revision) => manifests.content(revision)));
+    const isAnyNode = filter.node === undefined && reach === undefined;
+    const isSearched = (name: string, service: ServiceSpec): boolean =>
+      (filter.service ?? name) === name &&
+      (isAnyNode ||
+        nodes
+          .views()
+          .some(
+            (node) =>
+              (filter.node ?? node.name) === node.name &&
+              runsOn(service, node) &&
+              (reach?.has(node.name, name) ?? true),
+          ));
+    const notes = contents.flatMap(({ spec, blueprints }) =>
+      Object.entries(spec.services).flatMap(([name, service]) => {
+        if (service.logs === undefined || !isSearched(name, service)) return [];
+        const all = blueprints.get(service.blueprint)?.logs ?? [];
+        const sources = all.filter(({ source }) => (filter.source ?? source) === source);
+        return logNotes(name, service.logs, sources);
+      }),
+    );
+    return [...new Set(notes)];
   }
 
   /** After a rollback, they are those of the revision that runs. */

@@ -8340,6 +8340,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
         },
+        notes: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            'For people: which of the searched logs are sampled, or go to a collector. Absent: none.',
+        },
       },
       required: ['lines', 'truncated'],
       additionalProperties: false,
@@ -8418,6 +8424,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           items: { type: 'string' },
           description:
             "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
+        },
+        notes: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            'For people: which of the searched logs are sampled, or go to a collector. Absent: none.',
         },
       },
       required: ['since', 'stepMs', 'counts', 'truncated'],

@@ -83,6 +83,10 @@ export interface Hello {
    */
   'fetchesAhead'?: (boolean);
   /**
+   * The agent understands `logPolicy` in manifests.
+   */
+  'takesLogPolicies'?: (boolean);
+  /**
    * The agent understands `proxy` in the `addresses` of manifests.
    */
   'runsLocalProxies'?: (boolean);
@@ -119,6 +123,7 @@ export interface Hello {
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
   '_fetchesUploads'?: "fetchesUploads";
+  '_takesLogPolicies'?: "takesLogPolicies";
   '_claim'?: "claim";
 }
 
@@ -202,6 +207,10 @@ export interface Hello__Output {
    */
   'fetchesAhead'?: (boolean);
   /**
+   * The agent understands `logPolicy` in manifests.
+   */
+  'takesLogPolicies'?: (boolean);
+  /**
    * The agent understands `proxy` in the `addresses` of manifests.
    */
   'runsLocalProxies'?: (boolean);
@@ -238,5 +247,6 @@ export interface Hello__Output {
   '_sharedHeads'?: "sharedHeads";
   '_fetchesAhead'?: "fetchesAhead";
   '_fetchesUploads'?: "fetchesUploads";
+  '_takesLogPolicies'?: "takesLogPolicies";
   '_claim'?: "claim";
 }
