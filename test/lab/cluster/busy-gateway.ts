@@ -33,6 +33,7 @@ services:
     params:
       listenPort: 8080
       body: shop
+      trustedProxies: [${lab.fabric.address}]
       extraConfig: { text: ["location /shop/ { try_files /index.html =404; }\\n", ${secrets}] }
   edge:
     blueprint: haproxy
