@@ -4,7 +4,9 @@ import { type Job, listenPort, ports, tcpPort } from './sites.js';
 const extras = `
     unique-id-format %[uuid()]
     unique-id-header X-Request-ID
-    log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","method":"%HM","path":"%[capture.req.uri,json(utf8s)]","status":"%ST","bytes":"%B","ms":"%Ta","client":"%ci","host":"%[capture.req.hdr(0),json(utf8s)]","protocol":"%HV","userAgent":"%[capture.req.hdr(1),json(utf8s)]","referer":"%[capture.req.hdr(2),json(utf8s)]","pool":"%b","upstream":"%si:%sp","retries":"%rc","ended":"%ts","requestId":"%ID"}'
+    capture response header Content-Type len 40
+    capture response header Content-Length len 20
+    log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","method":"%HM","path":"%[capture.req.uri,json(utf8s)]","status":"%ST","bytes":"%B","ms":"%Ta","client":"%ci","host":"%[capture.req.hdr(0),json(utf8s)]","protocol":"%HV","userAgent":"%[capture.req.hdr(1),json(utf8s)]","referer":"%[capture.req.hdr(2),json(utf8s)]","pool":"%b","upstream":"%si:%sp","retries":"%rc","ended":"%ts","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]","requestId":"%ID"}'
     http-request set-header X-Real-IP %[src]
     http-request del-header Forwarded
     http-request del-header X-Forwarded-Prefix

@@ -24,6 +24,8 @@ const extras = `
         '"status":"$status","bytes":"$body_bytes_sent","duration":"$request_time","client":"$remote_addr",'
         '"host":"$host","protocol":"$server_protocol","userAgent":"$http_user_agent","referer":"$http_referer",'
         '"pool":"$proxy_host","upstream":"$upstream_addr","upstreamStatus":"$upstream_status",'
+        '"contentType":"$upstream_http_content_type","contentLength":"$upstream_http_content_length",'
+        '"upstreamBytes":"$upstream_response_length","completed":"$request_completion",'
         '"upstreamDuration":"$upstream_response_time","requestId":"$request_id"}';
     proxy_set_header X-Real-IP $remote_addr;
     proxy_set_header X-Request-ID $request_id;
