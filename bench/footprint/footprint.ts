@@ -61,21 +61,22 @@ export async function footprint(options: BenchOptions): Promise<Report> {
     const before = agents.map((a) => sampleProcess(a.pid));
     await delay(seconds * 1000);
     const after = agents.map((a) => sampleProcess(a.pid));
-    const bareResident = sampleProcess(bare.pid ?? 0).residentBytes;
+    const { residentBytes: bareResident, ownBytes: bareOwn } = sampleProcess(bare.pid ?? 0);
+    const own = Math.max(...after.map((s) => s.ownBytes));
     const resident = Math.max(...after.map((s) => s.residentBytes));
     const cpu = Math.max(...after.map((s, i) => (s.cpuSeconds - (before[i]?.cpuSeconds ?? 0)) / seconds));
     const figures: Figure[] = [
       {
-        name: 'agent memory, largest of 3 (RSS)',
-        value: resident / mebibyte,
+        name: "agent's own memory, largest of 3",
+        value: own / mebibyte,
         unit: 'MiB',
-        aim: 60,
-        ratio: { to: 'bare Node', value: resident / bareResident },
+        ratio: { to: 'bare Node', value: own / bareOwn },
       },
       {
-        name: 'of that, its own (not pages of files)',
-        value: Math.max(...after.map((s) => s.ownBytes)) / mebibyte,
+        name: 'with the pages of its program files (RSS)',
+        value: resident / mebibyte,
         unit: 'MiB',
+        ratio: { to: 'bare Node', value: resident / bareResident },
       },
       {
         name: 'agent memory just after the start (RSS)',

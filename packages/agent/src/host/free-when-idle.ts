@@ -1,5 +1,4 @@
 import { busyShare, type CpuReading, lookMs, readCpu } from './compile-when-busy.js';
-import { releaseProgramPages } from './program-pages.js';
 
 /** How long the process has to be idle, milliseconds. After a start, it renders templates for a minute. */
 const restMs = 60_000;
@@ -42,7 +41,6 @@ export function freeWhenIdle(): void {
   const timer = setInterval(() => {
     if (!memory.isDue(readCpu())) return;
     collect({ type: 'major', flavor: 'last-resort' });
-    releaseProgramPages();
     memory.freed(readCpu());
   }, lookMs);
   timer.unref();

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import {
@@ -78,13 +78,6 @@ t.test('the command works alone, and names the package that a server process nee
   t.ok(await exists(node, '/usr/share/shoal/blueprints/nginx/blueprint.yaml'));
   t.ok(await exists(node, '/usr/share/shoal/proto/shoal/api/v1/specs.proto'));
   await node.exec('bash -c ". /usr/share/bash-completion/completions/shoal && complete -p shoal"');
-});
-
-t.test('the packaged Node can release its pages, and keeps running', async (t) => {
-  const module = join(import.meta.dirname, '../../../../../packages/agent/dist/host/program-pages.js');
-  const use = 'console.log(releaseProgramPages(), new URL("http://a/b").pathname);';
-  await node.write('/root/release.mjs', `${readFileSync(module, 'utf8')}\n${use}`);
-  t.equal((await node.exec('/usr/lib/shoal/node /root/release.mjs')).stdout, 'true /b\n');
 });
 
 t.test("an agent without configuration isn't started, and says what to do", async (t) => {
