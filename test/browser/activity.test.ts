@@ -25,6 +25,7 @@ test('the first page says that all is well, and shows the traffic', options, asy
   await traffic.getByRole('button', { name: 'Nodes' }).click();
   const nodes = table(page, 'Traffic by node');
   await nodes.getByRole('row').filter({ hasText: 'gw-3' }).waitFor();
+  t.match(await nodes.getByRole('row').first().textContent(), 'NowAverage');
   t.match(page.url(), /\?by=node$/, 'the address keeps the choice');
   await nodes.getByRole('button', { name: 'Show only gw-3 in the charts' }).click();
   await traffic.getByRole('figure').filter({ hasText: /p99/ }).waitFor();

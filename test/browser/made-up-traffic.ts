@@ -46,6 +46,7 @@ export function trafficView(
   const group = (name: string, traffic: MadeUpTraffic): TrafficGroup => ({
     name,
     total: figures(traffic, (until - since) / 1000),
+    currentPerSecond: traffic.perSecond * 1.1,
     points: times.map((at): TrafficPoint => {
       const wave = 1 + 0.12 * Math.sin(at / 90_000) + 0.05 * Math.sin(at / 17_000 + name.length);
       const isFailing = until - at < (traffic.failingFor ?? Number.POSITIVE_INFINITY);

@@ -9,7 +9,7 @@ import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
-import { trafficTable } from '../../terminal/output/traffic.js';
+import { trafficPeriodText, trafficTable } from '../../terminal/output/traffic.js';
 import { parseSince } from './logs.js';
 
 interface TrafficFlags {
@@ -51,8 +51,9 @@ async function ask(client: ControllerClient, flags: TrafficFlags): Promise<Traff
 }
 
 async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {
-  const table = ({ groups, missing }: TrafficView): string =>
+  const table = ({ groups, missing, ...period }: TrafficView): string =>
     trafficTable(groups, flags.by, context.paint) +
+    trafficPeriodText(period) +
     (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'traffic figures'))}\n`);
   await context.withClient(async (client) => {
     if (flags.watch !== true) {

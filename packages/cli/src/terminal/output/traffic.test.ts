@@ -1,7 +1,14 @@
 import type { ServiceView, TrafficFigures } from '@shoal/common';
 import t from 'tap';
 import { palette } from './text.js';
-import { errorText, rateText, serviceTable, serviceText, trafficTable } from './traffic.js';
+import {
+  errorText,
+  rateText,
+  serviceTable,
+  serviceText,
+  trafficPeriodText,
+  trafficTable,
+} from './traffic.js';
 
 const paint = palette({});
 const figures: TrafficFigures = {
@@ -26,8 +33,15 @@ t.test('figures are short', async (t) => {
 t.test('text from log files cannot control the terminal', async (t) => {
   const group = { name: '/\u001b[2J', total: figures, points: [] };
   const table = trafficTable([group], 'route', paint);
-  t.match(table, /^ROUTE +REQUESTS +REQUESTS\/S +3XX +4XX +ERRORS/);
-  t.match(table, /\/\\x1b\[2J +600 +10 +\? +\? +10% +12 ms +1\.23 s +-\n$/);
+  t.match(table, /^ROUTE +REQUESTS +NOW\/S +AVERAGE\/S +3XX +4XX +ERRORS/);
+  t.match(table, /\/\\x1b\[2J +600 +\? +10 +\? +\? +10% +12 ms +1\.23 s +-\n$/);
+});
+
+t.test('the current rate is shown beside the average, whose period is named', async (t) => {
+  const group = { name: 'web', total: figures, points: [], currentPerSecond: 5000 };
+  t.match(trafficTable([group], 'service', paint), /\nweb +600 +5000 +10 /);
+  const since = new Date(2026, 2, 1, 14).getTime();
+  t.match(trafficPeriodText({ since, until: since + 900_000 }), '2026-03-01 14:00:00 to 2026-03-01 14:15:00');
 });
 
 t.test('status classes are shares of all requests, and unknown ones are not shown as 0', async (t) => {
@@ -35,7 +49,7 @@ t.test('status classes are shares of all requests, and unknown ones are not show
     trafficTable([{ name: 'web', total: { ...figures, ...part }, points: [] }], 'service', paint)
       .split('\n')[1]
       ?.split(/ +/)
-      .slice(3, 5);
+      .slice(4, 6);
   t.strictSame(shares({ statuses: { '2xx': 390, '3xx': 0, '4xx': 150 } }), ['0%', '25%']);
   t.strictSame(shares({ statuses: { '2xx': 0, '3xx': 1, '4xx': 2 } }), ['30%', '60%'], 'partly known');
   t.strictSame(shares({}), ['?', '?']);

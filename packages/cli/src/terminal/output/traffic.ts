@@ -1,7 +1,7 @@
-import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup } from '@shoal/common';
+import type { ServiceSummary, ServiceView, TrafficFigures, TrafficGroup, TrafficView } from '@shoal/common';
 import { latencyText, newLeaderText, noticeText, replicationText, statusShare } from '@shoal/common';
 import { type Column, formatTable } from './table.js';
-import { ago, type Palette, printable } from './text.js';
+import { ago, localTime, type Palette, printable } from './text.js';
 
 const withoutNode = 'without a node';
 
@@ -37,9 +37,13 @@ export function errorText({ errorRate }: Pick<TrafficFigures, 'errorRate'>, pain
   return errorRate > highErrorRate ? paint.bad(text) : paint.warn(text);
 }
 
-function figureColumns<Row>(of: (row: Row) => TrafficFigures, paint: Palette): Column<Row>[] {
+function figureColumns<Row>(
+  of: (row: Row) => TrafficFigures,
+  paint: Palette,
+  rateHeading = 'REQUESTS/S',
+): Column<Row>[] {
   return [
-    { heading: 'REQUESTS/S', cell: (row) => rateText(of(row).perSecond), right: true },
+    { heading: rateHeading, cell: (row) => rateText(of(row).perSecond), right: true },
     ...statusColumns(of),
     { heading: 'ERRORS', cell: (row) => errorText(of(row), paint), right: true },
     { heading: 'P50', cell: (row) => latencyText(of(row).p50), right: true },
@@ -53,8 +57,19 @@ export function trafficTable(groups: readonly TrafficGroup[], heading: string, p
   return formatTable(groups, [
     { heading: heading.toUpperCase(), cell: ({ name }) => printable(name) || '(all)' },
     { heading: 'REQUESTS', cell: ({ total }) => String(total.requests), right: true },
-    ...figureColumns<TrafficGroup>(({ total }) => total, paint),
+    {
+      heading: 'NOW/S',
+      cell: ({ currentPerSecond: now }) => (now === undefined ? '?' : rateText(now)),
+      right: true,
+    },
+    ...figureColumns<TrafficGroup>(({ total }) => total, paint, 'AVERAGE/S'),
   ]);
+}
+
+/** Names the period of `trafficTable`. */
+export function trafficPeriodText({ since, until }: Pick<TrafficView, 'since' | 'until'>): string {
+  const period = `${localTime(since)} to ${localTime(until)}`;
+  return `NOW/S is the current rate. The other figures cover ${period}.\n`;
 }
 
 function paintState(state: string, paint: Palette): string {

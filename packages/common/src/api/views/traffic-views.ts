@@ -54,6 +54,11 @@ export interface TrafficGroup {
   readonly total: TrafficFigures;
   /** Oldest first. Steps without requests are included. */
   readonly points: readonly TrafficPoint[];
+  /**
+   * Requests per second in the newest 10 to 20 seconds, or in the newest steps if only longer ones are stored. Absent:
+   * the query has `until`, or the rate is unknown.
+   */
+  readonly currentPerSecond?: number;
 }
 
 /** Traffic over time. */

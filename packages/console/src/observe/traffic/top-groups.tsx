@@ -18,7 +18,7 @@ interface TopGroupsProps {
 /** The groups with the most requests to a service in the last 15 minutes. */
 export function TopGroups({ title, service, by }: TopGroupsProps): JSX.Element {
   const { data, error } = usePoll(
-    (signal) => call('traffic.query', { by, service, points: 1, limit: most }, signal),
+    (signal) => call('traffic.query', { by, service, points: 15, limit: most }, signal),
     everyMs,
     [by, service],
   );

@@ -9,10 +9,19 @@ import { type Column, Table } from '../../ui/table.js';
 import { failingNow, isFailing } from './failing.js';
 import { type LineColors, otherGroup } from './line-colors.js';
 
-/** The columns of every table with traffic. `isShort`: only one latency, and no 3xx. */
+interface ColumnOptions<Row> {
+  /** Only one latency, and no 3xx. */
+  readonly isShort?: boolean;
+  /** See `ErrorRate`. */
+  readonly now?: (row: Row) => number | undefined;
+  /** Names the column of requests per second. */
+  readonly rate?: Pick<Column<Row>, 'heading' | 'title'>;
+}
+
+/** The columns of every table with traffic. */
 export function trafficColumns<Row>(
   figures: (row: Row) => TrafficFigures | null,
-  { isShort = false, now }: { isShort?: boolean; now?: (row: Row) => number | undefined } = {},
+  { isShort = false, now, rate }: ColumnOptions<Row> = {},
 ): readonly Column<Row>[] {
   const latency = (key: 'p50' | 'p95' | 'p99', title: string): Column<Row> => ({
     heading: key,
@@ -40,6 +49,7 @@ export function trafficColumns<Row>(
     {
       heading: 'Requests',
       title: 'Requests per second',
+      ...rate,
       kind: 'number',
       cell: (row) => {
         const found = figures(row);
@@ -132,7 +142,14 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
       kind: 'number',
       cell: (group) => formatPercent(total === 0 ? 0 : group.total.requests / total),
     },
+    {
+      heading: 'Now',
+      title: 'Current requests per second',
+      kind: 'number',
+      cell: ({ currentPerSecond }) => (currentPerSecond === undefined ? none : formatRate(currentPerSecond)),
+    },
     ...trafficColumns<TrafficGroup>((group) => group.total, {
+      rate: { heading: 'Average', title: 'Requests per second over the whole period' },
       isShort: onOnly === undefined,
       now: (group) => failingNow(group, view),
     }),

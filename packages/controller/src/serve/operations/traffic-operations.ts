@@ -1,5 +1,6 @@
 import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
+import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { OperationParts } from './parts.js';
 
@@ -7,7 +8,7 @@ import type { OperationParts } from './parts.js';
 async function query(input: OperationInput<'traffic.query'>, parts: OperationParts): Promise<TrafficView> {
   checkRange(input.since, input.until);
   parts.liveTraffic.watch(input);
-  const view = await parts.traffic.query(input);
+  const view = await withCurrentRates(input, (asked) => parts.traffic.query(asked));
   const isEmpty = view.groups.every(({ total }) => total.requests === 0);
   if (isEmpty && input.node !== undefined) parts.nodes.view(input.node);
   return view;

@@ -562,7 +562,7 @@ export const fieldNumbers: FieldNumbers = {
   'TracedRule': 'rule text result status',
   'TracedRule.Result': 'passes refuses depends applies',
   'TrafficFigures': 'requests per_second errors error_rate refused statuses p50 p95 p99',
-  'TrafficGroup': 'name total points',
+  'TrafficGroup': 'name total points current_per_second',
   'TrafficPoint': 'requests per_second errors error_rate refused statuses p50 p95 p99 at',
   'TrafficQueryRequest': 'by service node site since until points limit',
   'TrafficQueryRequest.By': 'all backend client node route service',

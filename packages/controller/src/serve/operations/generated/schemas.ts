@@ -4268,6 +4268,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         items: { $ref: '#/components/schemas/TrafficPoint' },
         description: 'Oldest first. Steps without requests are included.',
       },
+      currentPerSecond: {
+        type: 'number',
+        description:
+          'Requests per second in the newest 10 to 20 seconds, or in the newest steps if only longer ones are stored. Absent: the query has `until`, or the rate is unknown.',
+      },
     },
     required: ['name', 'total', 'points'],
     additionalProperties: false,
