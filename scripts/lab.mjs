@@ -75,7 +75,7 @@ const slowParts = {
   },
   'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
   'guards-upgrade': async () => (await lab('cluster/released-packages.js')).releasedPackages(),
-  'operate-export': () => script('programs/otel-collector.mjs', '--install'),
+  'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };
 
 const problem = missingPrerequisite();

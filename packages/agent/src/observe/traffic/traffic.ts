@@ -10,7 +10,7 @@ import type { ObservedService } from '../model/observed-service.js';
 import { AnswerLog } from './answer-log.js';
 import { PopularPaths } from './popular-paths.js';
 import { RequestGroups } from './request-groups.js';
-import { requestOfLine } from './request-of-line.js';
+import { type LoggedRequest, requestOfLine } from './request-of-line.js';
 import { ServiceTraffic } from './service-traffic.js';
 import { Tally } from './tally.js';
 import { UnsentTraffic } from './unsent-traffic.js';
@@ -69,7 +69,7 @@ export class Traffic implements TrafficReader {
 
   /**
    * Counts a line from a service's source. `writtenAt`: for lines without a time, milliseconds since the
-   * epoch. Default: now. `writtenAfter`: the earliest time at which it may have been written.
+   * epoch. Default: now. `writtenAfter`: the earliest time at which it may have been written. Returns its request.
    */
   line(
     service: string,
@@ -77,12 +77,12 @@ export class Traffic implements TrafficReader {
     text: string,
     writtenAt?: number,
     writtenAfter?: number,
-  ): void {
+  ): LoggedRequest | undefined {
     const observed = this.#services.get(service);
-    if (observed === undefined || traffic === undefined) return;
+    if (observed === undefined || traffic === undefined) return undefined;
     const now = this.#now();
     const logged = requestOfLine(parser, text, traffic, now);
-    if (logged === undefined || logged.client?.endsWith(rehearsalAddress)) return;
+    if (logged === undefined || logged.client?.endsWith(rehearsalAddress)) return logged;
     // Like a 429, a maintenance page is neither good nor bad. It still counts, or the share of other errors would rise.
     const request = logged.isMaintenance ? { ...logged, status: 429 } : logged;
     const at = request.at ?? writtenAt ?? now;
@@ -93,6 +93,7 @@ export class Traffic implements TrafficReader {
     // Stored figures only know classes of statuses, and alerts would take either class for a fault.
     if (!request.isMaintenance) this.unsent.count(service, request, at, now, observed.groups);
     if (request.isRefused) this.#refused += 1;
+    return logged;
   }
 
   /** Many requests of a service are failing now. */
