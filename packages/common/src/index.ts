@@ -98,7 +98,7 @@ export * from './license/tiers.js';
 export * from './license/trust-list.js';
 export type * from './license/trusted-license-keys.js';
 export * from './license/verify-license.js';
-export { timeOfMembers } from './logs/log-lines/json-line.js';
+export { timeNames, timeOfMembers } from './logs/log-lines/json-line.js';
 export * from './logs/log-lines/parse-line.js';
 export * from './logs/traffic/accept.js';
 export { divergence } from './logs/traffic/chance.js';

@@ -8,7 +8,7 @@ import { contentDifference } from '../converge/files/file-difference.js';
 import type { RenderedFile, RenderedService } from '../converge/model/rendered.js';
 import { validateFile } from '../converge/steps/staging.js';
 import { absolutePath } from '../converge/template/values.js';
-import type { SpooledLine, SpooledLog } from '../observe/blocks/spooled-lines.js';
+import { expandRecord, type SpooledLine, type SpooledLog } from '../observe/blocks/spooled-lines.js';
 import { LogCollector } from '../observe/log-collector.js';
 import type { Spool } from '../observe/spool/spool.js';
 import { LineSplitter, maxLineBytes, type SplitLine } from './line-splitter.js';
@@ -144,7 +144,10 @@ t.test('a log line that is cut off never ends with a part of a secret', async (t
   writeFileSync(file, `${lines.join('\n')}\n`);
   const stored: SpooledLine[] = [];
   const spool: Partial<Spool<SpooledLog>> = {
-    append: async (entries) => void stored.push(...entries.map(({ payload }) => payload as SpooledLine)),
+    append: async (entries) => {
+      const lines = entries.flatMap(({ payload }) => expandRecord({ sequence: 0, payload }));
+      stored.push(...lines.map(({ payload }) => payload));
+    },
     mark: async () => undefined,
     positions: new Map(),
     createdAt: 0,

@@ -45,3 +45,28 @@ t.test('every request is counted once, also while the spool is full', async (t) 
   await until('the last ones', () => spool.acked === 500);
   t.equal(counted(), 500);
 });
+
+t.test('requests are counted at once while their lines wait for the processor', async (t) => {
+  const directory = t.testdir();
+  const file = join(directory, 'access.log');
+  const spool = await Spool.open<SpooledLog>({ directory: join(directory, 'spool'), maxBytes: 1e6, logger });
+  const traffic = new Traffic();
+  const throttle = { delayMs: 3_600_000, charge: <T>(work: () => T) => work() };
+  const collector = new LogCollector({ spool, logger, traffic, throttle });
+  t.teardown(() => collector.stop().then(() => spool.close()));
+  const source = { source: 'access', file, parser: 'json', traffic: { status: 'status' } } as const;
+  const services = [{ service: 'web', logs: [source], metrics: [] }];
+  await collector.update(services);
+  const counted = () => traffic.window('web', Date.now() - 60_000, Date.now() + 1000)?.requests;
+  for (const total of [1000, 2000]) {
+    await appendFile(file, '{"status":"200"}\n'.repeat(1000));
+    await until('the requests to be counted', () => counted() === total);
+  }
+  t.equal(spool.last, 0);
+
+  await collector.stop();
+  throttle.delayMs = 0;
+  await collector.update(services);
+  await until('the lines', () => spool.last === 2000);
+  t.equal(counted(), 0, 'they are not counted again');
+});

@@ -1,3 +1,4 @@
+import { deflateSync } from 'node:zlib';
 import t from 'tap';
 import type { SpooledLine } from '../../observe/blocks/spooled-lines.js';
 import { logBatch } from './batches.js';
@@ -41,4 +42,22 @@ t.test('time and fields of a trace come from its first line', async (t) => {
     expected,
     'one object on several lines',
   );
+});
+
+t.test('a block is sent as it is, or as lines to a controller that is older', async (t) => {
+  const text = deflateSync('{"a":"1"}\n{"a":"2"}\n');
+  const content = { textBytes: 20, timesMs: [1.7e12], lineCounts: [2] };
+  const payload = { v: 'web', s: 'access', x: 'json', text: text.toString('base64'), ...content } as const;
+  const spooled = [{ sequence: 9, payload }];
+  t.strictSame(logBatch('spool', spooled, ['json'], true), {
+    spoolId: 'spool',
+    records: [],
+    blocks: [
+      { firstSequence: 8, service: 'web', source: 'access', parser: 'json', fields: {}, text, ...content },
+    ],
+  });
+  t.has(logBatch('spool', spooled).records, [
+    { sequence: 8, atMs: 1.7e12, line: '{"a":"1"}', fields: { a: '1' } },
+    { sequence: 9, atMs: 1.7e12, line: '{"a":"2"}', fields: { a: '2' } },
+  ]);
 });

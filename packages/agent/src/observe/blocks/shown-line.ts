@@ -8,7 +8,8 @@ export const cutMark = ' [shoal: line cut at 64 KiB]';
 /** The fields that leave the host. They say why a text may look damaged. */
 export function shownFields({ text, fields }: SourceLine): SourceLine['fields'] {
   if (text.includes('\uFFFD')) return { ...fields, shoal_warning: 'not valid UTF-8' };
-  return /\r[^\n]/.test(text) ? { ...fields, shoal_warning: 'CR without LF does not end a line' } : fields;
+  const hasBareCr = text.includes('\r') && /\r[^\n]/.test(text);
+  return hasBareCr ? { ...fields, shoal_warning: 'CR without LF does not end a line' } : fields;
 }
 
 /** The text that leaves the host: without secrets, and at most `maxLineBytes` long. */

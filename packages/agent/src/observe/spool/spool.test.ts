@@ -181,3 +181,30 @@ t.test('after kill -9 in the middle of writing, the positions are those of the l
   t.strictSame(spool.positions.get('a'), { o: spool.last });
   t.equal((await readAll(spool)).length, spool.last);
 });
+
+t.test('a block takes a sequence number for each of its items, also after a crash', async (t) => {
+  const directory = t.testdir();
+  const crashed = await openSpool(directory);
+  await crashed.append(
+    [{ payload: 'line' }, { payload: 'block', count: 50, key: 'f', position: { o: 7 } }],
+    never,
+  );
+  const spool = await openSpool(directory);
+  t.teardown(() => Promise.all([crashed.close(), spool.close()]));
+  t.strictSame([spool.last, spool.positions.get('f')], [51, { o: 7 }]);
+  spool.acknowledge(20);
+  t.strictSame(
+    await spool.read(0),
+    [{ sequence: 51, payload: 'block' }],
+    'sent whole until all is acknowledged',
+  );
+});
+
+t.test('a closed spool ends with a segment that versions without blocks can read', async (t) => {
+  const directory = t.testdir();
+  const spool = await openSpool(directory);
+  await spool.append([{ payload: 'block', count: 50, key: 'f', position: { o: 7 } }], never);
+  await spool.close();
+  const newest = await readFile(join(directory, (await readdir(directory)).sort().at(-1) ?? ''), 'utf8');
+  t.match(JSON.parse(newest), { next: 51, positions: { f: { o: 7 } } });
+});

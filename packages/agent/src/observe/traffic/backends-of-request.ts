@@ -1,3 +1,4 @@
+import { memoizeLast } from './memoize-last.js';
 import { type LoggedRequest, numberOf } from './request-of-line.js';
 
 /** A request that was passed on to a backend. */
@@ -16,7 +17,9 @@ const separator = /, | : /;
 const mostCalls = 20;
 
 /** The backends that a request was passed on to, in this order. */
-export function backendsOfRequest({
+export const backendsOfRequest: typeof parseBackends = memoizeLast(parseBackends);
+
+function parseBackends({
   backend = '',
   backendStatus = '',
   backendSeconds = '',
@@ -52,8 +55,7 @@ function statusOf(text: string | undefined): number | undefined {
  */
 function addressOf(text: string): string | undefined {
   if (!text.includes(':') || text.startsWith('-') || text.startsWith('<')) return undefined;
-  const port = text.lastIndexOf(':');
   // HAProxy logs IPv6 addresses without brackets.
-  const isBare = text.indexOf(':') < port && /^[0-9a-f:.]+$/i.test(text);
-  return isBare ? `[${text.slice(0, port)}]:${text.slice(port + 1)}` : text;
+  const isBare = text.includes(':', text.indexOf(':') + 1) && /^[0-9a-f:.]+$/i.test(text);
+  return isBare ? text.replace(/^(.*):/, '[$1]:') : text;
 }

@@ -1,4 +1,5 @@
 import type { BodyKind } from '@shoal/common';
+import { memoizeLast } from './memoize-last.js';
 
 /** The fields of a load balancer's log line that describe the body. Absent: it doesn't log them. */
 export interface LoggedBody {
@@ -33,14 +34,21 @@ export function bodyKindOf(logged: LoggedBody): BodyKind | undefined {
   const { method, status, seconds = 0, contentType, announced, received, sent = 0, ended = '' } = logged;
   const hasBody = status >= 200 && status < 204;
   if (status === 204 && method === 'GET') return 'empty';
-  if ((!hasBody && status !== 499) || method === 'HEAD' || isStream(contentType)) return undefined;
+  if ((!hasBody && status !== 499) || method === 'HEAD') return undefined;
+  const kind = kindOfType(contentType);
+  if (kind === undefined) return undefined;
   if (status === 499 || logged.completed === '' || /^[Cc]/.test(ended))
     return seconds >= leastWait && sent < downloadBytes ? 'abandoned' : undefined;
   if (/^[SsP][DL]/.test(ended) || (received !== undefined && received < (announced ?? 0))) return 'truncated';
   if (announced === undefined ? received === 0 || received === lastChunkBytes : announced === 0)
     return 'empty';
+  return kind;
+}
+
+const kindOfType = memoizeLast((contentType: string): BodyKind | undefined => {
+  if (isStream(contentType)) return undefined;
   if (contentType.includes('html')) return 'html';
   if (contentType.includes('json')) return 'json';
   if (contentType.includes('xml') && !contentType.startsWith('image/')) return 'xml';
   return contentType.startsWith('text/plain') ? 'text' : 'other';
-}
+});

@@ -13,5 +13,5 @@ export function cleanName(text: string): string {
 
 /** Part of a string keeps all of it in memory, here a whole log line. A copy doesn't. */
 export function copied(name: string): string {
-  return Buffer.from(name).toString();
+  return ` ${name}`.slice(1);
 }

@@ -1,12 +1,15 @@
-import { isIP } from 'node:net';
+import { isIPv6 } from 'node:net';
+
+const byte = String.raw`(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)`;
+/** Its group has the first three bytes. */
+const ipv4 = new RegExp(String.raw`^(?:::ffff:)?((?:${byte}\.){3})${byte}$`, 'i');
 
 /** The network of a client's IP address: /24 or, for IPv6, /48. Undefined if it isn't an address. */
 export function clientNetwork(client: string): string | undefined {
-  const address = /^::ffff:(?=[\d.]+$)/i.test(client) ? client.slice('::ffff:'.length) : client;
-  const family = isIP(address);
-  if (family === 0) return undefined;
-  if (family === 4) return `${address.slice(0, address.lastIndexOf('.'))}.0/24`;
-  const [left = '', right = ''] = address.split('::');
+  const prefix = ipv4.exec(client)?.[1];
+  if (prefix !== undefined) return `${prefix}0/24`;
+  if (!isIPv6(client)) return undefined;
+  const [left = '', right = ''] = client.split('::');
   const [first, last] = [groupsOf(left), groupsOf(right)];
   const zeros = new Array<string>(Math.max(0, 8 - first.length - last.length)).fill('0');
   const network = [...first, ...zeros, ...last].slice(0, 3).join(':');

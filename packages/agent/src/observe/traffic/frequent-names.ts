@@ -44,7 +44,7 @@ export class FrequentNames {
     if (this.#untilFade <= 0) this.#fade();
     let placed = this.#placed.get(given);
     const name = placed === undefined ? cleanName(given) : given;
-    placed ??= this.#placed.get(name);
+    if (name !== given) placed = this.#placed.get(name);
     if (placed !== undefined) {
       placed.count += 1;
       return placed.name;

@@ -41,6 +41,7 @@ export class PopularPaths {
   count(request: LoggedRequest, now: number): void {
     const { method, status, path, host = '', client } = request;
     if (method !== 'GET' || status < 200 || status > 299 || !path || !client) return;
+    if (path.includes('?') || routeOfPath(path)?.includes('{id}')) return;
     const candidate = this.#candidates.get(host + path) ?? this.#add(request, host, path, now);
     if (candidate === undefined) return;
     candidate.requests += 1;
@@ -55,7 +56,7 @@ export class PopularPaths {
       for (const [key, one] of this.#candidates) if (!isPopular(one, now)) this.#candidates.delete(key);
     }
     if (this.#candidates.size >= mostCandidates || !/^[\w.:[\]-]{0,260}$/.test(host)) return undefined;
-    if (!isPlainPath(path) || isHashedFile(path) || this.#shown(host + path) !== host + path)
+    if (isHashedFile(path) || !isPlainPath(path) || this.#shown(host + path) !== host + path)
       return undefined;
     const port = Number(backendsOfRequest(request).at(-1)?.backend.split(':').at(-1)) || 0;
     const candidate = { host: copied(host), path: copied(path), port, clients: [], requests: 0, seenAt: now };

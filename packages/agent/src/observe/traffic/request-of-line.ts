@@ -1,12 +1,13 @@
 import {
   type BodyKind,
-  jsonObject,
   type ParserName,
   parseLine,
   type TrafficFields,
+  timeNames,
   timeOfMembers,
 } from '@shoal/common';
 import { bodyKindOf } from './body-of-line.js';
+import { JsonMemberReader } from './json-member-reader.js';
 
 /** A request from a line of an access log. Texts are as in the log. */
 export interface LoggedRequest {
@@ -46,82 +47,126 @@ export function requestOfLine(
   fields: TrafficFields,
   readAt: number,
 ): LoggedRequest | undefined {
-  if (parser === 'json') return requestOfJson(line, fields);
-  const parsed = parseLine(parser, line, readAt);
-  const member = (name: string): unknown => parsed.fields[name];
-  return request(parsed.at, fields, member);
-}
-
-function requestOfJson(line: string, fields: TrafficFields): LoggedRequest | undefined {
-  const members = jsonObject(line);
-  if (members === undefined) return undefined;
-  return request(timeOfMembers(members), fields, (path) => memberAt(members, path));
-}
-
-/** A member by its name or its path: `response.status`. */
-function memberAt(members: Readonly<Record<string, unknown>>, path: string): unknown {
-  if (Object.hasOwn(members, path)) return members[path];
-  if (!path.includes('.')) return undefined;
-  let value: unknown = members;
-  for (const name of path.split('.')) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined;
-    value = (value as Record<string, unknown>)[name];
+  if (parser !== 'json') {
+    const parsed = parseLine(parser, line, readAt);
+    return request(
+      parsed.at,
+      memberNames(fields).map((name) => name && parsed.fields[name]),
+    );
   }
-  return value;
+  const values = jsonReaderOf(fields).read(line);
+  return values && request(timeOfMembers(values), values.slice(timeNames.length));
 }
 
-function request(
-  at: number | undefined,
-  fields: TrafficFields,
-  member: (name: string) => unknown,
-): LoggedRequest | undefined {
-  const { status, seconds, refused } = fields;
-  const code = numberOf(member(status));
+const jsonReaders = new WeakMap<TrafficFields, JsonMemberReader>();
+
+function jsonReaderOf(fields: TrafficFields): JsonMemberReader {
+  let reader = jsonReaders.get(fields);
+  if (reader === undefined) {
+    reader = new JsonMemberReader([...timeNames, ...memberNames(fields)]);
+    jsonReaders.set(fields, reader);
+  }
+  return reader;
+}
+
+/** What counting needs of a line, in the order in which `request` takes it. */
+function memberNames(fields: TrafficFields): readonly (string | undefined)[] {
+  const { status, seconds, refused, path = 'path', client = 'client' } = fields;
+  const { backend = 'upstream', backendStatus = 'upstreamStatus' } = fields;
+  return [
+    status,
+    seconds,
+    refused,
+    path,
+    client,
+    backend,
+    backendStatus,
+    'upstreamDuration',
+    'method',
+    'host',
+    'retries',
+    'held',
+    'ended',
+    'contentType',
+    'contentLength',
+    'upstreamBytes',
+    'bytes',
+    'completed',
+  ];
+}
+
+function request(at: number | undefined, values: readonly unknown[]): LoggedRequest | undefined {
+  const [
+    status,
+    seconds,
+    refused,
+    path,
+    client,
+    backend,
+    backendStatus,
+    upstreamDuration,
+    method,
+    host,
+    retries,
+    held,
+    ended,
+    contentType,
+    contentLength,
+    upstreamBytes,
+    bytes,
+    completed,
+  ] = values;
+  const code = numberOf(status);
   if (code === undefined || code < 100 || code > 599) return undefined;
   // The wait of a request that was held during a restart says nothing about the backend.
-  const isHeld = numberOf(member('held')) !== undefined;
-  const took = seconds === undefined || isHeld ? undefined : numberOf(member(seconds));
-  const ended = textOf(member('ended'));
+  const took = numberOf(held) === undefined ? numberOf(seconds) : undefined;
   // HAProxy logs 400 or 503 for a client that left before the answer began, where nginx logs 499.
   const answered = ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
-  const method = textOf(member('method'));
-  const contentType = textOf(member('contentType'));
+  const received = textOf(upstreamBytes);
   return {
     at,
     status: answered,
     seconds: took === undefined || took < 0 ? undefined : took,
-    isRefused: refused !== undefined && member(refused) === refusedWord,
-    isMaintenance: refused !== undefined && member(refused) === 'maintenance',
-    method,
-    host: textOf(member('host')),
-    path: textOf(member(fields.path ?? 'path')),
-    backend: textOf(member(fields.backend ?? 'upstream')),
-    backendStatus: textOf(member(fields.backendStatus ?? 'upstreamStatus')),
-    backendSeconds: textOf(member('upstreamDuration')),
-    isRedispatched: textOf(member('retries'))?.startsWith('+') === true,
-    client: textOf(member(fields.client ?? 'client')),
+    isRefused: refused === refusedWord,
+    isMaintenance: refused === 'maintenance',
+    method: textOf(method),
+    host: textOf(host),
+    path: textOf(path),
+    backend: textOf(backend),
+    backendStatus: textOf(backendStatus),
+    backendSeconds: textOf(upstreamDuration),
+    isRedispatched: textOf(retries)?.startsWith('+') === true,
+    client: textOf(client),
     body:
-      contentType === undefined
-        ? undefined
-        : bodyKindOf({
-            method,
+      typeof contentType === 'string'
+        ? bodyKindOf({
+            method: textOf(method),
             status: answered,
             seconds: took,
             contentType,
-            ended,
-            announced: numberOf(member('contentLength')),
-            received: numberOf(textOf(member('upstreamBytes'))?.split(' ').at(-1)),
-            sent: numberOf(member('bytes')),
-            completed: textOf(member('completed')),
-          }),
+            ended: textOf(ended),
+            announced: numberOf(contentLength),
+            received: numberOf(received?.slice(received.lastIndexOf(' ') + 1)),
+            sent: numberOf(bytes),
+            completed: textOf(completed),
+          })
+        : undefined,
   };
 }
 
 /** A number, or a text that is one; otherwise undefined. */
 export function numberOf(value: unknown): number | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
-  if (typeof value !== 'string' || !/^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value)) return undefined;
-  return Number(value);
+  if (typeof value !== 'string' || value === '') return undefined;
+  // Most are short integers, for which this is several times as fast as `Number`.
+  let integer = 0;
+  for (let index = 0; index < value.length; index += 1) {
+    const digit = value.charCodeAt(index) - 0x30;
+    if (digit < 0 || digit > 9)
+      return index > 0 && /^\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(value) ? Number(value) : undefined;
+    integer = 10 * integer + digit;
+  }
+  return integer;
 }
 
 function textOf(value: unknown): string | undefined {

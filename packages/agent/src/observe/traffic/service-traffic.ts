@@ -29,9 +29,9 @@ export class ServiceTraffic {
   readonly #refused = new Uint32Array(keptSeconds);
   /**
    * Counts of latencies: all seconds of the first bucket, then those of the next. The system only provides
-   * memory for parts that are used, here those with usual latencies: about 140 KB, at most 240 KB.
+   * memory for parts that are used, here those with usual latencies: about 280 KB, at most 480 KB.
    */
-  #latencies: Uint16Array | undefined;
+  #latencies: Uint32Array | undefined;
   #lastSeen: number | undefined;
   /** The places with refused requests that haven't been reported. */
   readonly #unreported = new Set<number>();
@@ -59,7 +59,7 @@ export class ServiceTraffic {
       this.#unreported.add(place);
     }
     if (seconds === undefined) return;
-    this.#latencies ??= new Uint16Array(bucketCount * keptSeconds);
+    this.#latencies ??= new Uint32Array(bucketCount * keptSeconds);
     increase(this.#latencies, bucketOf(seconds) * keptSeconds + place);
   }
 
@@ -137,6 +137,6 @@ export class ServiceTraffic {
   }
 }
 
-function increase(counts: Uint16Array | Uint32Array, index: number): void {
+function increase(counts: Uint32Array, index: number): void {
   counts[index] = (counts[index] ?? 0) + 1;
 }

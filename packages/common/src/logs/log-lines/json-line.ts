@@ -2,7 +2,8 @@ import { jsonObject } from '../../base/text/json-object.js';
 import { presentFields } from './fields.js';
 import { maxFields, type ParsedLine } from './parsed-line.js';
 
-const timeNames = ['time', 'timestamp', '@timestamp', 'ts', 'msec'];
+/** The members that usually have a line's time. */
+export const timeNames: readonly string[] = ['time', 'timestamp', '@timestamp', 'ts', 'msec'];
 
 /**
  * A JSON object per line. The first 32 scalar members become fields, those of nested objects as `a.b`. pino's
@@ -21,10 +22,10 @@ export function parseJsonLine(line: string): ParsedLine {
   return { ...(at === undefined ? {} : { at }), fields: presentFields(fields) };
 }
 
-/** When a line was written, from the usual members; milliseconds since the epoch. */
-export function timeOfMembers(members: Readonly<Record<string, unknown>>): number | undefined {
-  for (const name of timeNames) {
-    const at = timeOf(members[name]);
+/** When a line was written; milliseconds since the epoch. `values`: begins with those of `timeNames`. */
+export function timeOfMembers(values: readonly unknown[]): number | undefined {
+  for (let index = 0; index < timeNames.length; index += 1) {
+    const at = timeOf(values[index]);
     if (at !== undefined) return at;
   }
   return undefined;

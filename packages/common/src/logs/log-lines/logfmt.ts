@@ -1,5 +1,5 @@
 import { presentFields } from './fields.js';
-import { timeOfMembers } from './json-line.js';
+import { timeNames, timeOfMembers } from './json-line.js';
 import { maxFields, type ParsedLine } from './parsed-line.js';
 
 const pair = /([^\s="]+)=(?:"([^"\\]*(?:\\.[^"\\]*)*)"|([^\s"]*))(?:\s+|$)/y;
@@ -16,8 +16,8 @@ export function parseLogfmt(line: string): ParsedLine {
     if (key === undefined) return { fields: {} };
     pairs.push([key, quoted?.replace(/\\(.)/g, (whole, mark: string) => escaped[mark] ?? whole) ?? bare]);
   }
-  const time = pairs.find(([key, value]) => timeOfMembers({ [key]: value }) !== undefined);
-  const at = time && timeOfMembers({ [time[0]]: time[1] });
+  const time = pairs.find(([key, value]) => timeNames.includes(key) && timeOfMembers([value]) !== undefined);
+  const at = time && timeOfMembers([time[1]]);
   const fields = presentFields(Object.fromEntries(pairs.filter((one) => one !== time)));
   return at === undefined ? { fields } : { at, fields };
 }

@@ -57,6 +57,13 @@ export function unescaped(text: string, { mark, pattern, decode }: Escapes): str
   return text.includes(mark) ? text.replace(pattern, decode) : text;
 }
 
+/** Whether a slash follows each backslash. */
+export function escapesOnlySlashes(text: string): boolean {
+  let at = text.indexOf('\\');
+  while (at >= 0 && text[at + 1] === '/') at = text.indexOf('\\', at + 2);
+  return at < 0;
+}
+
 /** For each index in the result of `unescaped`, and for its end: the index in `text`. */
 export function sourceIndexes(text: string, { pattern, decode }: Escapes): number[] {
   const indexes: number[] = [];

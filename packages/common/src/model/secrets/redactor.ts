@@ -1,4 +1,4 @@
-import { allEscapes, sourceIndexes, unescaped } from './escapes.js';
+import { allEscapes, escapesOnlySlashes, sourceIndexes, unescaped } from './escapes.js';
 import { noteSecretChanges } from './secret-changes.js';
 import { indexSubstrings } from './substring-index.js';
 
@@ -58,10 +58,7 @@ export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
   }
   if (named.size === 0) return noRedactor;
   const all = [...named.keys()];
-  // Every log line passes here, and one private key alone has dozens of forms.
-  const candidatesIn = indexSubstrings(all);
-  const formsFor = (text: string): readonly Form[] =>
-    candidatesIn(text).map((form) => [form, named.get(form) as string]);
+  const formsFor = indexForms([...named]);
   return {
     text: (text) => withMarkers(text, matchesIn(text, formsFor)),
     finds: (text) => matchesIn(text, formsFor).length > 0,
@@ -70,6 +67,23 @@ export function createRedactor(secrets: Iterable<NamedValue>): Redactor {
 }
 
 type Form = readonly [text: string, secret: string];
+
+/**
+ * Finds the forms that a text may contain, by their longest part between slashes. Every log line passes here, and one
+ * private key alone has dozens of forms.
+ */
+function indexForms(forms: readonly Form[]): (text: string) => readonly Form[] {
+  const byPart = new Map<string, Form[]>();
+  for (const form of forms) {
+    const part = form[0]
+      .split('/')
+      .reduce((longest, other) => (other.length > longest.length ? other : longest));
+    if (byPart.has(part)) byPart.get(part)?.push(form);
+    else byPart.set(part, [form]);
+  }
+  const partsIn = indexSubstrings([...byPart.keys()]);
+  return (text) => [...partsIn(text)].flatMap((part) => byPart.get(part) ?? []);
+}
 
 /** Where a text has a secret. `end` is the first index after it. */
 interface Match {
@@ -80,11 +94,14 @@ interface Match {
 
 function matchesIn(text: string, formsFor: (text: string) => readonly Form[], depth = 0): Match[] {
   const matches: Match[] = [];
-  for (const [form, name] of formsFor(text)) {
+  const forms = formsFor(text);
+  for (const [form, name] of forms) {
     for (let start = text.indexOf(form); start >= 0; start = text.indexOf(form, start + form.length))
       matches.push({ start, end: start + form.length, name });
   }
   for (const escapes of depth < deepestEscapes ? allEscapes : []) {
+    // HAProxy escapes every slash. Undoing only that can't reveal a part between slashes.
+    if (forms.length === 0 && escapes.mark === '\\' && escapesOnlySlashes(text)) continue;
     const inner = unescaped(text, escapes);
     const found = inner.length === text.length ? [] : matchesIn(inner, formsFor, depth + 1);
     if (found.length === 0) continue;

@@ -1,0 +1,12 @@
+/** Repeats the last result for the same argument. Several counters ask the same about each request, one after another. */
+export function memoizeLast<A extends object | string, R>(compute: (argument: A) => R): (argument: A) => R {
+  let lastArgument: A | undefined;
+  let lastResult: R;
+  return (argument) => {
+    if (argument !== lastArgument) {
+      lastResult = compute(argument);
+      lastArgument = argument;
+    }
+    return lastResult;
+  };
+}
