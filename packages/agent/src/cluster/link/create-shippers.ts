@@ -18,6 +18,8 @@ export function createShippers(
         logBatch(spoolId, records, link.welcome?.logParsers, link.welcome?.logBlocks),
       logger,
       what: 'logs',
+      // Several batches of blocks, so that a distant controller is kept busy.
+      window: 20_000,
     }),
     new Shipper({
       spool: stats,

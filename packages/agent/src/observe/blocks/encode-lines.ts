@@ -12,6 +12,8 @@ const smallestBlock = 8 * 1024;
 /** Enough for all lines of one read, characters. As UTF-8, that stays below the limit of 1 MiB. */
 const largestBlock = 320 * 1024;
 const mostBlockLines = 4000;
+/** Lower levels are no faster on access logs. The next one takes twice as long. */
+const level = 3;
 
 /** Consecutive lines that can share a block. */
 interface Run {
@@ -90,7 +92,7 @@ function placeOf({ key, position }: SourceLine): Pick<SpoolInput<never>, 'key' |
 
 function compress(text: string): Pick<SpooledBlock, 'text' | 'textBytes'> {
   const bytes = Buffer.from(text);
-  return { text: deflateSync(bytes, { level: 1 }).toString('base64'), textBytes: bytes.length };
+  return { text: deflateSync(bytes, { level }).toString('base64'), textBytes: bytes.length };
 }
 
 function timesOf(
