@@ -44,7 +44,7 @@ function CanaryTable({ canary, revision }: { canary: CanaryView; revision: numbe
         isCanary ? `Canary, revision ${revision}` : count(nodes, 'other node'),
     },
     { heading: 'Service', cell: ({ service }) => <Link to={servicePath(service)}>{service}</Link> },
-    ...trafficColumns<CanaryRow>(({ traffic }) => traffic),
+    ...trafficColumns<CanaryRow>(({ traffic }) => traffic, { rate: { title: 'Requests per second' } }),
   ];
   return (
     <Titled title="Traffic since the canary changed">
@@ -90,7 +90,9 @@ function Comparison({ rollout }: { rollout: RolloutView }): JSX.Element | null {
         return previous === 0 ? 'nothing yet' : `revision ${previous}`;
       },
     },
-    ...trafficColumns<ComparedNode>(({ traffic }): TrafficFigures => traffic),
+    ...trafficColumns<ComparedNode>(({ traffic }): TrafficFigures => traffic, {
+      rate: { title: 'Requests per second' },
+    }),
   ];
   return (
     <Titled title="Traffic since the rollout started">

@@ -14,8 +14,8 @@ interface ColumnOptions<Row> {
   readonly isShort?: boolean;
   /** See `ErrorRate`. */
   readonly now?: (row: Row) => number | undefined;
-  /** Names the column of requests per second. */
-  readonly rate?: Pick<Column<Row>, 'heading' | 'title'>;
+  /** Names the column of requests per second, unless they are those of the last minute. */
+  readonly rate?: { readonly heading?: string; readonly title: string };
 }
 
 /** The columns of every table with traffic. */
@@ -48,7 +48,7 @@ export function trafficColumns<Row>(
   return [
     {
       heading: 'Requests',
-      title: 'Requests per second',
+      title: 'Requests per second in the last minute',
       ...rate,
       kind: 'number',
       cell: (row) => {
@@ -114,8 +114,16 @@ const headings: Readonly<Record<TrafficTableProps['by'], string>> = {
 /** The traffic of each group, which is also the legend of the charts. */
 export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTableProps): JSX.Element {
   const { groups } = view;
-  const failing = groups.filter((group) => failingNow(group, view) !== undefined);
+  const isShort = onOnly === undefined;
+  const now = (group: TrafficGroup): number | undefined => (isShort ? undefined : failingNow(group, view));
+  const failing = groups.filter((group) => now(group) !== undefined);
   const total = groups.reduce((sum, group) => sum + group.total.requests, 0);
+  const share: Column<TrafficGroup> = {
+    heading: 'Share',
+    title: 'Share of all requests',
+    kind: 'number',
+    cell: (group) => formatPercent(total === 0 ? 0 : group.total.requests / total),
+  };
   const columns: readonly Column<TrafficGroup>[] = [
     {
       heading: headings[by],
@@ -136,12 +144,7 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
         </span>
       ),
     },
-    {
-      heading: 'Share',
-      title: 'Share of all requests',
-      kind: 'number',
-      cell: (group) => formatPercent(total === 0 ? 0 : group.total.requests / total),
-    },
+    ...(isShort ? [] : [share]),
     {
       heading: 'Now',
       title: 'Current requests per second',
@@ -150,8 +153,8 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
     },
     ...trafficColumns<TrafficGroup>((group) => group.total, {
       rate: { heading: 'Average', title: 'Requests per second over the whole period' },
-      isShort: onOnly === undefined,
-      now: (group) => failingNow(group, view),
+      isShort,
+      now,
     }),
   ];
   return (
