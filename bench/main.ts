@@ -14,6 +14,7 @@ import { gossipStress } from './gossip/stress.js';
 import { compareLogs, logSizes } from './logs/logs.js';
 import { operations } from './operations/operations.js';
 import { propagation, sizesOf } from './propagation/propagation.js';
+import { reconnect } from './propagation/reconnect.js';
 import { streamModule } from './routing/nginx-by-hand.js';
 import { compareRouting } from './routing/routing.js';
 import { oauth2Proxy } from './routing/rule-servers.js';
@@ -139,10 +140,17 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   propagation: {
     summary:
-      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd (2 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle, --restart)',
-    options: ['links', 'nodes', 'trials', 'seconds', 'restart'],
+      'a commit until all of 1,000 agents have acknowledged it, beside watches of etcd (2 minutes; --links N,N,... or --nodes N, --trials N commits, --seconds N idle)',
+    options: ['links', 'nodes', 'trials', 'seconds'],
     needs: (flags) => [program('etcd', 'etcd-server'), openFiles(Math.max(...sizesOf(flags)) + otherFiles)],
     run: propagation,
+  },
+  reconnect: {
+    summary:
+      "1,000 agents after the controller's restart, beside a bare gRPC server (1 minute; --links N,N,..., --seconds N afterwards)",
+    options: ['links', 'seconds'],
+    needs: (flags) => [openFiles(Math.max(...sizesOf(flags)) + otherFiles)],
+    run: reconnect,
   },
   routing: {
     summary:

@@ -1,12 +1,21 @@
 import { once } from 'node:events';
-import { Client, credentials, type MethodDefinition } from '@grpc/grpc-js';
+import { promisify } from 'node:util';
+import {
+  Client,
+  credentials,
+  Metadata,
+  type MethodDefinition,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+} from '@grpc/grpc-js';
 import { controllerServerName } from '@shoal/common';
-import type { WorkerRequest } from './messages.js';
+import type { TlsFiles, WorkerRequest } from './messages.js';
 
 const unchanged = (bytes: Buffer): Buffer => bytes;
 
 /** A stream of plain bytes in both directions. */
-export const bareLink: MethodDefinition<Buffer, Buffer> = {
+const bareLink: MethodDefinition<Buffer, Buffer> = {
   path: '/bench.Bare/Link',
   requestStream: true,
   responseStream: true,
@@ -15,6 +24,26 @@ export const bareLink: MethodDefinition<Buffer, Buffer> = {
   responseSerialize: unchanged,
   responseDeserialize: unchanged,
 };
+
+export type BareLink = ServerDuplexStream<Buffer, Buffer>;
+
+/** Starts a gRPC server with mutual TLS on a free port. It accepts each stream, and does nothing else. */
+export async function serveBareLinks(
+  address: string,
+  tls: TlsFiles,
+  opened: (link: BareLink) => void,
+): Promise<{ server: Server; endpoint: string }> {
+  const server = new Server({ 'grpc.enable_channelz': 0 });
+  const accept = (link: BareLink): void => {
+    link.sendMetadata(new Metadata());
+    opened(link);
+  };
+  server.addService({ bareLink }, { bareLink: accept });
+  const pair = { private_key: Buffer.from(tls.key), cert_chain: Buffer.from(tls.certificate) };
+  const ssl = ServerCredentials.createSsl(Buffer.from(tls.ca), [pair], true);
+  const port = await promisify(server.bindAsync.bind(server))(`${address}:0`, ssl);
+  return { server, endpoint: `${address}:${port}` };
+}
 
 /** An agent reports that it has begun a change, and that it has ended. */
 export const repliesPerOffer = 2;

@@ -57,11 +57,8 @@ function beside(name: string, unit: string, ours: number, theirs: number): Figur
   return { name, value: ours, unit, ratio: { to: 'etcd', value: ours / theirs, peer: theirs } };
 }
 
-function otherWork(
-  nodes: number,
-  { joining, idle, samplesConfirmed, questions, reconnecting }: MeasuredShoal,
-): Figure[] {
-  const figures: Figure[] = [
+function otherWork(nodes: number, { joining, idle, samplesConfirmed, questions }: MeasuredShoal): Figure[] {
+  return [
     {
       name: 'processor time to enroll and connect a node',
       value: (joining.cpuSeconds * 1000) / nodes,
@@ -75,13 +72,5 @@ function otherWork(
     },
     { name: 'samples of metrics stored meanwhile', value: samplesConfirmed / idle.seconds, unit: '/s' },
     ...[...questions].map(([name, seconds]) => ({ name, value: seconds * 1000, unit: 'ms' })),
-  ];
-  if (reconnecting === undefined) return figures;
-  const { seconds, cpuSeconds, residentBytes } = reconnecting;
-  return [
-    ...figures,
-    { name: 'restart until all are connected', value: seconds, unit: 's' },
-    { name: 'memory after the restart (RSS)', value: residentBytes / 1e6, unit: 'MB' },
-    { name: 'processor time to reconnect a node', value: (cpuSeconds * 1000) / nodes, unit: 'ms' },
   ];
 }

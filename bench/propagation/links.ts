@@ -1,8 +1,7 @@
 import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
-import type { ControllerLink } from '../../packages/agent/src/cluster/link/link.js';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
-import { hostState, sendSamples, statusesOf } from './host.js';
+import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js';
 import { type Arrival, usesPerToken } from './messages.js';
 import { inTurn } from './turns.js';
 
@@ -18,7 +17,7 @@ export class Links {
   readonly #controller: string;
   readonly #arrivals: Arrival[] = [];
   readonly #connected = new Set<string>();
-  readonly #links: ControllerLink[] = [];
+  readonly #links: SamplingLink[] = [];
   /** Size of the first manifest that arrived; 0: none did. */
   manifestBytes = 0;
   /** Samples of metrics that the controller has stored. */
@@ -33,9 +32,9 @@ export class Links {
     for (const [index, token] of tokens.entries()) {
       const share = nodes.slice(index * usesPerToken, (index + 1) * usesPerToken);
       for await (const identity of enrollNodes(this.#controller, token, share)) {
-        const link = this.#link(identity);
-        this.#links.push(link);
-        link.start();
+        const sampling = this.#link(identity);
+        this.#links.push(sampling);
+        sampling.link.start();
       }
     }
   }
@@ -58,10 +57,11 @@ export class Links {
   }
 
   /** Runs what it is offered as soon as the link has verified it. */
-  #link(identity: NodeIdentity): ControllerLink {
+  #link(identity: NodeIdentity): SamplingLink {
     const { node } = identity;
     let running: { readonly manifest: Manifest; readonly hash: string } | undefined;
     let report: NodeReport = { full: true, state: 'IDLE', services: [], attempt: 0 };
+    let minIntervalMs = 0;
     const nothing = (): void => undefined;
     const link = new Link({
       controller: {
@@ -110,6 +110,9 @@ export class Links {
         repair: async () => ({ repaired: [], failure: null }),
         drain: async () => undefined,
       },
+      minSampleInterval: (ms) => {
+        minIntervalMs = ms;
+      },
       leased: nothing,
       gossipKeys: nothing,
       seeds: nothing,
@@ -120,7 +123,7 @@ export class Links {
         else this.#connected.delete(node);
       },
     });
-    return link;
+    return { link, minIntervalMs: () => minIntervalMs };
   }
 }
 

@@ -1,9 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { Metadata, Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { createSigningKey, signPayload } from '@shoal/common';
 import { median } from '../shared/report.js';
-import { bareLink, repliesPerOffer } from './bare-link.js';
+import { type BareLink as Link, repliesPerOffer, serveBareLinks } from './bare-link.js';
 import type { Input } from './measured.js';
 import { createTls } from './tls.js';
 import { shareOf, Workers } from './workers.js';
@@ -13,8 +11,6 @@ const address = '127.97.3.1';
 const offerBytes = 400;
 const pauseMs = 300;
 const repliesWithinMs = 60_000;
-
-type Link = ServerDuplexStream<Buffer, Buffer>;
 
 /** Processor time of the bare server for one message to all nodes and their replies; medians. */
 export interface Floor {
@@ -26,24 +22,11 @@ export interface Floor {
 /** What the transport alone costs: a gRPC server with mutual TLS in this process, which stores and decides nothing. */
 export async function measureFloor({ nodes, commits, progress }: Input): Promise<Floor> {
   const { server: own, client: tls } = await createTls(address);
-  const pair = { private_key: Buffer.from(own.key), cert_chain: Buffer.from(own.certificate) };
   const links: Link[] = [];
-  const server = new Server({ 'grpc.enable_channelz': 0 });
-  server.addService(
-    { bareLink },
-    {
-      bareLink: (link: Link) => {
-        links.push(link);
-        link.sendMetadata(new Metadata());
-      },
-    },
-  );
-  const ssl = ServerCredentials.createSsl(Buffer.from(own.ca), [pair], true);
-  const port = await promisify(server.bindAsync.bind(server))(`${address}:0`, ssl);
+  const { server, endpoint } = await serveBareLinks(address, own, (link) => links.push(link));
   const workers = new Workers();
   try {
     progress(`${nodes} links to a bare gRPC server ...`);
-    const endpoint = `${address}:${port}`;
     await workers.ask((worker) => ({ kind: 'bare', endpoint, tls, links: shareOf(nodes, worker) }));
     const { privateKeyPem } = createSigningKey();
     const plain = (): Buffer => Buffer.alloc(offerBytes);

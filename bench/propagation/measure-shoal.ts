@@ -14,8 +14,6 @@ const endpoints = 60;
 export interface ShoalInput extends Input {
   /** How long the idle controller is measured. */
   readonly idleSeconds: number;
-  /** Whether to restart the controller at the end. */
-  readonly restart: boolean;
 }
 
 interface Commit {
@@ -52,13 +50,6 @@ export interface MeasuredShoal extends Measured {
   readonly questions: ReadonlyMap<string, number>;
   /** The highest resident memory until then. */
   readonly peakBytes: number;
-  /** From the controller's start until all agents are connected again. */
-  readonly reconnecting: Reconnecting | undefined;
-}
-
-interface Reconnecting extends Cost {
-  /** Of the new process, which enrolled no node. */
-  readonly residentBytes: number;
 }
 
 /** Connects the nodes to a new controller, commits changes, and then leaves it idle. */
@@ -106,7 +97,6 @@ export async function measureShoal(input: ShoalInput): Promise<MeasuredShoal> {
       samplesConfirmed,
       questions,
       peakBytes,
-      reconnecting: input.restart ? await reconnect(cluster) : undefined,
     };
   } finally {
     await workers.stop();
@@ -114,19 +104,22 @@ export async function measureShoal(input: ShoalInput): Promise<MeasuredShoal> {
   }
 }
 
-interface Cluster extends Pick<Input, 'nodes' | 'progress'> {
+/** A controller with its simulated agents. */
+export interface Cluster extends Pick<Input, 'nodes' | 'progress'> {
   readonly controller: ControllerProcess;
   readonly workers: Workers;
 }
 
-async function costOf(controller: ControllerProcess, work: () => Promise<unknown>): Promise<Cost> {
+/** What the controller takes while `work` runs. */
+export async function costOf(controller: ControllerProcess, work: () => Promise<unknown>): Promise<Cost> {
   const before = controller.sample().cpuSeconds;
   const begun = now();
   await work();
   return { seconds: (now() - begun) / 1000, cpuSeconds: controller.sample().cpuSeconds - before };
 }
 
-async function join({ controller, workers, nodes, progress }: Cluster): Promise<void> {
+/** Enrolls and connects all nodes. */
+export async function join({ controller, workers, nodes, progress }: Cluster): Promise<void> {
   // Hosts that enroll by the same token at once get in each other's way: each process has its own.
   const tokens: string[][] = [];
   for (let worker = 0; worker < workerCount; worker += 1) {
@@ -197,11 +190,4 @@ async function askQuestions({ controller, progress }: Cluster): Promise<Map<stri
     }
   }
   return times;
-}
-
-async function reconnect({ controller, workers, nodes, progress }: Cluster): Promise<Reconnecting> {
-  progress('the controller restarts, and all agents connect again ...');
-  await controller.restart();
-  const cost = await costOf(controller, () => workers.connected(nodes, progress));
-  return { ...cost, residentBytes: controller.sample().residentBytes };
 }

@@ -16,12 +16,12 @@ export function sizesOf({ links, nodes }: BenchFlags): readonly number[] {
   if (links !== undefined && nodes !== undefined) throw new UsageError('use --links or --nodes, not both');
   const sizes = links ?? [nodes ?? 1000];
   if (Math.min(...sizes) >= workerCount) return sizes;
-  throw new UsageError(`propagation needs at least ${workerCount} nodes`);
+  throw new UsageError(`the benchmark needs at least ${workerCount} nodes`);
 }
 
 /** How long a change takes to all nodes: commit to acknowledgment over the agents' own links, beside watches of one key in etcd. */
 export async function propagation(options: BenchOptions): Promise<Report> {
-  const { version, restart } = options;
+  const { version } = options;
   const commits = options.trials ?? 6;
   // Agents report every 30 s.
   const idleSeconds = options.seconds ?? 30;
@@ -34,7 +34,7 @@ export async function propagation(options: BenchOptions): Promise<Report> {
       await mkdir(directory);
       const progress = (text: string): void => options.progress(`[${nodes}] ${text}`);
       const input = { directory, nodes, commits, progress };
-      const shoal = await measureShoal({ ...input, idleSeconds, restart });
+      const shoal = await measureShoal({ ...input, idleSeconds });
       manifestBytes = shoal.manifestBytes;
       const etcd = await measureEtcd(input, manifestBytes);
       figures.push(...figuresOf(nodes, shoal, etcd, await measureFloor(input)));

@@ -2,9 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { builtinBlueprintsDir } from '@shoal/common';
+import { builtinBlueprintsDir, parseAddress } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import type { ControllerClient } from '../../packages/cli/src/client/client.js';
 import { freePort } from '../shared/free-port.js';
@@ -14,6 +15,8 @@ const root = new URL('../../..', import.meta.url).pathname;
 const { connect } = (await import(
   `${root}packages/cli/dist/client/client.js`
 )) as typeof import('../../packages/cli/src/client/client.js');
+
+type Credentials = Parameters<typeof connect>[0];
 
 /** A loopback address that no demo listens at. */
 const address = '127.97.1.1';
@@ -46,6 +49,7 @@ rollout: { strategy: all-at-once, gate: { observe: 0s } }
 export class ControllerProcess {
   #child: ChildProcess;
   readonly #spawn: () => ChildProcess;
+  readonly #credentials: Credentials;
   readonly #endpoints: number;
   readonly #metrics: { readonly url: string; readonly token: string };
   readonly client: ControllerClient;
@@ -56,20 +60,26 @@ export class ControllerProcess {
     child: ChildProcess;
     spawn: () => ChildProcess;
     client: ControllerClient;
-    address: string;
+    credentials: Credentials;
     endpoints: number;
     metrics: { url: string; token: string };
   }) {
     this.#child = parts.child;
     this.#spawn = parts.spawn;
     this.client = parts.client;
-    this.address = parts.address;
+    this.#credentials = parts.credentials;
+    this.address = parts.credentials.server;
     this.#endpoints = parts.endpoints;
     this.#metrics = parts.metrics;
   }
 
-  /** `endpoints`: of the gateway that every node runs; they make the manifest long. `settings`: more YAML. */
-  static async start(directory: string, endpoints: number, settings = ''): Promise<ControllerProcess> {
+  /** `endpoints`: of the gateway that every node runs; they make the manifest long. `settings`: more YAML. `node`: runs it. */
+  static async start(
+    directory: string,
+    endpoints: number,
+    settings = '',
+    node: string = process.execPath,
+  ): Promise<ControllerProcess> {
     const config = join(directory, 'controller.yaml');
     const listen = `{ listen: "${address}:0" }`;
     const [httpPort, grpcPort] = await Promise.all([freePort(address), freePort(address)]);
@@ -81,14 +91,14 @@ export class ControllerProcess {
     const program = [join(import.meta.dirname, 'controller.js'), config, JSON.stringify(vendor.trust)];
     const extra = (process.env['SHOAL_BENCH_NODE_ARGS'] ?? '').split(' ').filter((word) => word !== '');
     const start = (): ChildProcess =>
-      spawn(process.execPath, [...extra, ...program], {
+      spawn(node, [...extra, ...program], {
         stdio: ['ignore', 'inherit', 'inherit'],
         env: { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() },
       });
     const child = start();
     try {
       const file = join(directory, 'controller/admin-credentials.json');
-      const credentials = JSON.parse(await written(file, child)) as Parameters<typeof connect>[0];
+      const credentials = JSON.parse(await written(file, child)) as Credentials;
       const client = connect(credentials, { timeoutMs: 60_000 });
       // A thousand nodes are more than the free tier has.
       await client.call('license.install', { text: await vendor.issue() });
@@ -100,7 +110,7 @@ export class ControllerProcess {
         child,
         spawn: start,
         client,
-        address: credentials.server,
+        credentials,
         endpoints,
         metrics,
       });
@@ -119,6 +129,12 @@ export class ControllerProcess {
   peakBytes(): number {
     const status = readFileSync(`/proc/${this.#child.pid}/status`, 'utf8');
     return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
+  }
+
+  /** Asks for the status on a new connection, as the command does. */
+  async status(): Promise<void> {
+    const client = connect(this.#credentials, { timeoutMs: 60_000 });
+    await client.call('status.get', {}).finally(() => client.close());
   }
 
   /** The text of `/metrics`. */
@@ -158,10 +174,15 @@ export class ControllerProcess {
     }
   }
 
-  /** Stops the process and starts another one with the same data and addresses. */
+  /** Stops the process and starts another one with the same data and addresses. Resolves when that listens. */
   async restart(): Promise<void> {
     await this.#end();
     this.#child = this.#spawn();
+    while (!(await listens(this.address))) {
+      if (this.#child.exitCode !== null)
+        throw new Error(`the controller ended with code ${this.#child.exitCode}`);
+      await delay(20);
+    }
   }
 
   async stop(): Promise<void> {
@@ -178,6 +199,16 @@ export class ControllerProcess {
     await ended;
     clearTimeout(timer);
   }
+}
+
+function listens(endpoint: string): Promise<boolean> {
+  const socket = createConnection(parseAddress(endpoint));
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
 }
 
 /** What the controller writes into this file as it starts. */

@@ -20,9 +20,10 @@ export class Workers {
   /** Bytes of a signed manifest that arrived; 0: none did. */
   manifestBytes = 0;
 
-  constructor() {
+  /** `execPath`: the Node.js that runs them. */
+  constructor(execPath: string = process.execPath) {
     const program = new URL('./worker.js', import.meta.url).pathname;
-    this.#children = Array.from({ length: workerCount }, () => fork(program, { execArgv: [] }));
+    this.#children = Array.from({ length: workerCount }, () => fork(program, { execPath, execArgv: [] }));
     // The server gets a core before the clients do, which in a real cluster have their own hosts.
     for (const { pid } of this.#children) {
       if (pid !== undefined) setPriority(pid, Math.min(getPriority() + 10, 19));

@@ -20,9 +20,8 @@ export interface BenchFlags {
   readonly nodes: number | undefined;
   readonly profile: Profile | undefined;
   readonly encrypted: boolean;
-  /** Of `propagation`: the numbers of nodes, one run each; whether each ends with a restart of the controller. */
+  /** Of `propagation` and `reconnect`: the numbers of nodes, one run each. */
   readonly links: readonly number[] | undefined;
-  readonly restart: boolean;
   /** Of `logs`: gigabytes of text, one run each. */
   readonly sizes: readonly number[] | undefined;
   /** Of `busy`: a directory with other packages to measure, and one to write CPU profiles to. */
@@ -54,7 +53,6 @@ const settings = {
     packages: { type: 'string' },
     'cpu-prof': { type: 'string' },
     sizes: { type: 'string' },
-    restart: { type: 'boolean' },
   },
 } as const;
 
@@ -83,7 +81,6 @@ export function readArguments(
     sizes: values.sizes?.split(',').flatMap((text) => above0('sizes', text) ?? []),
     packages: values.packages,
     'cpu-prof': values['cpu-prof'],
-    restart: values.restart ?? false,
   };
   return { name: help ? undefined : name, flags, json };
 }

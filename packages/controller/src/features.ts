@@ -15,6 +15,7 @@ import { fetchingAhead, oldRevisions } from './fleet/rollout/feature.js';
 import type { Given } from './given.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
+import { overload } from './observe/overload/feature.js';
 import { watch } from './observe/watch/feature.js';
 import { access } from './people/access/feature.js';
 import { apiTokens } from './people/api-tokens/feature.js';
@@ -86,6 +87,7 @@ export const features = new FeatureList<Given>()
   .add(git)
   .add(exporting)
   .add(alerts)
+  .add(overload)
   // Stops first: a rename that waits for its node holds the queue, which others wait for when they stop.
   .add(names);
 

@@ -15,8 +15,8 @@ import { createLinkHandlers } from './serve/link/link-service.js';
 import { addressOf, Operators } from './serve/link/operators.js';
 import { createOperationsHandlers } from './serve/operations/grpc-handlers.js';
 
-/** How many agents can connect per second. */
-const linksPerSecond = 200;
+/** How many agents can connect per second. A refusal wastes a handshake, so this is well above their own pace. */
+const linksPerSecond = 500;
 
 /**
  * Addresses for joining the gossip: this controller's own first, then those of other members. If the

@@ -17,6 +17,7 @@
     disk.<mount>.total_bytes, disk.<mount>.used_bytes: "`/` and each mounted device, e.g. `disk./.used_bytes`."
     disk.read_bytes_per_s, disk.written_bytes_per_s: All disks.
     net.rx_bytes_per_s, net.tx_bytes_per_s: All interfaces except loopback.
+    agent.sample_interval_s: Only while an [overloaded controller](docs/guides/overload.md) has lengthened the interval.
     agent.rss_bytes: The agent's memory.
     service.<service>.requests_per_s: Over the last interval, at most a minute; longer if refused requests would be missed. This and the next three need [`traffic`](docs/reference/blueprints.md#metrics-and-logs) in the blueprint.
     service.<service>.refused_per_s: Refused because of the [license's limit](docs/guides/licensing.md#request-limits). They count as requests, not as errors.
@@ -188,6 +189,8 @@
     shoal_maintenance{status}: 1 if the newest system update or upgrade is `in-progress`, or has `failed`.
     shoal_rollouts{status}: The newest 100 rollouts by [status](docs/guides/rollouts.md#states).
     shoal_offers_total{kind}, shoal_offer_bytes_total{kind}: "Manifests sent to nodes, and their size: `full`, or `delta` (only the changes)."
+    shoal_event_loop_utilization_ratio: Share of the last ten seconds in which the controller's main thread was busy.
+    shoal_sample_interval_floor_seconds: The interval of samples that an [overloaded controller](docs/guides/overload.md) asks for; otherwise 0.
     shoal_node_drifts{node,state}: "[Drift](docs/guides/drift.md): `left`, `repairing`, `failed` (repair failed), `flapping`."
 
 - heading: "### License"

@@ -6,7 +6,7 @@ import { ContainerSampler } from './containers/container-sampler.js';
 import { HostSampler, type MetricValues } from './host/host-sampler.js';
 import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js';
 import type { ObservedService } from './model/observed-service.js';
-import { timeBetweenSamples } from './sample-pace.js';
+import { SampleInterval, timeBetweenSamples } from './sample-pace.js';
 import type { Spool } from './spool/spool.js';
 import { CountedPlaces } from './traffic/counted-places.js';
 import type { SpooledSlot } from './traffic/slot-counts.js';
@@ -54,6 +54,9 @@ export class StatCollector {
   readonly #counted: CountedPlaces;
   readonly #abort = new AbortController();
   readonly #memories = new Map<string, SourceMemory>();
+  readonly #interval: SampleInterval;
+  /** The interval that ended with the last regular sample. Rates of requests cover it. */
+  #coveredMs: number;
   #timer: NodeJS.Timeout | undefined;
   #live: { readonly everyMs: number; readonly until: number } | undefined;
   /** By `Clock.elapsed`: when the last sample was due, and the last with new metrics. */
@@ -71,6 +74,8 @@ export class StatCollector {
 
   constructor(options: StatCollectorOptions) {
     this.#options = options;
+    this.#interval = new SampleInterval(options.intervalMs);
+    this.#coveredMs = options.intervalMs;
     this.#sampler = options.sampler ?? new HostSampler();
     this.#clock = options.clock ?? systemClock;
     this.#counted = options.counted ?? new CountedPlaces();
@@ -112,6 +117,11 @@ export class StatCollector {
     if (this.#timer !== undefined && !this.#abort.signal.aborted) this.#next();
   }
 
+  /** After the next regular sample, takes them at most every `ms`; 0: as configured. */
+  setMinInterval(ms: number): void {
+    this.#interval.minMs = ms;
+  }
+
   /** Resolves when more requests can be counted, because not too many wait for the next sample. */
   async settled(): Promise<void> {
     const { spool, traffic } = this.#options;
@@ -121,7 +131,8 @@ export class StatCollector {
   }
 
   get #everyMs(): number {
-    const { intervalMs, traffic } = this.#options;
+    const { traffic } = this.#options;
+    const intervalMs = this.#interval.ms;
     if (this.#live !== undefined && this.#live.until <= this.#clock.elapsed()) this.#live = undefined;
     return timeBetweenSamples({ intervalMs, isFailing: traffic.isFailing, liveMs: this.#live?.everyMs });
   }
@@ -138,7 +149,7 @@ export class StatCollector {
     // Timers may fire a moment early.
     if (now - this.#sampledAt >= this.#everyMs - 1) {
       this.#sampledAt = now;
-      if (now - this.#measuredAt >= this.#options.intervalMs - 1) this.#measure();
+      if (now - this.#measuredAt >= this.#interval.ms - 1) this.#measure();
       else void this.#save(this.#abort.signal);
     }
     this.#next();
@@ -148,11 +159,18 @@ export class StatCollector {
   #measure(): void {
     // With another reading of the clock, the next sample could be due before its metrics are.
     this.#measuredAt = this.#sampledAt;
+    this.#coveredMs = this.#interval.ms;
+    const announced = this.#interval.advance();
     void this.#measuring.run(async () => {
       const { signal } = this.#abort;
       if (signal.aborted) return;
       try {
-        this.#measured = { ...(await this.#sampler.sample()), ...(await this.#services()), ...agentValues() };
+        this.#measured = {
+          ...(await this.#sampler.sample()),
+          ...(await this.#services()),
+          ...agentValues(),
+          ...announced,
+        };
       } catch (error) {
         this.#options.logger.warn({ err: error }, 'collecting metrics failed');
       }
@@ -176,12 +194,12 @@ export class StatCollector {
 
   /** Saves a sample with the latest metrics and all requests that wait. One after another, so that none is older. */
   async #save(signal: AbortSignal): Promise<void> {
-    const { spool, traffic, intervalMs, logger } = this.#options;
+    const { spool, traffic, logger } = this.#options;
     const save = async (): Promise<void> => {
       // The controller only stores the metrics of a sample if those of the host are new.
       const isStored = this.#measured !== this.#sampled && spool?.hasRoom !== false;
       if (isStored) this.#sampled = this.#measured;
-      const m = { ...this.#measured, ...traffic.metrics(intervalMs, { isStored }) };
+      const m = { ...this.#measured, ...traffic.metrics(this.#coveredMs, { isStored }) };
       this.#latest = { t: this.#clock.now(), m };
       if (spool === undefined || signal.aborted) return;
       if (!spool.hasRoom) {

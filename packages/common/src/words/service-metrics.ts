@@ -4,6 +4,9 @@ import type { ServiceMember } from '../api/views/traffic-views.js';
 /** What agents compute from access logs. It is shown as traffic. */
 const fromAccessLog = /^(requests_per_s|refused_per_s|error_rate|latency_p\d+_s)$/;
 
+/** In samples while the controller has lengthened their interval: the most seconds until the next one. */
+export const sampleIntervalMetric = 'agent.sample_interval_s';
+
 /** The name in samples of a service's own metric. */
 export function serviceMetric(service: string, name: string): string {
   return `service.${service}.${name}`;

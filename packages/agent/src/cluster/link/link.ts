@@ -40,6 +40,7 @@ import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';
 import { type Answer, Outbox } from './outbox.js';
+import { ReconnectWindow } from './reconnect-window.js';
 
 /** The controller's error code for a second host with the same identity. */
 const isCopyCode: ErrorCode = 'conflict';
@@ -86,6 +87,8 @@ export interface LinkOptions {
   gossipKeys(keys: readonly Buffer[]): void;
   /** Somebody is looking at this node's traffic. Default: ignored. */
   liveTraffic?(request: LiveTraffic__Output): void;
+  /** The shortest interval of samples that the controller wants, milliseconds; 0: any. Default: ignored. */
+  minSampleInterval?(ms: number): void;
   /** How a service has answered lately. Default: unknown. */
   answers?(request: AnswersRequest__Output): AnswersResult;
   /** Which backends its load balancers use. Default: no answer. */
@@ -130,6 +133,9 @@ export class ControllerLink {
   readonly #outbox = new Outbox();
   readonly #offers: Offers;
   readonly #backoff: Backoff;
+  readonly #window = new ReconnectWindow();
+  /** By `performance.now`. */
+  #nextAttemptAt = 0;
   #dialed: Dialed | undefined;
   #state: LinkState = 'stopped';
   #stopped = false;
@@ -197,10 +203,13 @@ export class ControllerLink {
 
   /** A controller appeared in the gossip: connects soon, without waiting for the next attempt. */
   controllerSeen(): void {
+    const { lengthMs } = this.#window;
+    // A second attempt in one window would double the rate at which agents arrive.
+    if (lengthMs > 0 && this.#nextAttemptAt - performance.now() <= lengthMs) return;
     const timer = setTimeout(() => {
       this.#backoff.reset();
       this.#wake();
-    }, Math.random() * longestDelayMs);
+    }, Math.random() * Math.max(longestDelayMs, lengthMs));
     timer.unref();
   }
 
@@ -232,12 +241,13 @@ export class ControllerLink {
       this.#state = 'connecting';
       await this.#options.controller.choose();
       if (this.#stopped) break;
-      const { error, retryAfterMs, welcomed } = await this.#connectOnce();
+      const end = await this.#connectOnce();
+      const { error, welcomed } = end;
       if (this.#stopped) break;
       if (welcomed) this.#backoff.reset();
       else this.#options.controller.search(error);
-      const hasMoved = retryAfterMs === 0 && this.#linkClaim !== this.#options.controller.claim;
-      const waitMs = hasMoved ? 0 : this.#backoff.next(retryAfterMs, this.#options.longestWait?.());
+      const waitMs = this.#waitAfter(end);
+      this.#nextAttemptAt = performance.now() + waitMs;
       this.#state = 'waiting';
       // Start the wait first, so that no wake-up is lost while the error is examined.
       const waited = this.#pause(waitMs);
@@ -247,6 +257,14 @@ export class ControllerLink {
       await waited;
     }
     this.#state = 'stopped';
+  }
+
+  #waitAfter(end: StreamEnd): number {
+    const hasMoved = end.retryAfterMs === 0 && this.#linkClaim !== this.#options.controller.claim;
+    if (hasMoved) return 0;
+    const longestMs = this.#options.longestWait?.();
+    const usualMs = this.#backoff.next(end.retryAfterMs, longestMs);
+    return longestMs === undefined ? this.#window.next(end, usualMs) : usualMs;
   }
 
   #log(error: ShoalError, waitMs: number): void {
@@ -299,6 +317,7 @@ export class ControllerLink {
     const end = await stream.ended;
     this.#dialed = undefined;
     this.#offers.closed();
+    this.#options.minSampleInterval?.(0);
     if (end.welcomed) this.#options.connected(false);
     client.close();
     return end;
@@ -312,6 +331,7 @@ export class ControllerLink {
     }
     this.#state = 'connected';
     this.#welcome = welcome;
+    this.#window.open(0);
     this.#options.controller.confirm();
     this.#lastError = '';
     this.#options.logger.info(
@@ -332,7 +352,7 @@ export class ControllerLink {
       return;
     }
     if (message.gossipKeys.length > 0) this.#options.gossipKeys(message.gossipKeys);
-    if (message.liveTraffic !== null) this.#options.liveTraffic?.(message.liveTraffic);
+    this.#servePace(message);
     if (message.lease !== null) this.#options.leased(message.lease);
     this.#serveCheckpoint(message);
     this.#serveNames(message);
@@ -368,6 +388,13 @@ export class ControllerLink {
       this.#outbox.answer({ membersResult: { id: message.members.id, membersJson } });
       this.#flush();
     }
+  }
+
+  #servePace({ liveTraffic, pace }: ControllerMessage__Output): void {
+    if (liveTraffic !== null) this.#options.liveTraffic?.(liveTraffic);
+    if (!pace) return;
+    this.#window.open(pace.reconnectWindowMs);
+    this.#options.minSampleInterval?.(pace.minSampleIntervalMs);
   }
 
   #serveSupply({ supply }: ControllerMessage__Output, identity: NodeIdentity): void {

@@ -1,5 +1,5 @@
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { awayMs } from '../../fleet/nodes/presence.js';
+import { awayMs, startGraceMs } from '../../fleet/nodes/presence.js';
 import type { Membership } from '../../records/cluster/membership.js';
 
 export interface AbsencesComponents {
@@ -25,10 +25,11 @@ export class Absences {
   constructor(parts: AbsencesComponents) {
     this.#parts = parts;
     const { nodes, monotonic } = parts;
+    const graceMs = awayMs + startGraceMs(nodes.places().length);
     for (const { name } of nodes.places()) {
       const isMissing = this.#isMissing(name);
       // The agents need some time to find a controller that has just started.
-      this.#spells.set(name, { isMissing, since: monotonic() + (isMissing ? awayMs : 0) });
+      this.#spells.set(name, { isMissing, since: monotonic() + (isMissing ? graceMs : 0) });
     }
     nodes.onChange((name) => this.#update(name), ['presence']);
   }

@@ -1,4 +1,5 @@
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { lengthenedIntervalMs } from '../../observe/telemetry/lengthened-interval.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { FloodThreshold } from './settings.js';
 
@@ -32,7 +33,9 @@ export function measure(
   const running = nodes
     .views()
     .filter((node) => node.services.some(({ service }) => services.includes(service)));
-  const reporting = running.filter(({ name }) => stats.latest(name).some(({ at }) => now - at < freshMs));
+  const reporting = running.filter(({ name }) =>
+    stats.latest(name).some(({ at, values }) => now - at < freshMs + lengthenedIntervalMs(values)),
+  );
   const isKnown = perSecond >= requestsPerSecond || reporting.length >= Math.max(1, running.length / 2);
   const found = new Set(running.flatMap((node) => node.services.map(({ service }) => service)));
   return {

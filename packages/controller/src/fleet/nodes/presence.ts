@@ -9,6 +9,19 @@ import type { Session } from './session.js';
  */
 export const awayMs: number = 40_000;
 
+/**
+ * The time over which agents spread their attempts while the controller is away, ms: about 200 a second. It grows
+ * in steps, because all agents are notified of a change. Below 500 nodes, it is 0.
+ */
+export function reconnectWindowMs(nodes: number): number {
+  return Math.round(nodes / 1000) * 5000;
+}
+
+/** How much longer than `awayMs` that many agents may need to find a controller that has just started, ms. */
+export function startGraceMs(nodes: number): number {
+  return Math.max(0, reconnectWindowMs(nodes) - awayMs / 2);
+}
+
 /** The part of a node that determines its presence. */
 export interface Reachable {
   readonly session: Pick<Session, 'offeredAttempt'> | null;

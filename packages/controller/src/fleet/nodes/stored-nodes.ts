@@ -4,6 +4,7 @@ import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { type Entry, newEntry, type StoredReport } from './node-entry.js';
+import { startGraceMs } from './presence.js';
 
 /** How many reports are stored in one transaction. */
 const reportsAtOnce = 500;
@@ -11,8 +12,9 @@ const reportsAtOnce = 500;
 /** Reads all nodes with their last reports. `now`: see `newEntry`. */
 export async function readNodes(store: Store, now: number): Promise<Map<string, Entry>> {
   const entries = new Map<string, Entry>();
-  for (const record of await listJson<NodeRecord>(store, keys.nodes))
-    entries.set(record.name, newEntry(record, now));
+  const records = await listJson<NodeRecord>(store, keys.nodes);
+  const awaySince = now + startGraceMs(records.length);
+  for (const record of records) entries.set(record.name, newEntry(record, awaySince));
   for (const { node, facts, measured, at } of await listJson<StoredReport>(store, keys.reports)) {
     const entry = entries.get(node);
     if (entry !== undefined) Object.assign(entry, { facts, measured, lastSeenAt: at });

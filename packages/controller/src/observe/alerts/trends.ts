@@ -5,6 +5,7 @@ import type { Facts, ServiceLatency } from './facts.js';
 /** Recent requests are from this period, ms. */
 const recentMs = 30_000;
 const recentPoints = 3;
+const lateMs = 20_000;
 /** The usual latency is from the hour that ended this long ago, ms. */
 const usualUntilMs = 60_000;
 const usualMs = 3_600_000;
@@ -65,7 +66,7 @@ export class Trends {
   async #read(now: number): Promise<void> {
     try {
       if (now - this.#usualAt >= readUsualMs) await this.#readUsual(now);
-      const groups = await this.#query(now - recentMs, now, recentPoints);
+      const groups = await this.#readRecent(now);
       this.#latest = groups.map(({ name, total: { requests, p95 } }) => ({
         service: name,
         requests,
@@ -80,6 +81,13 @@ export class Trends {
     }
   }
 
+  async #readRecent(now: number): Promise<readonly TrafficGroup[]> {
+    const { groups, until } = await this.#query(now - recentMs, now, recentPoints);
+    // With a lengthened interval of samples, most of this period isn't known yet.
+    if (now - until < lateMs) return groups;
+    return (await this.#query(until - recentMs, until, recentPoints)).groups;
+  }
+
   async #readRoutes(groups: readonly TrafficGroup[], now: number): Promise<Map<string, TrafficView>> {
     const routes = new Map<string, TrafficView>();
     for (const { name: service, total } of groups) {
@@ -92,15 +100,15 @@ export class Trends {
 
   async #readUsual(now: number): Promise<void> {
     const until = now - usualUntilMs;
-    const groups = await this.#query(until - usualMs, until, usualPoints);
+    const { groups } = await this.#query(until - usualMs, until, usualPoints);
     this.#usual = new Map(groups.map((group) => [group.name, usualLatency(group, this.#parts.minRequests)]));
     this.#usualAt = now;
   }
 
-  async #query(since: number, until: number, points: number): Promise<readonly TrafficGroup[]> {
+  async #query(since: number, until: number, points: number): Promise<TrafficView> {
     const query = { by: 'service', since, until, points, limit: maxServices } as const;
-    const { groups } = await this.#parts.traffic.query(query);
+    const view = await this.#parts.traffic.query(query);
     // `other` adds up the services beyond the limit.
-    return groups.filter(({ name }) => name !== 'other');
+    return { ...view, groups: view.groups.filter(({ name }) => name !== 'other') };
   }
 }

@@ -71,8 +71,6 @@ const quarterHourMs = 900_000;
 const maintainMs = 10_000;
 /** How long the answer of `recent` is used again, ms. */
 const recentMs = 1000;
-/** Nodes read their access logs about that often, so the newest requests of a sample are a little older, ms. */
-const readMs = 250;
 /** The part of the size limit that resent samples can use in addition. */
 const resentShare = 0.1;
 
@@ -126,7 +124,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
     const resent = this.#options.isShared ? samples.filter(({ sequence }) => sequence < firstNew) : [];
     if (resent.length > 0) await this.#resent.append(node, site, spoolId, resent);
     await this.#intake.append(node, site, spoolId, samples.slice(resent.length));
-    for (const { atMs } of samples) this.#last.add(node, atMs);
+    for (const sample of samples) this.#last.add(node, sample);
   }
 
   async query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView> {
@@ -177,7 +175,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
 
   knownUntil(question: TrafficQuestion): number {
     const now = this.#options.now();
-    return this.#last.knownUntilOf(this.#nodesOf(question, now), now) - readMs;
+    return this.#last.knownUntilOf([...this.#nodesOf(question, now)], now, question.stepMs);
   }
 
   /** The nodes that had such requests in the last minute. */
