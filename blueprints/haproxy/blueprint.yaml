@@ -533,6 +533,7 @@ metrics:
 logs:
   - source: access
     file: /var/log/haproxy/access.log
+    bounded: true
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
     when: supervisor == 'systemd'

@@ -454,6 +454,7 @@ logs:
   - { source: keycloak, unit: "{{ unit }}.service", parser: json }
   - source: access
     file: "{{ logDirectory }}/access.log"
+    bounded: true
     parser: json
     traffic: { status: status, seconds: duration }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }

@@ -331,10 +331,12 @@ metrics:
 logs:
   - source: access
     file: "{{ logDirectory }}/access.log"
+    bounded: true
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
   - source: error
     file: "{{ logDirectory }}/error.log"
+    bounded: true
     parser: nginx-error
 
 reports:

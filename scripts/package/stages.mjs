@@ -62,6 +62,8 @@ export async function stageAgent({ directory, version }) {
     outfile: join(tree, library, 'agent.cjs'),
   });
   unit('shoal-agent.service');
+  unit('shoal-trim-logs.service');
+  unit('shoal-trim-logs.timer');
   // Holds a join token, once the operator has put one in.
   put('etc/shoal/agent.yaml', readFileSync(join(root, 'deploy/config/agent.yaml')), 0o600);
   stateDirectory('var/lib/shoal/agent');

@@ -73,6 +73,10 @@ export const subjects: readonly Subject[] = [
     [lab('git/'), ['test/browser/git.']],
   ),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
+  subject(
+    [agent('observe/backlog/ trim-logs.'), ['deploy/systemd/shoal-trim-logs.']],
+    [lab('busy/busy-disk.')],
+  ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],

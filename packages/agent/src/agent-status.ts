@@ -24,7 +24,8 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     tcpOnly: membership.stats()?.tcpOnly ?? [],
     pools: { state: lease.demands.pools, nodes: membership.pool.nodes().length },
     report: converger.report(),
-    spool: telemetry.waiting && { ...telemetry.waiting, maxBytes: config.spool.maxBytes },
+    spool: telemetry.waiting && { ...telemetry.waiting, maxBytes: telemetry.maxBytes },
+    logs: telemetry.backlog.status,
     problems: [
       ...lossProblems(parts),
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),

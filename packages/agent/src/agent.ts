@@ -139,6 +139,8 @@ export class Agent {
       await telemetry.open();
       await this.#parts.damage.scan(Object.values(telemetry.directories));
     }
+    running.add('log files', () => telemetry.backlog.stop());
+    telemetry.backlog.start();
     running.add('host names', () => hostNames.stop());
     await hostNames.start(identity.current !== undefined || identity.isLost);
     await running.start('bans', this.#parts.bans);

@@ -95,6 +95,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   const telemetry: Telemetry = new Telemetry({
     dataDir,
     maxBytes: config.spool.maxBytes,
+    maxFileBytes: config.logFiles.maxBytes,
     intervalMs: config.stats.intervalMs,
     logger,
     redactor: () => secrets.redactor,

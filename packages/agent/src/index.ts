@@ -8,6 +8,7 @@ export type { AgentConfig, AgentConfigSources } from './host/config.js';
 export { type InspectedAgent, inspectAgent } from './inspect.js';
 export type { AgentStatus } from './local-api/status.js';
 export { stopServices } from './stop-services.js';
+export { trimLogs } from './trim-logs.js';
 export { resetAgent } from './trust/enrol/reset.js';
 
 /** An agent in this process. */

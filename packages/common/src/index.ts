@@ -99,6 +99,7 @@ export * from './license/trust-list.js';
 export type * from './license/trusted-license-keys.js';
 export * from './license/verify-license.js';
 export { timeNames, timeOfMembers } from './logs/log-lines/json-line.js';
+export * from './logs/log-lines/log-shipping.js';
 export * from './logs/log-lines/parse-line.js';
 export * from './logs/traffic/accept.js';
 export { divergence } from './logs/traffic/chance.js';

@@ -31,7 +31,9 @@ standalone.spec: The spec that a standalone agent applies to its host.
 standalone.secrets: Names and values of a standalone agent's secrets. Only the file's owner may have access.
 blueprints: Directories of blueprints besides the built-in ones (standalone).
 spool: The buffer for log lines.
-spool.maxBytes: Disk space for log lines that the controller hasn't stored yet; at least 1MiB.
+spool.maxBytes: Disk space for log lines that the controller hasn't stored yet; at least 1MiB. Unless you raise it, at most 5% of the disk.
+logFiles: The log files of services.
+logFiles.maxBytes: Disk space for each log file, and as much again for its rotated copies; at least 1MiB. Unless you raise it, at most 5% of the disk.
 stats: Samples of host and services.
 stats.interval: Time between two samples; at least 1s.
 drift: The check for changes on the host.

@@ -248,6 +248,7 @@ logs: Where the service's log lines come from.
 logs[].source: { description: Name of the source in shoal logs., examples: [access] }
 logs[].file: "Path of a file to follow; a template. Exactly one of file, unit and stdout."
 logs[].unit: systemd unit whose journal is read; a template.
+logs[].bounded: Keep the file and its rotated copies within logFiles.maxBytes of agent.yaml. The program must append to it.
 logs[].stdout: The process's own output (supervisor process).
 logs[].container: An output of process.container.
 logs[].parser: { description: How a line is taken apart., default: plain }

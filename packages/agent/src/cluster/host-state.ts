@@ -9,6 +9,7 @@ export function hostState({
   identity,
   hostNames,
   damage,
+  telemetry,
 }: ClusterOptions): NonNullable<NodeReport['host']> {
   return {
     clockMs: Date.now(),
@@ -21,5 +22,6 @@ export function hostState({
     nodeList: membership.pool.nodeList.digest,
     gossipAddress: membership.address,
     damagedFiles: damage.sentences,
+    logs: telemetry.backlog.status,
   };
 }

@@ -14,6 +14,7 @@ t.test('every key has a default', async (t) => {
     metrics: { listen: '127.0.0.1:9899' },
     standalone: { spec: '/etc/shoal/local.yaml', secrets: '/etc/shoal/secrets.yaml' },
     spool: { maxBytes: 256 * 1024 * 1024 },
+    logFiles: { maxBytes: 256 * 1024 * 1024 },
     stats: { intervalMs: 10_000 },
     drift: { intervalMs: 10_000 },
     log: { level: 'info' },

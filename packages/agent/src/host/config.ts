@@ -42,6 +42,8 @@ export interface AgentConfig {
   /** Directories of blueprints in addition to the built-in ones (standalone). */
   readonly blueprints: readonly string[];
   readonly spool: { readonly maxBytes: number };
+  /** Size limit of each bounded log file of a service; infinite: `off`. */
+  readonly logFiles: { readonly maxBytes: number };
   readonly stats: { readonly intervalMs: number };
   /** How often to check for drift. */
   readonly drift: { readonly intervalMs: number };
@@ -61,10 +63,11 @@ export interface ClusterConfig {
 }
 
 interface ConfigFile
-  extends Omit<AgentConfig, 'cluster' | 'health' | 'spool' | 'stats' | 'drift' | 'updates'> {
+  extends Omit<AgentConfig, 'cluster' | 'health' | 'spool' | 'logFiles' | 'stats' | 'drift' | 'updates'> {
   readonly cluster?: Pick<ClusterConfig, 'token' | 'tokenFile'> & { readonly controller: string | string[] };
   readonly health: { readonly listen: string; readonly drainWait: string };
   readonly spool: { readonly maxBytes: string | number };
+  readonly logFiles: { readonly maxBytes: string | number };
   readonly stats: { readonly interval: string };
   readonly drift: { readonly interval: string };
   readonly updates: { readonly interval: string };
@@ -109,6 +112,14 @@ export const agentConfigSchema: JsonSchema = {
         expected: 'a size such as 64MiB or 1GiB, or a number of bytes',
       },
     }),
+    logFiles: section({
+      maxBytes: {
+        type: ['string', 'integer'],
+        pattern: '^(off|[0-9]+ ?([KMG]iB)?)$',
+        minimum: 1,
+        expected: 'a size such as 64MiB or 1GiB, a number of bytes, or off',
+      },
+    }),
     stats: section({ interval }),
     drift: section({ interval }),
     updates: section({ interval }),
@@ -118,7 +129,9 @@ export const agentConfigSchema: JsonSchema = {
 
 const validator = compileSchema<ConfigFile>(agentConfigSchema);
 
-const smallestSpool = 1024 * 1024;
+const smallestSize = 1024 * 1024;
+/** The default of `spool.maxBytes` and `logFiles.maxBytes`. */
+export const defaultLogBytes: number = 256 * 2 ** 20;
 
 /** Sources of the configuration. */
 export interface AgentConfigSources {
@@ -161,6 +174,7 @@ export function agentConfigDefaults(): object {
     standalone: { spec: '/etc/shoal/local.yaml', secrets: '/etc/shoal/secrets.yaml' },
     blueprints: [],
     spool: { maxBytes: '256MiB' },
+    logFiles: { maxBytes: '256MiB' },
     stats: { interval: '10s' },
     drift: { interval: '10s' },
     updates: { interval: '24h' },
@@ -170,7 +184,10 @@ export function agentConfigDefaults(): object {
 
 function complete({ cluster, ...read }: ConfigFile): AgentConfig {
   const maxBytes = parseBytes(read.spool.maxBytes);
-  if (maxBytes < smallestSpool) throw tooSmall('spool.maxBytes', '1MiB or more');
+  if (maxBytes < smallestSize) throw tooSmall('spool.maxBytes', '1MiB or more');
+  const fileBytes =
+    read.logFiles.maxBytes === 'off' ? Number.POSITIVE_INFINITY : parseBytes(read.logFiles.maxBytes);
+  if (fileBytes < smallestSize) throw tooSmall('logFiles.maxBytes', '1MiB or more, or off');
   const intervalMs = parseDuration(read.stats.interval);
   if (intervalMs < 1000) throw tooSmall('stats.interval', '1s or more');
   const driftMs = parseDuration(read.drift.interval);
@@ -183,6 +200,7 @@ function complete({ cluster, ...read }: ConfigFile): AgentConfig {
     ...(cluster === undefined ? {} : { cluster: clusterOf(cluster) }),
     health: { listen: read.health.listen, drainWaitMs: parseDuration(read.health.drainWait) },
     spool: { maxBytes },
+    logFiles: { maxBytes: fileBytes },
     stats: { intervalMs },
     drift: { intervalMs: driftMs },
     updates,

@@ -12,7 +12,7 @@ export interface SnapshotSources {
 
 /** The agent's figures for Prometheus. */
 export function metricsSnapshot({ status, gossip, sample }: SnapshotSources): MetricsSnapshot {
-  const { report, spool, cluster, lease } = status;
+  const { report, spool, logs, cluster, lease } = status;
   const { user, system } = process.cpuUsage();
   const unhealthy = (report.services ?? []).filter(({ health }) => health === 'unhealthy').length;
   return {
@@ -22,6 +22,7 @@ export function metricsSnapshot({ status, gossip, sample }: SnapshotSources): Me
         "Requests that services rejected because of the lease's limit, according to their access logs",
         status.requestsRefused,
       ],
+      log_dropped_lines_total: ['Log lines removed before they were sent', logs?.droppedLines ?? 0],
       ...gossipCounters(gossip),
     },
     gauges: {
@@ -41,6 +42,8 @@ export function metricsSnapshot({ status, gossip, sample }: SnapshotSources): Me
       spool_bytes: ['Bytes of log lines on disk', spool?.bytes ?? 0],
       spool_waiting_lines: ['Log lines not sent to the controller yet', spool?.waiting ?? 0],
       spool_full: ['1: the spool is full', spool?.hasRoom === false ? 1 : 0],
+      log_lag_bytes: ['Unread bytes of log files, and the spool', logs?.lagBytes ?? 0],
+      log_lag_seconds: ['Age of the oldest log line not sent yet', logs?.lagSeconds ?? 0],
       gossip_health_score: ['Local health of the gossip: 0 healthy, 7 worst', gossip?.healthScore ?? 0],
       ...memberGauges(gossip),
     },

@@ -1,4 +1,4 @@
-import type { NodeReport } from '@shoal/common';
+import type { LogShipping, NodeReport } from '@shoal/common';
 import type { LinkState } from '../cluster/link/link.js';
 import type { LeaseSummary } from '../trust/lease/lease-keeper.js';
 import type { Pools } from '../trust/lease/lease-states.js';
@@ -48,6 +48,8 @@ export interface AgentStatus {
     /** Older agents don't report it. */
     readonly maxBytes?: number;
   } | null;
+  /** Older agents don't report it. */
+  readonly logs?: LogShipping;
   /** The agent's own files that were set aside in the last day, for people. Older agents don't report it. */
   readonly damagedFiles?: readonly string[];
 }

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type LogSource, noRedactor, type Redactor, SerialQueue } from '@shoal/common';
 import type { Logger } from 'pino';
 import { isPattern } from '../host/name-pattern.js';
+import type { LogBacklog } from './backlog/log-backlog.js';
 import { encodeLines } from './blocks/encode-lines.js';
 import type { SpooledLog } from './blocks/spooled-lines.js';
 import { CpuThrottle } from './host/cpu-throttle.js';
@@ -32,6 +33,8 @@ export interface LogCollectorOptions {
   readonly settled?: () => Promise<void>;
   /** Slows the lines down while the services need the processor. Default: by this host's load. */
   readonly throttle?: Pick<CpuThrottle, 'delayMs' | 'charge'>;
+  /** Measures the lag, and drops lines that must make room. Default: none. */
+  readonly backlog?: LogBacklog;
   readonly now?: () => number;
 }
 
@@ -43,6 +46,7 @@ export class LogCollector {
   readonly #counted: CountedPlaces;
   readonly #settled: () => Promise<void>;
   readonly #throttle: Pick<CpuThrottle, 'delayMs' | 'charge'>;
+  readonly #backlog: LogBacklog | undefined;
   readonly #now: () => number;
   readonly #redactor: () => Redactor;
   readonly #tails = new Map<string, Tail>();
@@ -56,6 +60,7 @@ export class LogCollector {
     this.#counted = options.counted ?? new CountedPlaces();
     this.#settled = options.settled ?? (() => Promise.resolve());
     this.#throttle = options.throttle ?? new CpuThrottle();
+    this.#backlog = options.backlog;
     this.#now = options.now ?? Date.now;
     this.#redactor = options.redactor ?? (() => noRedactor);
   }
@@ -113,7 +118,14 @@ export class LogCollector {
       return new JournalTail({ unit: source.unit ?? service, container, key, sink, logger });
     }
     const isAwaited = () => source.traffic !== undefined && this.#traffic?.isAwaited(service) === true;
-    const options = { path: source.file, keyPrefix: key, sink, logger, isAwaited };
+    const options = {
+      path: source.file,
+      keyPrefix: key,
+      sink,
+      logger,
+      isAwaited,
+      opensAhead: this.#backlog?.isBounded(source) === true,
+    };
     return isPattern(source.file) ? new PatternTail(options) : new FileTail(options);
   }
 
@@ -121,7 +133,8 @@ export class LogCollector {
     const sink = this.#sink(service, source);
     const joining = source.traffic === undefined ? new JoiningSink(sink) : undefined;
     const output = joining === undefined ? { sink } : { sink: joining, flush: () => joining.flush() };
-    const buffer = new StdoutBuffer({ ...output, logger: this.#logger, service, now: this.#now });
+    const onDrop = () => this.#backlog?.addDropped({ lines: 1, at: this.#now() });
+    const buffer = new StdoutBuffer({ ...output, onDrop, logger: this.#logger, service, now: this.#now });
     return {
       start: () =>
         this.#outputs.set(service, (line) => {
@@ -150,6 +163,13 @@ export class LogCollector {
   }
 
   #sink(service: string, source: LogSource): LineSink {
+    const sink = this.#spoolSink(service, source);
+    return (
+      this.#backlog?.sinkOf(`${service}/${source.source}`, sink, source.traffic && this.#counted) ?? sink
+    );
+  }
+
+  #spoolSink(service: string, source: LogSource): LineSink {
     const spool = this.#spool;
     const parser = source.parser ?? 'plain';
     const origin = { v: service, s: source.source, ...(parser === 'plain' ? {} : { x: parser }) };

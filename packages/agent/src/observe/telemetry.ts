@@ -1,6 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, type Redactor, ShoalError } from '@shoal/common';
+import { withinDiskShare } from './backlog/disk-share.js';
+import { LogBacklog } from './backlog/log-backlog.js';
+import { droppedUnattended } from './backlog/trim-unattended.js';
 import type { SpooledLog } from './blocks/spooled-lines.js';
 import type { MetricValues } from './host/host-sampler.js';
 import { LogCollector } from './log-collector.js';
@@ -22,6 +25,8 @@ export interface TelemetryOptions {
   readonly dataDir: string;
   /** Size limit of each spool. */
   readonly maxBytes: number;
+  /** Size limit of each bounded log file. */
+  readonly maxFileBytes: number;
   /** Time between two samples, milliseconds. */
   readonly intervalMs: number;
   readonly logger: Logger;
@@ -41,6 +46,9 @@ const statSyncMs = 200;
  */
 export class Telemetry {
   readonly traffic: Traffic;
+  readonly backlog: LogBacklog;
+  /** Size limit of each spool on this disk. */
+  readonly maxBytes: number;
   readonly #options: TelemetryOptions;
   readonly #directory: string;
   #spools: Spools | undefined;
@@ -50,6 +58,9 @@ export class Telemetry {
   constructor(options: TelemetryOptions) {
     this.#options = options;
     this.#directory = join(options.dataDir, 'spool');
+    this.maxBytes = withinDiskShare(options.maxBytes, this.#directory);
+    const { maxFileBytes, logger } = options;
+    this.backlog = new LogBacklog({ maxFileBytes, logger, spool: () => this.#spools?.logs });
     this.traffic = new Traffic(Date.now, (name) => redactedName(name, options.redactor()));
   }
 
@@ -59,7 +70,9 @@ export class Telemetry {
 
   /** Opens the spools. From then on, logs are collected. */
   async open(): Promise<void> {
-    const { maxBytes, logger, redactor } = this.#options;
+    const { logger, redactor } = this.#options;
+    const { maxBytes, backlog } = this;
+    backlog.addDropped(await droppedUnattended(this.#directory));
     const logs = await Spool.open<SpooledLog>({
       directory: this.directories.logs,
       maxBytes,
@@ -81,6 +94,7 @@ export class Telemetry {
       redactor,
       traffic: this.traffic,
       counted,
+      backlog,
       settled: () => collector.settled(),
     });
   }
@@ -112,6 +126,7 @@ export class Telemetry {
 
   /** Follows the logs of exactly these services. */
   observe(services: readonly ObservedService[]): void {
+    this.backlog.observe(services);
     void this.#logs?.update(services);
   }
 

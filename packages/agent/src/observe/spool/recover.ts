@@ -1,9 +1,17 @@
-import { type FileHandle, open, readdir, stat, unlink } from 'node:fs/promises';
+import { type FileHandle, open, readdir, readFile, stat, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { listIfExists } from '@shoal/common';
 import type { Logger } from 'pino';
 import { markLost } from '../../host/mirrored-file.js';
 import type { Position, SpoolHeader } from './entry.js';
-import { isSegmentName, recoverSegment, type Segment, type SegmentState, segmentPath } from './segment.js';
+import {
+  isSegmentName,
+  recoverSegment,
+  replaySegment,
+  type Segment,
+  type SegmentState,
+  segmentPath,
+} from './segment.js';
 import { newSpoolId, type SpoolId } from './spool-ids.js';
 
 /** An opened or new spool. */
@@ -49,6 +57,14 @@ export async function openSpoolFiles(directory: string, now: number, logger: Log
     last: 0,
     acked: 0,
   };
+}
+
+/** The positions of the spool in a directory, without changing it. Undefined if there is none. */
+export async function savedPositions(directory: string): Promise<Map<string, Position> | undefined> {
+  const newest = (await listIfExists(directory)).filter(isSegmentName).sort().at(-1);
+  if (newest === undefined) return undefined;
+  const path = join(directory, newest);
+  return replaySegment(path, await readFile(path))?.positions;
 }
 
 async function reopen(

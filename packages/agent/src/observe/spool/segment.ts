@@ -42,6 +42,13 @@ export function isSegmentName(name: string): boolean {
  */
 export async function recoverSegment(path: string): Promise<SegmentState | undefined> {
   const content = await readFile(path);
+  const state = replaySegment(path, content);
+  if (state !== undefined && state.segment.bytes < content.length) await truncate(path, state.segment.bytes);
+  return state;
+}
+
+/** The state after the last complete entry. Undefined if the header can't be read. */
+export function replaySegment(path: string, content: Buffer): SegmentState | undefined {
   const headerEnd = content.indexOf(0x0a);
   const header = headerEnd < 0 ? undefined : parseEntry<never>(content.toString('utf8', 0, headerEnd));
   if (header === undefined || !('spool' in header)) return undefined;
@@ -61,7 +68,6 @@ export async function recoverSegment(path: string): Promise<SegmentState | undef
     offset = end + 1;
     state.segment.bytes = offset;
   }
-  if (offset < content.length) await truncate(path, offset);
   return state;
 }
 

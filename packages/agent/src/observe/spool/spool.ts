@@ -1,8 +1,8 @@
-import { type FileHandle, mkdir, unlink } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, unlink } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ignoreDiskFull, messageOf, SerialQueue, ShoalError } from '@shoal/common';
+import { ignoreDiskFull, messageOf, SerialQueue, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { Logger } from 'pino';
-import type { Position, SpoolRecord } from './entry.js';
+import type { Position, SpoolHeader, SpoolRecord } from './entry.js';
 import { createSegment, type OpenedSpool, openSpoolFiles } from './recover.js';
 import { movePositions, type Segment, SegmentReader } from './segment.js';
 import { idsAfter, newSpoolId, type SpoolId } from './spool-ids.js';
@@ -166,6 +166,7 @@ export class Spool<T> {
     await this.#serially(async () => {
       await this.#writeLines([JSON.stringify({ m: moved })]);
       movePositions(this.#positions, moved);
+      await this.#rotateWhenLarge().catch(ignoreDiskFull);
     });
   }
 
@@ -288,18 +289,34 @@ export class Spool<T> {
     const segment = this.#segments.at(-1);
     if (segment === undefined || segment.bytes < this.#options.segmentBytes) return;
     if (segment.last >= segment.first) await this.#rotate();
+    else await this.#compact(segment);
   }
 
-  async #rotate(): Promise<void> {
-    await this.#sync();
-    const next = await createSegment(this.#options.directory, {
+  /** Replaces a segment without records by a header. Positions keep moving while a full spool's lines are dropped. */
+  async #compact(segment: Segment): Promise<void> {
+    const data = Buffer.from(`${JSON.stringify(this.#header())}\n`);
+    if (segment.bytes < 2 * data.length) return;
+    await writeFileAtomic(segment.path, data);
+    await this.#current.close();
+    this.#current = await open(segment.path, 'a');
+    segment.bytes = data.length;
+    if (this.hasRoom) for (const wake of [...this.#roomWaiters]) wake();
+  }
+
+  #header(): SpoolHeader {
+    return {
       spool: this.id,
       ids: idsAfter(this.#ids, this.#acked),
       created: this.createdAt,
       next: this.#last + 1,
       acked: this.#acked,
       positions: Object.fromEntries(this.#positions),
-    });
+    };
+  }
+
+  async #rotate(): Promise<void> {
+    await this.#sync();
+    const next = await createSegment(this.#options.directory, this.#header());
     const old = this.#current;
     this.#current = next.file;
     this.#hasBlocks = false;

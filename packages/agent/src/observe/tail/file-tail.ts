@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { SerialQueue } from '@shoal/common';
 import type { Logger } from 'pino';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { fileEvent } from './file-watch.js';
@@ -26,6 +27,8 @@ export interface FileTailOptions {
   readonly isAwaited?: () => boolean;
   /** Most files of a pattern that are followed. Default 1000. */
   readonly maxFiles?: number;
+  /** Opens each new file at the path even while the sink waits, which keeps deleted files on the disk. Default false. */
+  readonly opensAhead?: boolean;
   readonly now?: () => number;
 }
 
@@ -39,6 +42,7 @@ export function tailOptions(options: FileTailOptions): Required<FileTailOptions>
     quietMs: 2000,
     drainMs: 10_000,
     maxFiles: 1000,
+    opensAhead: false,
     isAwaited: () => false,
     now: Date.now,
     ...options,
@@ -60,6 +64,8 @@ export class FileTail {
   readonly #abort = new AbortController();
   #current: LogFile | undefined;
   #draining: LogFile[] = [];
+  /** Files that were at the path while the sink waited, oldest first. */
+  readonly #ahead: TailedFile[] = [];
   #seenBefore = false;
   /** When the file at the path was last modified, as of the last check. */
   #modifiedMs: number | undefined;
@@ -109,7 +115,7 @@ export class FileTail {
     const open = this.#logs;
     this.#current = undefined;
     this.#draining = [];
-    for (const log of open) await log.file.close();
+    for (const file of [...open.map((log) => log.file), ...this.#ahead.splice(0)]) await file.close();
   }
 
   async #wait(moved: boolean): Promise<void> {
@@ -179,14 +185,39 @@ export class FileTail {
 
   /** Checks all files once. Returns whether there was new data. */
   async #pass(): Promise<boolean> {
+    for (let file = this.#ahead.shift(); file !== undefined; file = this.#ahead.shift())
+      await this.#switchTo(file);
     await this.#follow();
+    if (!this.#options.opensAhead) return this.#readAll();
+    const opening = new SerialQueue();
+    // Right after a rotation, there may be no file.
+    const openAhead = () => opening.run(() => this.#openAhead()).catch(() => undefined);
+    const timer = setInterval(openAhead, this.#options.quietMs).unref();
+    try {
+      return await this.#readAll();
+    } finally {
+      clearInterval(timer);
+      await opening.idle();
+    }
+  }
+
+  async #openAhead(): Promise<void> {
+    const file = await TailedFile.open(this.#options.path, 'beginning');
+    if ([...this.#inodes, ...this.#ahead.map(({ inode }) => inode)].includes(file.inode)) await file.close();
+    else this.#ahead.push(file);
+  }
+
+  async #readAll(): Promise<boolean> {
     let moved = false;
     for (const draining of [...this.#draining]) {
       if (await this.#drain(draining)) moved = true;
     }
     if (this.#current === undefined) return moved;
     await this.#noticeTruncation(this.#current);
-    return (await this.#read(this.#current)) || moved;
+    const { now, drainMs } = this.#options;
+    // A tail that never catches up must still close deleted files.
+    const isDrained = () => this.#draining.some((log) => now() - log.grownAt >= drainMs);
+    return (await this.#current.read(this.#abort.signal, now, isDrained)) || moved;
   }
 
   async #noticeTruncation(log: LogFile): Promise<void> {
@@ -203,7 +234,7 @@ export class FileTail {
 
   /** Opens the file at the path if it is a new one. */
   async #follow(): Promise<void> {
-    const { path, keyPrefix, sink } = this.#options;
+    const { path, sink } = this.#options;
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
       throw error;
@@ -215,7 +246,11 @@ export class FileTail {
       return;
     }
     const fromBeginning = this.#seenBefore || found.birthtimeMs >= sink.since;
-    const opened = await TailedFile.open(path, fromBeginning ? 'beginning' : 'end');
+    await this.#switchTo(await TailedFile.open(path, fromBeginning ? 'beginning' : 'end'));
+  }
+
+  async #switchTo(opened: TailedFile): Promise<void> {
+    const { keyPrefix, sink } = this.#options;
     const key = freeKey(
       keyPrefix,
       opened.inode,

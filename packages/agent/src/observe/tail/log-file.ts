@@ -48,8 +48,8 @@ export class LogFile {
     return this.#sent;
   }
 
-  /** Passes on all new lines; resolves with whether there were any. */
-  async read(signal: AbortSignal, now: () => number): Promise<boolean> {
+  /** Passes on all new lines, or stops early once `isInterrupted`; resolves with whether there were any. */
+  async read(signal: AbortSignal, now: () => number, isInterrupted?: () => boolean): Promise<boolean> {
     let isNew = false;
     for (;;) {
       signal.throwIfAborted();
@@ -65,6 +65,7 @@ export class LogFile {
         this.#grownBy += bytes;
         await this.#deliver(lines, signal);
       }
+      if (isInterrupted?.()) break;
       if (bytes === pieceBytes) continue;
       this.#exhaustedAt = askedAt;
       if (bytes === 0 || now() - askedAt < freshMs) break;

@@ -10,6 +10,8 @@ export interface StdoutBufferOptions {
   /** Most waiting lines; the oldest are dropped first. Default 2000. */
   readonly maxLines?: number;
   readonly now?: () => number;
+  /** Called for each dropped line. */
+  readonly onDrop?: () => void;
   /** Sends what the sink holds back, because output can't be read again. Default: nothing. */
   readonly flush?: () => Promise<void>;
 }
@@ -26,7 +28,13 @@ export class StdoutBuffer {
   #flushing: Promise<void> | undefined;
 
   constructor(options: StdoutBufferOptions) {
-    this.#options = { maxLines: 2000, now: Date.now, flush: () => Promise.resolve(), ...options };
+    this.#options = {
+      maxLines: 2000,
+      now: Date.now,
+      onDrop: () => undefined,
+      flush: () => Promise.resolve(),
+      ...options,
+    };
   }
 
   /** Takes a line without waiting. */
@@ -37,6 +45,7 @@ export class StdoutBuffer {
     if (this.#waiting.length > this.#options.maxLines) {
       this.#waiting.shift();
       this.#dropped += 1;
+      this.#options.onDrop();
     }
     this.#flushing ??= this.#flush();
   }

@@ -9,10 +9,11 @@ import {
   fingerprintBytes,
   isInodeOf,
 } from './fingerprint.js';
+import { beforeHole, endOfHole, offsetAfterCollapse, startsWithHole } from './holes.js';
 import { openLog } from './open-log.js';
 
-/** After `copytruncate`, a program that doesn't append goes on at its old offset, so the file begins with zeros. */
-const hole = Buffer.alloc(8);
+/** After a pause this long between two reads, the file may have been truncated and filled again, milliseconds. */
+const pauseMs = 100;
 
 /** A file that continues at one of several positions. */
 export interface Resumed {
@@ -27,6 +28,7 @@ export class TailedFile {
   readonly #bornAt: number;
   #splitter: LineSplitter;
   #lineEnd: number;
+  #checkedAt = 0;
   /** The first bytes, as far as they were read. */
   #head: Buffer;
   #fingerprint: { n: number; h: string };
@@ -85,7 +87,12 @@ export class TailedFile {
       for (const from of positions.filter(beginningTest(head))) {
         if (!(await isMeant(from, info, file))) continue;
         resumed = {
-          file: new TailedFile(file, info, Math.min(from.o, info.size), head.subarray(0, from.n)),
+          file: new TailedFile(
+            file,
+            info,
+            Math.min(offsetAfterCollapse(from.o, info.size), info.size),
+            head.subarray(0, from.n),
+          ),
           from,
         };
         break;
@@ -133,9 +140,10 @@ export class TailedFile {
    */
   async noticeTruncation(): Promise<{ readonly line: SplitLine | undefined } | undefined> {
     const { size } = await this.#file.stat();
-    const same = this.#head.equals(await bytesBefore(this.#file, this.#head.length));
+    const same = await this.#hasSameHead();
     if (same && size >= this.#splitter.offset) return undefined;
-    const offset = same && this.#fingerprint.n > 0 ? size : 0;
+    const moved = offsetAfterCollapse(this.#lineEnd, size);
+    const offset = same && this.#fingerprint.n > 0 ? (moved < this.#lineEnd ? moved : size) : 0;
     const line = this.#splitter.flush();
     this.#splitter = new LineSplitter({ offset });
     this.#lineEnd = offset;
@@ -144,34 +152,28 @@ export class TailedFile {
     return { line };
   }
 
+  async #hasSameHead(): Promise<boolean> {
+    const isSame = this.#head.equals(await bytesBefore(this.#file, this.#head.length));
+    if (isSame) this.#checkedAt = performance.now();
+    return isSame;
+  }
+
   /** Reads the next part into `buffer`. `bytes` is 0 if there is nothing new. */
   async read(buffer: Buffer): Promise<{ lines: SplitLine[]; bytes: number }> {
+    if (performance.now() - this.#checkedAt > pauseMs && !(await this.#hasSameHead()))
+      return { lines: [], bytes: 0 };
     const { bytesRead } = await this.#file.read(buffer, 0, buffer.length, this.#splitter.offset);
     if (bytesRead === 0) return { lines: [], bytes: 0 };
-    if (
-      this.#splitter.offset === 0 &&
-      bytesRead >= hole.length &&
-      hole.compare(buffer, 0, hole.length) === 0
-    ) {
-      this.#splitter = new LineSplitter({ offset: await this.#endOfHole() });
+    const bytes = beforeHole(buffer.subarray(0, bytesRead), this.readTo);
+    // Trimming leaves a hole. So does `copytruncate`, if the program doesn't append and goes on at its old offset.
+    if (!this.hasUnfinishedLine && startsWithHole(bytes)) {
+      this.#splitter = new LineSplitter({ offset: await endOfHole(this.#file, this.readTo) });
       return this.read(buffer);
     }
-    const lines = this.#splitter.push(buffer.subarray(0, bytesRead));
+    const lines = this.#splitter.push(bytes);
     this.#lineEnd = lines.at(-1)?.end ?? this.#lineEnd;
     if (this.#fingerprint.n < fingerprintBytes) await this.#readHead();
     return { lines, bytes: bytesRead };
-  }
-
-  /** It can be gigabytes long, so its end is found by halving. */
-  async #endOfHole(): Promise<number> {
-    let [inside, after] = [0, (await this.#file.stat()).size];
-    while (after - inside > 1) {
-      const middle = Math.floor((inside + after) / 2);
-      const { buffer } = await this.#file.read(Buffer.alloc(1), 0, 1, middle);
-      if (buffer[0] === 0) inside = middle;
-      else after = middle;
-    }
-    return Math.max(1, after);
   }
 
   async #readHead(): Promise<void> {

@@ -89,6 +89,8 @@ export class CountOnce {
   #finish(places: Places, key: string): void {
     const isCounted = isSamePlace(places.get(key), this.#counted.get(key));
     places.delete(key);
+    // Both tails are done with it, and a new file may get its inode.
+    if (this.#finished.delete(key)) return;
     if (this.#second !== undefined && !isCounted) return;
     if (this.#second !== undefined) this.#finished.add(key);
     this.#counted.move(key, null);

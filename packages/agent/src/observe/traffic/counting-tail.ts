@@ -44,8 +44,10 @@ export class CountingTail implements Tail {
       ...sink,
       append: async (lines, signal) => {
         await this.#count(lines, 'main');
-        if (this.#second === undefined && !options.hasRoom()) this.#startSecond();
-        await sink.append(lines, signal);
+        this.#startSecondWhenFull();
+        // Other lines can take the last room before these get there.
+        const timer = setInterval(() => this.#startSecondWhenFull(), 500).unref();
+        await sink.append(lines, signal).finally(() => clearInterval(timer));
       },
       mark: async (moved) => {
         this.#once.moved(moved, 'main');
@@ -70,6 +72,10 @@ export class CountingTail implements Tail {
     for (const line of this.#once.uncounted(lines, tail)) this.#options.count(line);
     this.#stopSecondWhenTogether();
     await this.#options.settled();
+  }
+
+  #startSecondWhenFull(): void {
+    if (this.#second === undefined && !this.#options.hasRoom()) this.#startSecond();
   }
 
   #startSecond(): void {

@@ -7,7 +7,7 @@ const nextSteps = `Its services keep running. To join the cluster as a new node:
   3. Run: systemctl start shoal-agent
 `;
 
-/** `shoal agent run|reset|stop-services`. Loads the agent only when needed. */
+/** `shoal agent run|reset|stop-services|trim-logs`. Loads the agent only when needed. */
 export function addAgentCommand(program: Command): void {
   const agent = program.command('agent').description('Run the agent, the process on each host');
   addRunFlags(agent.command('run'), '/etc/shoal/agent.yaml')
@@ -33,5 +33,11 @@ export function addAgentCommand(program: Command): void {
     .action(async (flags: RunFlags) => {
       const { stopServices } = await import('@shoal/agent');
       for (const unit of await stopServices(runOptions(flags))) process.stdout.write(`stopped ${unit}\n`);
+    });
+  addRunFlags(agent.command('trim-logs'), '/etc/shoal/agent.yaml')
+    .description("Trim the services' log files to their size limit while the agent is stopped")
+    .action(async (flags: RunFlags) => {
+      const { trimLogs } = await import('@shoal/agent');
+      for (const path of await trimLogs(runOptions(flags))) process.stdout.write(`trimmed ${path}\n`);
     });
 }

@@ -1,5 +1,5 @@
 import type { AgentStatus } from '@shoal/agent';
-import { counted, retryText } from '@shoal/common';
+import { counted, logShippingWarnings, retryText } from '@shoal/common';
 import { expiredCertificates, outageForecast } from './outage-forecast.js';
 import { lasting, left, localTime, type Palette, printable, shortHash } from './text.js';
 
@@ -139,6 +139,8 @@ function warningsOf(status: AgentStatus, now: number): string[] {
     warnings.push(`configuration drift in ${counted(drifts, 'step')}. For details: shoal drift`);
   for (const name of expiredCertificates(status, now))
     warnings.push(`certificate ${name} has expired; only the controller can replace it`);
+  if (status.logs !== undefined)
+    warnings.push(...logShippingWarnings(status.logs, now).map(({ text }) => text));
   if (spool?.hasRoom === false)
     warnings.push('the log spool is full: reading logs is paused until the controller accepts some');
   return warnings;

@@ -257,6 +257,7 @@ shoal controller rm ctl-3
 shoal agent run --config /etc/shoal/agent.yaml
 sudo shoal agent reset
 sudo shoal agent stop-services
+sudo shoal agent trim-logs
 
 shoal demo
 shoal demo --reset # Start again with an empty state

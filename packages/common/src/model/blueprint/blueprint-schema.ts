@@ -166,6 +166,7 @@ const log: JsonSchema = {
     file: text,
     unit: text,
     stdout: { type: 'boolean' },
+    bounded: { type: 'boolean' },
     container: { type: 'string', enum: ['stdout', 'stderr'] },
     parser: { type: 'string', enum: ['plain', 'json', 'logfmt', 'combined', 'nginx-error', 'krakend'] },
     traffic,

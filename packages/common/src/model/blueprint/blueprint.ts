@@ -251,6 +251,8 @@ export interface LogSource {
   readonly source: string;
   /** Template; path of a file to tail. */
   readonly file?: string;
+  /** The agent keeps `file` and its rotated copies within `logFiles.maxBytes`. Older agents ignore it. */
+  readonly bounded?: boolean;
   /** Template; systemd unit whose journal is read. */
   readonly unit?: string;
   /** The output of the process (process supervisor only). */

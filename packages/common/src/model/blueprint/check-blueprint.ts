@@ -147,6 +147,8 @@ function checkLog(source: LogSource, path: DocumentPath, report: Report): void {
       `log source "${source.source}": "traffic" needs parsed fields, so set a "parser" other than "plain"`,
     );
   }
+  if (source.bounded === true && source.file === undefined)
+    report([...path, 'bounded'], `log source "${source.source}": "bounded" needs a "file"`);
   for (const { message } of exactlyOne(source, ['file', 'unit', 'stdout', 'container'])) {
     report(path, `log source "${source.source}": ${message}`);
   }

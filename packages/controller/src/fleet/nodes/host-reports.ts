@@ -1,4 +1,9 @@
-import type { DiskSpace, NodeReport__Output } from '@shoal/common';
+import {
+  type DiskSpace,
+  type LogShippingWarning,
+  logShippingWarnings,
+  type NodeReport__Output,
+} from '@shoal/common';
 
 type HostState = NonNullable<NodeReport__Output['host']>;
 
@@ -17,6 +22,8 @@ export interface HostCondition {
   readonly hostsProblem?: string;
   /** What its agent found wrong with its own files. Absent: nothing. */
   readonly damagedFiles?: readonly string[];
+  /** Absent: its agent is too old. */
+  readonly logWarnings?: readonly LogShippingWarning[];
   /** Why its pools take any gossip member. Absent: it has the list of nodes, or has only just connected. */
   readonly noNodeList?: 'too-old' | 'not-received';
 }
@@ -83,6 +90,9 @@ export class HostReports {
           ...(latest.state.readOnly && { readOnly: latest.state.readOnly }),
           ...(naming?.hostsProblem ? { hostsProblem: naming.hostsProblem } : {}),
           ...(damagedFiles.length > 0 && { damagedFiles }),
+          ...(latest.state.logs && {
+            logWarnings: logShippingWarnings(latest.state.logs, latest.state.clockMs),
+          }),
           ...(nodeList === undefined && { noNodeList: 'too-old' as const }),
           ...(nodeList === '' && earlier && { noNodeList: 'not-received' as const }),
         };

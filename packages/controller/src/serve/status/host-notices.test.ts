@@ -22,6 +22,29 @@ t.test('the clock that differs from most others is the wrong one', async (t) => 
   ]);
 });
 
+t.test('late, dropped and unbounded logs get one notice each, while they matter', async (t) => {
+  const reports = new HostReports(() => 0);
+  const host = {
+    clockMs: 2 * day,
+    dataDir: '',
+    totalBytes: 0,
+    freeBytes: 0,
+    tcpOnly: [],
+    damagedFiles: [],
+    nodeList: 'a1',
+  };
+  const fine = { lagBytes: 2048, lagSeconds: 29, droppedLines: 7, droppedAtMs: day, trimProblem: '' };
+  reports.reported('a', { ...host, logs: fine });
+  t.same(hostNotices(reports.conditions(0)), []);
+  reports.reported('b', { ...host, logs: { ...fine, lagSeconds: 90, droppedAtMs: 2 * day - 1 } });
+  reports.reported('c', { ...host, logs: { ...fine, lagSeconds: 30, trimProblem: '/a.log: no holes' } });
+  t.match(hostNotices(reports.conditions(0)), [
+    { code: 'logs-behind', text: /^On node b, logs are 1m30s behind .2.* KiB.*also affects c$/ },
+    { code: 'logs-dropped', text: 'in the last 1m (7 lines so far)' },
+    { code: 'logs-unbounded', text: '/a.log: no holes' },
+  ]);
+});
+
 t.test('late reports are no wrong clock, and a corrected clock counts at once', async (t) => {
   let now = 0;
   const reports = new HostReports(() => now);

@@ -12,12 +12,14 @@ import {
 import type { Member } from '../../base/roster/roster.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import { controllerName } from '../../records/cluster/node-record.js';
+import { logNotices } from './log-notices.js';
 
-/** Full or read-only disks, wrong clocks, damaged files, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
+/** Full or read-only disks, wrong clocks, damaged files, late logs, blocked UDP, outdated hosts files, and nodes without the list of nodes. */
 export function hostNotices(hosts: readonly HostCondition[]): Notice[] {
   return [
     ...hosts.flatMap(diskNotices),
     ...hosts.flatMap(damageNotices),
+    ...logNotices(hosts),
     ...clockNotices(hosts),
     ...udpNotices(hosts),
     ...hostsFileNotices(hosts),

@@ -47,6 +47,7 @@ import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__
 import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from './shoal/v1/LeftoversResult.js';
 import type { LinkClient as _shoal_v1_LinkClient, LinkDefinition as _shoal_v1_LinkDefinition } from './shoal/v1/Link.js';
 import type { LiveTraffic as _shoal_v1_LiveTraffic, LiveTraffic__Output as _shoal_v1_LiveTraffic__Output } from './shoal/v1/LiveTraffic.js';
+import type { LogBacklog as _shoal_v1_LogBacklog, LogBacklog__Output as _shoal_v1_LogBacklog__Output } from './shoal/v1/LogBacklog.js';
 import type { LogBatch as _shoal_v1_LogBatch, LogBatch__Output as _shoal_v1_LogBatch__Output } from './shoal/v1/LogBatch.js';
 import type { LogBlock as _shoal_v1_LogBlock, LogBlock__Output as _shoal_v1_LogBlock__Output } from './shoal/v1/LogBlock.js';
 import type { LogRecord as _shoal_v1_LogRecord, LogRecord__Output as _shoal_v1_LogRecord__Output } from './shoal/v1/LogRecord.js';
@@ -179,6 +180,7 @@ export interface ProtoGrpcType {
        */
       Link: SubtypeConstructor<typeof grpc.Client, _shoal_v1_LinkClient> & { service: _shoal_v1_LinkDefinition }
       LiveTraffic: MessageTypeDefinition<_shoal_v1_LiveTraffic, _shoal_v1_LiveTraffic__Output>
+      LogBacklog: MessageTypeDefinition<_shoal_v1_LogBacklog, _shoal_v1_LogBacklog__Output>
       LogBatch: MessageTypeDefinition<_shoal_v1_LogBatch, _shoal_v1_LogBatch__Output>
       LogBlock: MessageTypeDefinition<_shoal_v1_LogBlock, _shoal_v1_LogBlock__Output>
       LogRecord: MessageTypeDefinition<_shoal_v1_LogRecord, _shoal_v1_LogRecord__Output>

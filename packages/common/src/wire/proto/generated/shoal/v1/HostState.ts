@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from '../../shoal/v1/Naming.js';
+import type { LogBacklog as _shoal_v1_LogBacklog, LogBacklog__Output as _shoal_v1_LogBacklog__Output } from '../../shoal/v1/LogBacklog.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -38,6 +39,10 @@ export interface HostState {
    */
   'damagedFiles'?: (string)[];
   /**
+   * Absent in reports of older agents.
+   */
+  'logs'?: (_shoal_v1_LogBacklog | null);
+  /**
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
@@ -45,6 +50,7 @@ export interface HostState {
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
+  '_logs'?: "logs";
 }
 
 /**
@@ -82,6 +88,10 @@ export interface HostState__Output {
    */
   'damagedFiles': (string)[];
   /**
+   * Absent in reports of older agents.
+   */
+  'logs'?: (_shoal_v1_LogBacklog__Output | null);
+  /**
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
@@ -89,4 +99,5 @@ export interface HostState__Output {
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
+  '_logs'?: "logs";
 }
