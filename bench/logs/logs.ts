@@ -69,7 +69,7 @@ async function measure(
       unit: '/s',
       least: 200_000,
     },
-    beside('lines compressed', '/s', ({ storeSeconds }) => Math.round(lines / storeSeconds)),
+    { name: 'processor time for a line', value: (shoal.cpuSeconds / lines) * 1e6, unit: 'µs' },
     { ...beside('smaller than the text', 'times', (measured) => bytes / measured.bytes), least: 8 },
     { name: 'the same with gzip', value: await gzipFactor(files[0] ?? ''), unit: 'times' },
     ...searchFigures(shoal, peer, gigabytes),

@@ -13,8 +13,6 @@ export interface Found {
 
 /** What Shoal and its peer both do with a text. */
 export interface Measured {
-  /** Until all is compressed. */
-  readonly storeSeconds: number;
   readonly bytes: number;
   /** In the order of `searches`. */
   readonly found: readonly Found[];
@@ -29,7 +27,7 @@ export async function timed<T>(work: () => Promise<T>): Promise<[seconds: number
 
 /** zstd compresses each file, and ripgrep searches them. Both use all cores. */
 export async function measurePeer(files: readonly string[]): Promise<Measured> {
-  const [storeSeconds] = await timed(() => run('zstd', ['-q', '-T0', ...files]));
+  await run('zstd', ['-q', '-T0', ...files]);
   const compressed = files.map((file) => `${file}.zst`);
   const found: Found[] = [];
   for (const { ripgrep } of searches) {
@@ -43,7 +41,7 @@ export async function measurePeer(files: readonly string[]): Promise<Measured> {
     found.push({ seconds, lines: stdout.split('\n').reduce((sum, count) => sum + Number(count), 0) });
   }
   const sizes = await Promise.all(compressed.map((file) => stat(file)));
-  return { storeSeconds, bytes: sizes.reduce((sum, { size }) => sum + size, 0), found };
+  return { bytes: sizes.reduce((sum, { size }) => sum + size, 0), found };
 }
 
 /** How many times smaller gzip makes the first 20 MB of a file. */

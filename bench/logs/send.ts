@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
-import { type BatchAck__Output, services } from '@shoal/common';
+import { deflateSync } from 'node:zlib';
+import { type BatchAck__Output, type LogBatch, services } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
 import { timeOfLine } from './text.js';
 
@@ -9,22 +10,44 @@ const { linkClient } = (await import(
   `${agent}/trust/enrol/channel.js`
 )) as typeof import('../../packages/agent/src/trust/enrol/channel.js');
 
-/** As an agent's spool and shipper have them: bytes in a batch, and lines without an acknowledgment. */
-const batchBytes = 256 * 1024;
+/** As a busy agent has them: bytes of text in a block, zlib's level, and lines without an acknowledgment. */
+const blockBytes = 256 * 1024;
+const level = 3;
 const window = 4000;
-/** `service`, `source` and `parser` of a `LogRecord`. */
-const constantFields = Buffer.from('\x1a\x03web\x22\x06access\x3a\x04json');
-const spoolField = Buffer.from('\x0a\x05bench');
 
-/**
- * Sends a file's lines as a node does, and resolves once all are acknowledged. The messages are encoded here, which
- * is cheaper: real agents don't share the controller's processor.
- */
-export async function sendText(
+/** Encoded `LogBatch`es, one after another in a file. */
+export interface Spool {
+  readonly path: string;
+  /** `upto`: the sequence number of its last line. */
+  readonly batches: readonly { readonly bytes: number; readonly upto: number }[];
+}
+
+/** Compresses a file's lines in advance, because real agents don't share the controller's processor. */
+export async function spoolText(textPath: string, startAt: number): Promise<Spool> {
+  const { requestSerialize } = services().Link.service.ShipLogs;
+  const path = `${textPath}.spool`;
+  const [input, output] = [await open(textPath), await open(path, 'w')];
+  const buffer = Buffer.allocUnsafe(blockBytes);
+  const batches: Spool['batches'][number][] = [];
+  for (let position = 0; ; ) {
+    const read = buffer.subarray(0, (await input.read(buffer, 0, blockBytes, position)).bytesRead);
+    const text = read.subarray(0, read.lastIndexOf(0x0a) + 1);
+    if (text.length === 0) break;
+    const { batch, upto } = batchOf(text, batches.at(-1)?.upto ?? 0, startAt);
+    const message = requestSerialize(batch);
+    await output.appendFile(message);
+    batches.push({ bytes: message.length, upto });
+    position += text.length;
+  }
+  await Promise.all([input.close(), output.close()]);
+  return { path, batches };
+}
+
+/** Sends a spool as a node does, and resolves once all lines are acknowledged. */
+export async function sendSpool(
   controller: string,
   identity: NodeIdentity,
-  path: string,
-  startAt: number,
+  { path, batches }: Spool,
 ): Promise<void> {
   const client = linkClient(controller, identity);
   const { path: method, responseDeserialize } = services().Link.service.ShipLogs;
@@ -38,16 +61,9 @@ export async function sendText(
     acknowledged = sequence;
   });
   const file = await open(path);
-  const buffer = Buffer.allocUnsafe(batchBytes);
-  // More than can wait in the stream.
-  const outputs = Array.from({ length: 16 }, () => Buffer.allocUnsafe(2 * batchBytes));
-  for (let position = 0, batch = 0; ; batch += 1) {
-    const text = buffer.subarray(0, (await file.read(buffer, 0, batchBytes, position)).bytesRead);
-    if (text.length === 0) break;
-    const { message, lines } = encodeBatch(text, outputs[batch % outputs.length] as Buffer, sent, startAt);
-    position += text.lastIndexOf(0x0a) + 1;
-    sent += lines;
-    stream.write(message);
+  for (const { bytes, upto } of batches) {
+    stream.write((await file.read(Buffer.allocUnsafe(bytes), 0, bytes)).buffer);
+    sent = upto;
     while (sent - acknowledged >= window) await once(stream, 'data');
   }
   await file.close();
@@ -56,41 +72,23 @@ export async function sendText(
   client.close();
 }
 
-/** Writes a `LogBatch` of the complete lines in a text. `before`: how many lines were sent. */
-function encodeBatch(
-  text: Buffer,
-  message: Buffer,
-  before: number,
-  startAt: number,
-): { message: Buffer; lines: number } {
-  let length = spoolField.copy(message);
-  const put = (tag: number, value: number): void => {
-    message[length++] = tag;
-    let rest = value;
-    for (; rest >= 128; rest = Math.floor(rest / 128)) message[length++] = (rest % 128) | 128;
-    message[length++] = rest;
-  };
-  let lines = 0;
-  for (
-    let start = 0, end = text.indexOf(0x0a);
-    end !== -1;
-    start = end + 1, end = text.indexOf(0x0a, start)
-  ) {
-    const record = length;
-    // These lines are long enough that a record's length always takes two bytes.
-    length += 3;
-    put(0x08, before + lines + 1);
-    put(0x10, timeOfLine(startAt, before + lines));
-    message.set(constantFields, length);
-    length += constantFields.length;
-    put(0x2a, end - start);
-    message.set(new Uint8Array(text.buffer, text.byteOffset + start, end - start), length);
-    length += end - start;
-    const recordEnd = length;
-    length = record;
-    put(0x12, recordEnd - record - 3);
-    length = recordEnd;
-    lines += 1;
+/** `before`: how many lines came before the text. */
+function batchOf(text: Buffer, before: number, startAt: number): { batch: LogBatch; upto: number } {
+  const counts = new Map<number, number>();
+  let upto = before;
+  for (let end = text.indexOf(0x0a); end !== -1; end = text.indexOf(0x0a, end + 1)) {
+    const at = timeOfLine(startAt, upto++);
+    counts.set(at, (counts.get(at) ?? 0) + 1);
   }
-  return { message: message.subarray(0, length), lines };
+  const block = {
+    firstSequence: before + 1,
+    service: 'web',
+    source: 'access',
+    parser: 'json',
+    text: deflateSync(text, { level }),
+    textBytes: text.length,
+    timesMs: [...counts.keys()],
+    lineCounts: [...counts.values()],
+  };
+  return { batch: { spoolId: 'bench', blocks: [block] }, upto };
 }

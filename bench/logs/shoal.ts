@@ -6,21 +6,20 @@ import { ControllerProcess } from '../propagation/shoal.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { type Found, type Measured, timed } from './peer.js';
 import { searches } from './searches.js';
-import { sendText } from './send.js';
+import { sendSpool, spoolText } from './send.js';
 
 type Client = ControllerProcess['client'];
 
 export interface MeasuredShoal extends Measured {
   /** Until all lines were acknowledged. */
   readonly intakeSeconds: number;
+  /** Of all threads, until the lines were packed. */
+  readonly cpuSeconds: number;
   readonly histogramSeconds: number;
   /** The slowest `shoal status` while lines arrived, and during the searches. */
   readonly slowestSeconds: { readonly intake: number; readonly search: number };
   readonly peakBytes: number;
 }
-
-/** Files that are still open are smaller than this, and are packed later. */
-const fullSegmentBytes = 8 * 1024 * 1024;
 
 /** A new controller gets each file from another node, and is then searched. */
 export async function measureShoal(
@@ -39,15 +38,16 @@ export async function measureShoal(
       token,
       text.files.map((_, index) => `web-${index}`),
     )) {
-      const file = text.files[senders.length] ?? '';
-      senders.push(() => sendText(address, identity, file, text.startAt));
+      const spool = await spoolText(text.files[senders.length] ?? '', text.startAt);
+      senders.push(() => sendSpool(address, identity, spool));
     }
     progress('the controller receives the lines ...');
+    const before = controller.sample();
     const [intake, [intakeSeconds]] = await whileAsking(client, () =>
       timed(() => Promise.all(senders.map((send) => send()))),
     );
-    const [behindSeconds] = await timed(() => packed(logs, fullSegmentBytes));
     await packed(logs, 512 * 1024);
+    const cpuSeconds = controller.sample().cpuSeconds - before.cpuSeconds;
     progress('searches ...');
     const [search, found] = await whileAsking(client, () => searchAll(client));
     const [histogramSeconds, { counts }] = await timed(() =>
@@ -57,7 +57,7 @@ export async function measureShoal(
     if (counted !== text.lines) throw new Error(`the histogram has ${counted} of ${text.lines} lines`);
     return {
       intakeSeconds,
-      storeSeconds: intakeSeconds + behindSeconds,
+      cpuSeconds,
       bytes: filesIn(logs).reduce((sum, { size }) => sum + size, 0),
       found,
       histogramSeconds,

@@ -142,3 +142,23 @@ test('a slow search, late lines and stack traces', { skip: needs('chromium') }, 
   await checkLooks(t, page, 'logs-stack-trace');
   t.same(problems, []);
 });
+
+test('the storage dialog shows how far back each source reaches', { skip: needs('chromium') }, async (t) => {
+  const hoursAgo = (hours: number): number => Date.now() - hours * 3_600_000;
+  const sources = [
+    { service: 'gateway', source: 'access', bytes: 2e9, lines: 41_230_118, oldestAt: hoursAgo(2) },
+    { service: '', source: '', bytes: 9e7, lines: 1_900_412, oldestAt: hoursAgo(160) },
+    { service: '<b>shop</b>', source: 'journal', bytes: 81_000, lines: 1204, oldestAt: hoursAgo(120) },
+  ];
+  const usage = { sources, maxBytes: 2 ** 31, maxAgeMs: 7 * 86_400_000 };
+  const { page, problems } = await visit(t, { ...madeUpCluster('none'), 'log.usage': () => usage }, '/logs');
+  await button(page, 'Storage').click();
+  await page.getByText('These logs take').waitFor();
+  t.match(await page.getByRole('dialog').locator('tbody tr').allTextContents(), [
+    /gateway.*2 h ago.*41,230,118/,
+    /Other logs/,
+    /<b>shop<\/b> \/ System log/,
+  ]);
+  await checkLooks(t, page, 'logs-storage');
+  t.same(problems, []);
+});

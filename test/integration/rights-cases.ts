@@ -103,6 +103,7 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('drift.list stat.query stat.latest', { ...reporting, ...byNode }),
   ...each('log.search event.list', { ...reporting, ...byBoth }),
   'log.histogram': byBoth,
+  'log.usage': byBoth,
   ...each('log.watch event.follow', { ...reporting, ...byBoth, input: { backlog: 1000 } }),
   'traffic.query': { ...reporting, ...byBoth, input: { by: 'route' } },
   'node.get': { aim: ({ node }) => ({ name: node }), names: 'node' },

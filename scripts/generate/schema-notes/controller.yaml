@@ -43,7 +43,7 @@ images.allowedRegistries:
 log: The controller's own log.
 log.level: Least severe messages that are written.
 retention: How much is kept. Data over the age is deleted, and so is the oldest data over the size.
-retention.logs: Log lines of the services.
+retention.logs: Log lines of the services. Over the size, the largest source loses its oldest lines.
 retention.logs.age: Maximum age.
 retention.logs.bytes: Disk space for all nodes together; at least 1MiB.
 retention.stats: Samples of hosts and services.

@@ -46,6 +46,7 @@ import type { UploadOperations } from './operations/upload-operations.js';
 import type { UserOperations } from './operations/user-operations.js';
 
 export type { AttachedBlueprint, SecretFile, SpecAttachments } from './operations/change-operations.js';
+export type { LogSourceUsage } from './operations/telemetry-operations.js';
 export type {
   AcmeOperations,
   AdditionOperations,

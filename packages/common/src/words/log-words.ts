@@ -39,3 +39,20 @@ export const logSearchExamples: readonly (readonly [string, string])[] = [
   ['level!=info', 'a field with another value'],
   ['duration>1', 'a field with a greater number; also <, <=, >='],
 ];
+
+/** Explains the output of `log.usage`. */
+export function logUsageText(
+  {
+    sources,
+    maxBytes,
+    maxAgeMs,
+  }: { sources: readonly { bytes: number }[]; maxBytes: number; maxAgeMs: number },
+  format: Readonly<Record<'bytes' | 'duration', (value: number) => string>>,
+): string {
+  const total = sources.reduce((sum, { bytes }) => sum + bytes, 0);
+  return [
+    sources.length === 0 ? 'No lines are stored.' : `These logs take ${format.bytes(total)}.`,
+    `A controller keeps up to ${format.bytes(maxBytes)} for ${format.duration(maxAgeMs)} (retention.logs).`,
+    'When that is full, the largest source loses its oldest lines.',
+  ].join('\n');
+}

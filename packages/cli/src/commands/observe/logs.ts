@@ -23,6 +23,7 @@ import {
   printFields,
   printHistogram,
   printNewest,
+  printUsage,
 } from './search-logs.js';
 import { TimeOrder } from './time-order.js';
 
@@ -39,6 +40,7 @@ interface LogFlags extends GlobalFlags {
   readonly around?: number;
   readonly histogram?: boolean;
   readonly fields?: boolean;
+  readonly usage?: boolean;
   readonly link?: boolean;
   readonly raw?: boolean;
 }
@@ -137,15 +139,21 @@ async function printLink(context: CommandContext, filter: LogFilter, flags: LogF
   context.show({ url: origin === undefined ? path : new URL(path, origin).href }, ({ url }) => `${url}\n`);
 }
 
-function printStored(run: LogRun, { histogram, fields, all, around }: LogFlags): Promise<boolean> {
+function printStored(run: LogRun, { histogram, fields, usage, all, around }: LogFlags): Promise<boolean> {
   if (histogram) return printHistogram(run);
   if (fields) return printFields(run);
+  if (usage) return printUsage(run);
   if (all) return printAll(run);
   return around === undefined ? printNewest(run) : printAround(run, around);
 }
 
 /** An older controller's error names keys and operations that the user never typed. */
 function explainOlderController(error: unknown): never {
+  if (ShoalError.is(error) && error.message.includes('no operation "log.usage"'))
+    throw new ShoalError('argument-invalid', 'The controller is too old for --usage', {
+      hint: 'Upgrade it.',
+      cause: error,
+    });
   const isUnknown = /unknown key "(search|before|after|oldest)"|no operation "log\.histogram"/;
   if (!ShoalError.is(error) || !isUnknown.test(error.message)) throw error;
   throw new ShoalError('argument-invalid', 'The controller is too old for words, --all, -C and --histogram', {
@@ -168,7 +176,7 @@ async function logs(context: CommandContext, words: readonly string[], flags: Lo
 
 /** `shoal logs [WORDS...]`. */
 export function addLogsCommand(program: Command): void {
-  const modes = ['follow', 'all', 'around', 'histogram', 'fields'];
+  const modes = ['follow', 'all', 'around', 'histogram', 'fields', 'usage'];
   const mode = (flags: string, description: string, ...conflicts: string[]): Option => {
     const option = new Option(flags, description);
     return option.conflicts([...modes.filter((name) => name !== option.name()), ...conflicts]);
@@ -201,6 +209,15 @@ export function addLogsCommand(program: Command): void {
     )
     .addOption(mode('--histogram', 'Count matching lines over time (default: the last hour)', 'lines'))
     .addOption(mode('--fields', 'Show frequent values of fields in the newest 10000 matching lines'))
+    .addOption(
+      mode('--usage', 'Show how far back each source reaches, and its size on disk').conflicts([
+        'lines',
+        'grep',
+        'since',
+        'until',
+        'link',
+      ]),
+    )
     .option('--link', 'Print the link to this search in the console')
     .option('--raw', 'Show lines as they were written; by default, JSON access logs are shortened')
     .addHelpText('after', help)

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { missingHistoryText, parseLogPosition } from '@shoal/common';
+import { missingHistoryText, parseLogPosition, ShoalError } from '@shoal/common';
 import {
   findLines,
   frequentValues,
@@ -13,7 +13,7 @@ import {
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { logLineText } from '../../terminal/output/log-line.js';
-import { fieldsText, histogramText } from '../../terminal/output/log-summaries.js';
+import { fieldsText, histogramText, usageText } from '../../terminal/output/log-summaries.js';
 import { localTime } from '../../terminal/output/text.js';
 import { groupsAround } from './logs-around.js';
 
@@ -142,4 +142,17 @@ export async function printHistogram(run: LogRun): Promise<boolean> {
       'Counting took too long, so older lines are missing. Narrow it with --since, --node or --service.',
     );
   return histogram.counts.some((count) => count > 0);
+}
+
+/** Prints how far back each source reaches, and its size. */
+export async function printUsage(run: LogRun): Promise<boolean> {
+  if (run.filter.search !== undefined) {
+    throw new ShoalError('argument-invalid', "--usage can't search for words", {
+      hint: 'Narrow it with --node, --service or --source.',
+    });
+  }
+  const usage = await run.client.call('log.usage', run.filter);
+  run.context.show(usage, usageText);
+  noteMissing(run, usage);
+  return usage.sources.length > 0;
 }

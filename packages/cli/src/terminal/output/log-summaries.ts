@@ -1,7 +1,14 @@
-import { escapeInvisible, formatDuration, logSourceTitle, type OperationOutput } from '@shoal/common';
+import {
+  escapeInvisible,
+  formatBytes,
+  formatDuration,
+  logSourceTitle,
+  logUsageText,
+  type OperationOutput,
+} from '@shoal/common';
 import type { FieldValues } from '@shoal/common/log-search';
 import { formatTable } from './table.js';
-import { localTime } from './text.js';
+import { ago, localTime } from './text.js';
 
 /** Characters of the longest bar. */
 const barWidth = 40;
@@ -44,6 +51,19 @@ export function fieldsText(fields: readonly FieldValues[], total: number): strin
     { heading: 'SHARE', cell: ({ count }) => `${((count / total) * 100).toFixed(1)}%`, right: true },
     { heading: 'VALUE', cell: ({ value }) => value },
   ]);
+}
+
+/** How far back each source reaches, and its size. */
+export function usageText(usage: OperationOutput<'log.usage'>): string {
+  const table = formatTable(usage.sources, [
+    { heading: 'SERVICE', cell: ({ service }) => valueText(service) || '(other logs)' },
+    { heading: 'SOURCE', cell: ({ source }) => sourceText(source) },
+    { heading: 'SIZE', cell: ({ bytes }) => formatBytes(bytes), right: true },
+    { heading: 'LINES', cell: ({ lines }) => String(lines), right: true },
+    { heading: 'OLDEST LINE', cell: ({ oldestAt }) => `${localTime(oldestAt)} (${ago(oldestAt)})` },
+  ]);
+  const summary = logUsageText(usage, { bytes: formatBytes, duration: formatDuration });
+  return usage.sources.length === 0 ? `${summary}\n` : `${table}\n${summary}\n`;
 }
 
 function sourceText(source: string): string {

@@ -2,13 +2,16 @@ import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { LatestSample, LogLine, StatSeries } from '../views/cluster-views.js';
 import type { Name } from './inputs.js';
 
-type LogFilter = {
+type LogOrigin = {
   /** Only lines of this node. */
   node?: Name;
   /** Only lines of this service. */
   service?: Name;
   /** Only lines of this source, as named by the blueprint: access, error, journal, stdout. */
   source?: Name;
+};
+
+type LogFilter = LogOrigin & {
   /**
    * Words and conditions that must all be true, separated by spaces: `timeout`, `time*`, `"connection refused"`,
    * `-health`, `status=502`, `status=5*`, `level!=info`, `duration>1`. Words ignore case. Much faster than `grep`.
@@ -26,6 +29,19 @@ type LogFilter = {
   /** Only lines from this time on, in milliseconds since the epoch. */
   since?: Timestamp;
 };
+
+/** What is stored of one source of logs. */
+export interface LogSourceUsage {
+  /** Empty, like `source`, for other logs: mainly those that an earlier version stored. */
+  readonly service: string;
+  readonly source: string;
+  /** On disk. An estimate where sources share a file. */
+  readonly bytes: Integer;
+  /** A line that two controllers have stored counts twice. */
+  readonly lines: Integer;
+  /** The time of its oldest line. */
+  readonly oldestAt: Timestamp;
+}
 
 /** Logs and metrics of the nodes. */
 export interface TelemetryOperations {
@@ -76,6 +92,19 @@ export interface TelemetryOperations {
       missing?: readonly string[];
       /** For people: which of the searched logs are sampled, or go to a collector. Absent: none. */
       notes?: readonly string[];
+    };
+  };
+  'log.usage': {
+    input: LogOrigin;
+    output: {
+      /** The largest first. */
+      sources: readonly LogSourceUsage[];
+      /** `retention.logs.bytes` of the leader. Each controller has its own limit. */
+      maxBytes: Integer;
+      /** `retention.logs.age` of the leader. */
+      maxAgeMs: Integer;
+      /** Controllers that didn't answer, so what they received is left out. Absent if all answered. */
+      missing?: readonly string[];
     };
   };
   'log.watch': {

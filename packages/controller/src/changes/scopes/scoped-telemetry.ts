@@ -4,7 +4,7 @@ import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../ob
 import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 
-type Logs = Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
+type Logs = Pick<LogStorage, 'search' | 'histogram' | 'usage' | 'follow'>;
 type Stats = Pick<StatStorage, 'query' | 'latest'>;
 type Traffic = Pick<TrafficStorage, 'query'>;
 type Events = Pick<Timeline, 'list' | 'follow'>;
@@ -21,6 +21,7 @@ export function scopedLogs(logs: Logs, reach: Reach): Logs {
   return {
     search: (query) => logs.search(limited(query)),
     histogram: (query) => logs.histogram(limited(query)),
+    usage: (query) => logs.usage(limited(query)),
     follow: (query, signal) => logs.follow(limited(query), signal),
   };
 }

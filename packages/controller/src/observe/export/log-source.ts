@@ -159,8 +159,8 @@ export class LogSource implements Source<LogLine> {
     try {
       const read = await this.#parts.logs.read(node, from);
       if (read === undefined) return undefined;
-      const { lines, next } = read;
-      if (lines.length === 0 || (await this.#skipsLines(node, from, next))) this.#reportGap(node);
+      const { lines, next, hasGaps } = read;
+      if (hasGaps || lines.length === 0 || (await this.#skipsLines(node, from, next))) this.#reportGap(node);
       return { lines, next: { ...next, isLast: !isBefore(next, this.#latest.ends.get(node) ?? beginning) } };
     } catch (err) {
       this.#warn('log lines not read for export', err);

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import type { LogLine, StatSample__Output } from '@shoal/common';
 import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
-import { logRecords } from '../telemetry/fixtures.test.support.js';
+import { logBlock, logRecords } from '../telemetry/fixtures.test.support.js';
 import type { LogQuery } from '../telemetry/storage.js';
 import { dayMs, sampleOf, start } from '../telemetry/traffic/traffic.test.support.js';
 import type { WholeHistory } from './history.js';
@@ -47,7 +47,14 @@ class Sender {
         service: traffic[0]?.service ?? '',
       }),
     );
-    await to.logs.append(this.node, this.spool, lines);
+    const inBlocks = lines.filter(({ sequence }) => sequence % 3 === 0);
+    const single = lines.filter((line) => !inBlocks.includes(line));
+    await to.logs.append(
+      this.node,
+      this.spool,
+      single,
+      inBlocks.map((line) => logBlock([line])),
+    );
     await to.stats.append(this.node, this.spool, samples, this.sent + 1);
   }
 

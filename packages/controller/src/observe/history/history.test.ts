@@ -1,6 +1,6 @@
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { logRecords, sample } from '../telemetry/fixtures.test.support.js';
+import { logBlock, logRecords, sample } from '../telemetry/fixtures.test.support.js';
 import {
   dayMs,
   hourMs,
@@ -19,7 +19,7 @@ const requests = async ({ traffic }: WholeHistory) =>
 /** Each record has one line and ten requests. */
 async function send(to: WholeHistory, from: number, upto: number, firstNew = from): Promise<void> {
   const lines = logRecords(from, upto);
-  await to.logs.append('n', 's', lines);
+  await to.logs.append('n', 's', [], [logBlock(lines)]);
   const samples = lines.map(({ sequence }) => sampleOf(sequence, start - minuteMs, 'web', times(10)));
   await to.stats.append('n', 's', samples, firstNew);
 }
@@ -43,9 +43,11 @@ for (const [what, fail] of Object.entries(failures)) {
       [['a'], undefined],
     );
     t.match(await b.traffic.query({ by: 'all' }), { missing: ['a'], groups: [{ total: { requests: 30 } }] });
+    t.match(await b.logs.usage({}), { missing: ['a'], sources: [{ lines: 3, oldestAt: 1_003_000 }] });
     world.frozen.clear();
     const a = (await world.open('a')).lead();
     t.equal(await requests(a), 50, 'when it is back');
+    t.match(await a.logs.usage({}), { sources: [{ lines: 6, oldestAt: 1_001_000 }] }, 'both store line 3');
     t.strictSame((await a.logs.search({})).lines.slice(2), lines, 'with the same cursors');
   });
 }

@@ -2,6 +2,7 @@ import type { LogLine } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
 import { nodesOf } from '../telemetry/holdings.js';
 import { defaultBacklog, type OpenLogStorage } from '../telemetry/log-storage.js';
+import { sumUsage } from '../telemetry/retention/usage.js';
 import { countQuery, mergeHistograms } from '../telemetry/search/histogram.js';
 import { mergeSearches } from '../telemetry/search/log-search.js';
 import type { FollowQuery, FoundLines, LogQuery, LogStorage } from '../telemetry/storage.js';
@@ -35,6 +36,15 @@ export function mergedLogs(
         steps,
       }));
       return { ...mergeHistograms(steps, parts), ...survey.gaps };
+    },
+    async usage(query) {
+      const survey = await Survey.start(
+        components,
+        { of: 'logs', node: query.node },
+        ({ reportsUsage = false }) => reportsUsage,
+      );
+      const parts = await survey.ask('usage', (part) => questionOf(query, { ...part, skip: {} }));
+      return { sources: sumUsage(parts.flat()), ...own.limits, ...survey.gaps };
     },
     async *follow(query, signal) {
       const startedAt = performance.now();

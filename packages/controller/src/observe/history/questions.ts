@@ -1,4 +1,4 @@
-import type { LatestSample, Scope } from '@shoal/common';
+import type { LatestSample, LogSourceUsage, Scope } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
 import type { Holdings } from '../telemetry/holdings.js';
 import type { Telemetry } from '../telemetry/open-telemetry.js';
@@ -21,13 +21,15 @@ export type Inventory = Partial<TrafficInventory> & {
   readonly held: Holdings;
   /** Earlier versions ignore `search`, `before`, `after` and `oldest`. */
   readonly searchesWords?: true;
+  /** Earlier versions can't answer `usage`. */
+  readonly reportsUsage?: true;
 };
 
 /** Answers the first question, from memory. */
 export function inventoryOf(part: Telemetry, topic: Topic): Inventory {
   return topic.of === 'traffic'
     ? part.traffic.inventory(topic.question)
-    : { held: part[topic.of].held(topic.node), searchesWords: true };
+    : { held: part[topic.of].held(topic.node), searchesWords: true, reportsUsage: true };
 }
 
 /** A `LogQuery` as JSON. */
@@ -39,6 +41,7 @@ export interface LogQuestion extends Omit<LogQuery, 'within'> {
 export interface Questions {
   search: { input: LogQuestion; piece: FoundLines };
   histogram: { input: LogQuestion & Pick<CountQuery, 'since' | 'until' | 'steps'>; piece: LogHistogram };
+  usage: { input: LogQuestion; piece: readonly LogSourceUsage[] };
   /** The period is relative, because the controllers' clocks can differ. */
   arrived: { input: { query: LogQuestion; withinMs: number }; piece: Arrival };
   stats: { input: { question: StatQuestion; skip: Holdings }; piece: readonly StatMean[] };
@@ -83,6 +86,9 @@ export const answers: {
   },
   async *histogram({ logs }, { since, until, steps, ...query }) {
     yield await logs.count({ ...queryOf(query), since, until, steps });
+  },
+  async *usage({ logs }, query) {
+    yield (await logs.usage(queryOf(query))).sources;
   },
   arrived: ({ logs }, { query, withinMs }, now) => logs.arrived(queryOf(query), now - withinMs),
   async *stats({ stats }, { question, skip }) {

@@ -37,6 +37,7 @@ const waitsMs = {
   search: 17_000,
   histogram: 17_000,
   arrived: 17_000,
+  usage: 5000,
   stats: 5000,
   latest: 5000,
   traffic: 5000,

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { SourceSizes } from './source-sizes.js';
 
 /**
  * The unit in which a journal grows: the records of one batch, with what is needed to skip it in a search and
@@ -33,6 +34,8 @@ export interface BlockHeader {
   readonly inflated?: number;
   /** Length of their filter, which is between details and text. */
   readonly bloom?: number;
+  /** Of log lines. Earlier versions didn't record them. */
+  readonly sources?: SourceSizes;
   /** Earliest and latest time of a record, ms since the epoch. */
   readonly min: number;
   readonly max: number;
@@ -60,7 +63,7 @@ export interface PlacedBlock {
 }
 
 /** Longest header, in bytes. */
-const longestHeader = 2048;
+const longestHeader = 256 * 1024;
 const newline = 0x0a;
 
 /** Encodes a block. `lines` must not contain newlines; JSON texts don't. */

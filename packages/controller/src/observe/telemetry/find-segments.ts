@@ -8,7 +8,7 @@ import { packFile, type Segment, segmentFile, segmentNumber, summarize } from '.
 
 /**
  * The segments in a journal's directory, oldest first. Those that the checkpoint lacks are read, and added to `held`.
- * What an interrupted packing left behind is deleted.
+ * What an interrupted packing or merge left behind is deleted.
  */
 export async function findSegments(dir: string, checkpoint: Checkpoint, held: Held): Promise<Segment[]> {
   const files = new Set(await readdir(dir));
@@ -20,9 +20,7 @@ export async function findSegments(dir: string, checkpoint: Checkpoint, held: He
     const closed = known.get(number);
     const pack = join(dir, packFile(number));
     if (!files.has(segmentFile(number))) {
-      const segment = closed ?? (await fromPack(pack, held));
-      if (segment !== undefined)
-        segments.push({ ...segment, packedBytes: segment.packedBytes ?? (await stat(pack)).size });
+      await addPack(segments, dir, await packedSegment(pack, closed, held));
       continue;
     }
     if (files.has(packFile(number))) await rm(pack);
@@ -35,6 +33,26 @@ export async function findSegments(dir: string, checkpoint: Checkpoint, held: He
     if (blocks.length > 0 || number === numbers.at(-1)) segments.push(summarize(number, blocks));
   }
   return segments;
+}
+
+/** A pack whose size isn't in the checkpoint was written after it. */
+async function packedSegment(
+  path: string,
+  known: Segment | undefined,
+  held: Held,
+): Promise<Segment | undefined> {
+  const { size } = await stat(path);
+  const segment = known?.packedBytes === size ? known : ((await fromPack(path, held)) ?? known);
+  return segment && { ...segment, packedBytes: size };
+}
+
+/** Deletes the packs that were merged into this one. */
+async function addPack(segments: Segment[], dir: string, pack: Segment | undefined): Promise<void> {
+  if (pack === undefined) return;
+  const first = pack.thinned?.from ?? pack.number;
+  const merged = segments.splice(segments.findLastIndex(({ number }) => number < first) + 1);
+  for (const { number } of merged) await rm(join(dir, packFile(number)), { force: true });
+  segments.push(pack);
 }
 
 async function fromPack(path: string, held: Held): Promise<Segment | undefined> {

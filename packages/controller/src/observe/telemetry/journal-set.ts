@@ -28,6 +28,8 @@ export interface JournalSetOptions<T> {
   readonly segmentMs?: number;
   /** Whether to close a node's open segment before that. `journals`: how many there are. Default: no. */
   readonly closesEarly?: (open: Readonly<Segment>, journals: number) => boolean;
+  /** Keeps the journals within `retention.bytes`; false: it must run again. Default: deletes the oldest segments. */
+  readonly trim?: (journals: readonly Journal<T>[]) => Promise<boolean>;
   /** How often retention runs, ms. Default: a minute. */
   readonly retainEveryMs?: number;
   /** Called after each run of retention. Segments may have been closed. */
@@ -43,6 +45,11 @@ export interface JournalSetOptions<T> {
 const mib = 1024 * 1024;
 const retentionTickMs = 60_000;
 const dayMs = 86_400_000;
+
+/** The default of `segmentMs`. Records can outlast their age by this much. */
+export function longestSegmentMs({ ageMs }: Retention): number {
+  return Math.min(dayMs, ageMs / 4);
+}
 
 /** The journals of all nodes, with retention. */
 export class JournalSet<T> {
@@ -151,17 +158,24 @@ export class JournalSet<T> {
   }
 
   async #retain(): Promise<void> {
-    const { ageMs, bytes } = this.#options.retention;
+    const { ageMs } = this.#options.retention;
     const now = this.#options.now();
     const oldest = now - ageMs;
     const journals = this.all;
-    const { segmentMs = Math.min(dayMs, ageMs / 4) } = this.#options;
+    const { segmentMs = longestSegmentMs(this.#options.retention), trim } = this.#options;
     const isDue = (open: Readonly<Segment>): boolean =>
       open.firstReceived < now - segmentMs || this.#options.closesEarly?.(open, journals.length) === true;
     for (const journal of journals) await journal.maintain(isDue);
     for (const journal of journals) {
       for (const segment of journal.deletable) if (segment.received < oldest) await journal.delete(segment);
     }
+    if (trim === undefined) await this.#deleteOldest(journals);
+    else if (!(await trim(journals))) setImmediate(() => this.#closed || this.#retainLater());
+    this.#options.onRetained?.();
+  }
+
+  async #deleteOldest(journals: readonly Journal<T>[]): Promise<void> {
+    const { bytes } = this.#options.retention;
     let total = this.bytes;
     // Each journal's segments are in order, so only its first ones can be the oldest.
     const segments = journals
@@ -174,7 +188,6 @@ export class JournalSet<T> {
       total -= sizeOnDisk(segment);
       await journal.delete(segment);
     }
-    this.#options.onRetained?.();
   }
 
   async close(): Promise<void> {

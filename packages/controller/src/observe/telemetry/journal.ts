@@ -61,6 +61,8 @@ export class Journal<T> {
   #pending: Pending<T>[] = [];
   #busy: Promise<void> | undefined;
   #stopped = false;
+  /** Packs were merged since the last checkpoint. */
+  #isOutdated = false;
   #deletedUntil: number | undefined;
 
   private constructor(
@@ -253,6 +255,7 @@ export class Journal<T> {
 
   async #checkpoint(): Promise<void> {
     const segments = [...this.#closed];
+    this.#isOutdated = false;
     try {
       await writeCheckpoint(this.#options.dir, {
         format: 1,
@@ -268,11 +271,12 @@ export class Journal<T> {
 
   /**
    * Closes the open segment if it is due, so that it can be packed and deleted. Also writes a checkpoint that
-   * failed before.
+   * failed before, or is outdated.
    */
   async maintain(isDue: (open: Readonly<Segment>) => boolean): Promise<void> {
     const mustClose = (): boolean => this.#active !== undefined && isDue(this.#active);
-    const isMissing = (): boolean => this.#closed.some(({ number }) => !this.#checkpointed.has(number));
+    const isMissing = (): boolean =>
+      this.#closed.some(({ number }) => this.#isOutdated || !this.#checkpointed.has(number));
     if (!mustClose() && !isMissing()) return;
     do await this.#idle();
     while (this.#busy !== undefined);
@@ -281,17 +285,26 @@ export class Journal<T> {
     await this.#busy;
   }
 
-  /** Replaces a deletable segment with its pack. `write` creates that, and returns its size. */
-  async pack(segment: Readonly<Segment>, write: () => Promise<number>): Promise<void> {
+  /** Replaces a deletable segment with its pack. `write` creates that. */
+  async pack(segment: Readonly<Segment>, write: () => Promise<Segment>): Promise<void> {
     const find = (): Segment | undefined => this.#closed.find((closed) => closed === segment);
     // Retention can delete the segment at any time.
-    const packedBytes = await write().catch((thrown: unknown) => {
+    const packed = await write().catch((thrown: unknown) => {
       if (find() !== undefined) throw thrown;
     });
-    const kept = find();
-    if (kept !== undefined) kept.packedBytes = packedBytes ?? undefined;
-    const replaced = kept === undefined ? packFile(segment.number) : segmentFile(segment.number);
+    const replaced = find() === undefined ? packFile(segment.number) : segmentFile(segment.number);
     await rm(join(this.#options.dir, replaced), { force: true });
+    Object.assign(segment, packed);
+  }
+
+  /** Notes that the last of these consecutive packs was rewritten with the lines of all, and deletes the others. */
+  async replace(packs: readonly Readonly<Segment>[], rewritten: Segment): Promise<void> {
+    const first = this.#closed.findIndex(({ number }) => number === packs[0]?.number);
+    this.#closed.splice(first, packs.length, rewritten);
+    for (const { number } of packs.slice(0, -1)) {
+      this.#isOutdated = true;
+      await rm(join(this.#options.dir, packFile(number)), { force: true });
+    }
   }
 
   /** Waits for current writes. Their errors are reported to their callers. */

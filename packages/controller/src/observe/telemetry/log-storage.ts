@@ -12,11 +12,13 @@ import { decodeCompressed } from './packs/compressed-lines.js';
 import { packSegment } from './packs/pack-segment.js';
 import { Packer } from './packs/packer.js';
 import { isWorthPacking } from './packs/worth-packing.js';
-import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
+import { endOf, type ReadBlocks, type ReadPosition, readAfter } from './read-in-order.js';
+import { FairRetention } from './retention/fair-retention.js';
+import { sumUsage, usageIn } from './retention/usage.js';
 import { type CountQuery, countLines, countQuery } from './search/histogram.js';
 import { createLineFilter, fitsNode, type LineFilter } from './search/line-filter.js';
 import { searchLogs } from './search/log-search.js';
-import { isSmall, type ScanComponents } from './search/scan.js';
+import { isSmall, type ScanComponents, segmentsOf } from './search/scan.js';
 import { inWorker, workerCount } from './search/workers.js';
 import type { DiskIo } from './segment-writer.js';
 import type {
@@ -26,6 +28,7 @@ import type {
   LogHistogram,
   LogQuery,
   LogStorage,
+  LogUsage,
   ReceivedBlock,
   ReceivedLine,
 } from './storage.js';
@@ -54,6 +57,7 @@ export interface OpenLogStorage extends LogStorage {
   readonly counts: { readonly lines: number; readonly duplicates: number };
   /** Size on disk. */
   readonly bytes: number;
+  readonly limits: Pick<LogUsage, 'maxBytes' | 'maxAgeMs'>;
   /** What was stored from one node, or from all. */
   held(node?: string): Holdings;
   /** The lines that were received since a time, ms since the epoch, in that order. */
@@ -66,7 +70,7 @@ export interface OpenLogStorage extends LogStorage {
   read(
     node: string,
     after: ReadPosition,
-  ): Promise<{ lines: readonly LogLine[]; next: ReadPosition } | undefined>;
+  ): Promise<({ lines: readonly LogLine[] } & Omit<ReadBlocks, 'blocks'>) | undefined>;
   /** `existing`: the lines that come first. Default: those of this storage. */
   follow(query: FollowQuery, signal: AbortSignal, existing?: AsyncIterable<LogLine>): AsyncIterable<LogLine>;
   /** Packs segments and deletes lines beyond the retention; done automatically every ten seconds. */
@@ -103,21 +107,25 @@ class FileLogStorage implements OpenLogStorage {
   readonly #journals: JournalSet<LogItem>;
   readonly #scan: ScanComponents;
   readonly #packer: Packer;
+  readonly #retention: FairRetention;
+  readonly limits: OpenLogStorage['limits'];
   readonly #followers: Set<Follower>;
   readonly #queues = new Set<BoundedQueue<LogLine>>();
   #lines = 0;
   #offered = 0;
 
   constructor(
-    { now, logger, searchMs = 15_000 }: LogStorageOptions,
+    { now, logger, retention: limits, searchMs = 15_000 }: LogStorageOptions,
     journals: JournalSet<LogItem>,
-    packer: Packer,
+    { packer, retention }: { readonly packer: Packer; readonly retention: FairRetention },
     followers: Set<Follower>,
   ) {
     this.#now = now;
     this.#journals = journals;
     this.#scan = { journals, logger, searchMs };
     this.#packer = packer;
+    this.#retention = retention;
+    this.limits = { maxBytes: limits.bytes, maxAgeMs: limits.ageMs };
     this.#followers = followers;
     followers.add((_node, { header }) => {
       this.#lines += header.count;
@@ -154,7 +162,7 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   search(query: LogQuery): Promise<FoundLines> {
-    return searchLogs(this.#scan, query);
+    return this.#retention.withoutMerges(() => searchLogs(this.#scan, query));
   }
 
   histogram(query: HistogramQuery): Promise<LogHistogram> {
@@ -162,7 +170,12 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   count(query: CountQuery): Promise<LogHistogram> {
-    return countLines(this.#scan, query);
+    return this.#retention.withoutMerges(() => countLines(this.#scan, query));
+  }
+
+  async usage(query: LogQuery): Promise<LogUsage> {
+    const sources = sumUsage(usageIn(segmentsOf(this.#scan, query), query));
+    return { sources, ...this.limits };
   }
 
   ends(): ReadonlyMap<string, ReadPosition> {
@@ -174,9 +187,11 @@ class FileLogStorage implements OpenLogStorage {
     const read = journal && (await readAfter(journal, after, this.#scan.logger));
     if (read === undefined) return undefined;
     const lines = read.blocks.flatMap((block) =>
-      block.lines.map((stored, index) => logLineOf(node, { stored, block, index })),
+      block.lines.map((stored, row) =>
+        logLineOf(node, { stored, block, index: block.indexes?.[row] ?? row }),
+      ),
     );
-    return { lines, next: read.next };
+    return { lines, next: read.next, hasGaps: read.hasGaps === true };
   }
 
   held(node?: string): Holdings {
@@ -253,6 +268,8 @@ class FileLogStorage implements OpenLogStorage {
   async retain(): Promise<void> {
     await this.#journals.retain();
     await this.#packer.run();
+    // Single sources can only be deleted from packs.
+    await this.#journals.retain();
   }
 
   async close(): Promise<void> {
@@ -265,11 +282,13 @@ class FileLogStorage implements OpenLogStorage {
 /** Opens the storage of log lines. Incomplete writes from a crash are cut off. */
 export async function openLogStorage(options: LogStorageOptions): Promise<OpenLogStorage> {
   const followers = new Set<Follower>();
+  const retention = new FairRetention(options);
   let packer: Packer | undefined;
   const journals = await JournalSet.open<LogItem>({
     ...options,
     encode: encodeLineBlock,
     retainEveryMs,
+    trim: (all) => retention.trim(all),
     closesEarly: (open, nodes) =>
       isWorthPacking(open, { nodes, retainedBytes: options.retention.bytes, now: options.now() }),
     onRetained: () => void packer?.run(),
@@ -283,5 +302,5 @@ export async function openLogStorage(options: LogStorageOptions): Promise<OpenLo
     // One thread stays free for searches, and one core for the lines that arrive.
     { ...options, atOnce: workerCount - 1 },
   );
-  return new FileLogStorage(options, journals, packer, followers);
+  return new FileLogStorage(options, journals, { packer, retention }, followers);
 }

@@ -14,6 +14,8 @@ export interface ReadPosition {
 export interface ReadBlocks {
   readonly blocks: readonly LineBlock[];
   readonly next: ReadPosition;
+  /** Retention may have deleted lines between them. */
+  readonly hasGaps?: boolean;
 }
 
 /** A first attempt reads this much of an unpacked segment. It is only too little for a huge batch. */
@@ -42,23 +44,32 @@ export async function readAfter(
   if (segment === undefined) return undefined;
   const place = journal.placeOf(segment);
   const from = segment.number === number ? offset : 0;
+  const compare = (inSegment: number, at: number): number => inSegment - number || at - offset;
   const skipTo =
-    (end: number) =>
+    (next: ReadPosition) =>
     (thrown: unknown): ReadBlocks => {
       if (!isDamage(thrown)) throw thrown;
       logger.error({ reason: thrown.message }, 'log lines left out');
-      return { blocks: [], next: { segment: place.number, offset: end } };
+      return { blocks: [], next };
     };
+  const end = { segment: place.number, offset: place.bytes };
   const read = (bytes: number): Promise<ReadBlocks | undefined> =>
-    withPieces({ ...place, bytes }, from, async (pieces) => {
+    withPieces({ ...place, bytes }, from, async (inFile) => {
+      const pieces = inFile.filter((piece) => compare(piece.segment ?? place.number, piece.end) > 0);
       const piece = pieces.find(({ received }) => received >= receivedSince) ?? pieces.at(-1);
       if (piece === undefined) return undefined;
-      const next = { segment: place.number, offset: piece.end };
+      const next = { segment: piece.segment ?? place.number, offset: piece.end };
       if (piece.received < receivedSince) return { blocks: [], next };
       return piece
         .read({ receivedSince })
-        .then((all) => ({ blocks: all.filter((block) => block.offset >= from), next }), skipTo(piece.end));
-    }).catch(skipTo(place.bytes));
+        .then(
+          (all) => ({ blocks: all.filter((block) => compare(block.segment, block.offset) >= 0), next }),
+          skipTo(next),
+        );
+    }).catch(skipTo(end));
   const found = (await read(Math.min(place.bytes, from + windowBytes))) ?? (await read(place.bytes));
-  return found ?? { blocks: [], next: { segment: place.number, offset: place.bytes } };
+  // Meanwhile, its lines may have been merged into a later pack.
+  if (!journal.segments.includes(segment))
+    return readAfter(journal, { segment: number, offset }, logger, receivedSince);
+  return { ...(found ?? { blocks: [], next: end }), hasGaps: segment.thinned !== undefined };
 }

@@ -1,4 +1,5 @@
 import type { BlockHeader, PlacedBlock } from './block.js';
+import { type SourceSizes, scaleSizes, sumSizes, unknownSizes } from './source-sizes.js';
 
 /** A file of a journal, a sequence of blocks. Numbers increase and are never reused. */
 export interface Segment {
@@ -9,6 +10,10 @@ export interface Segment {
   packedBytes?: number | undefined;
   /** About how many bytes its compressed blocks take when they are read. Default: 0. */
   inflated?: number;
+  /** Of log lines. Earlier versions didn't record them. */
+  sources?: SourceSizes;
+  /** Sources were deleted from its pack. That also holds what remains of the segments `from` this number on. */
+  thinned?: { readonly from: number };
   records: number;
   /** Earliest and latest time of a record; Infinity and -Infinity if empty. */
   min: number;
@@ -37,6 +42,20 @@ export function sizeOnDisk({ bytes, packedBytes }: Readonly<Segment>): number {
   return packedBytes ?? bytes;
 }
 
+function sourcesOf({ sources, bytes, records, min }: Readonly<Segment>): SourceSizes {
+  return sources ?? unknownSizes(bytes, records, min);
+}
+
+/** The sources of a segment of log lines. The weights are bytes on disk. */
+export function sourcesOnDisk(segment: Readonly<Segment>): SourceSizes {
+  return scaleSizes(sourcesOf(segment), sizeOnDisk(segment));
+}
+
+/** The sources of a block of log lines. */
+export function sourcesOfBlock({ sources, bytes, count, min }: BlockHeader): SourceSizes {
+  return sources ?? unknownSizes(bytes, count, min);
+}
+
 export function emptySegment(number: number): Segment {
   return {
     number,
@@ -51,6 +70,8 @@ export function emptySegment(number: number): Segment {
 
 /** Updates the segment after adding a block. */
 export function addBlock(segment: Segment, header: BlockHeader, length: number): void {
+  if (header.sources ?? segment.sources)
+    segment.sources = sumSizes([sourcesOf(segment), sourcesOfBlock(header)]);
   segment.bytes += length;
   if (header.inflated !== undefined) segment.inflated = (segment.inflated ?? 0) + header.inflated;
   segment.records += header.count;

@@ -66,6 +66,9 @@ export interface HistogramQuery extends LogQuery {
 /** The number of matching lines over time. */
 export type LogHistogram = OperationOutput<'log.histogram'>;
 
+/** What is stored of each source. */
+export type LogUsage = OperationOutput<'log.usage'>;
+
 export interface FollowQuery extends LogQuery {
   /** How many existing lines come first. */
   readonly backlog?: number;
@@ -96,6 +99,8 @@ export interface LogStorage {
   ): Promise<number>;
   search(query: LogQuery): Promise<FoundLines>;
   histogram(query: HistogramQuery): Promise<LogHistogram>;
+  /** Only `node`, `service`, `source` and `within` apply. */
+  usage(query: LogQuery): Promise<LogUsage>;
   follow(query: FollowQuery, signal: AbortSignal): AsyncIterable<LogLine>;
 }
 

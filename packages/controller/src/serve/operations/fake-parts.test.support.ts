@@ -348,6 +348,10 @@ function fakeTelemetry(
         note('logs.search', query);
         return { lines: [logLine], truncated: false };
       },
+      usage: async (query) => {
+        note('logs.usage', query);
+        return { sources: [], maxBytes: 1, maxAgeMs: 1 };
+      },
       histogram: async (query) => {
         note('logs.histogram', query);
         return { since: 0, stepMs: 1000, counts: [1], truncated: false };

@@ -51,7 +51,7 @@ export interface OperationParts {
   readonly driver: Pick<RolloutDriver, 'request' | 'retryNode'>;
   /** Absent: traffic isn't stored. */
   readonly canary?: Pick<CanaryComparison, 'of'>;
-  readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'follow'>;
+  readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'usage' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;

@@ -60,6 +60,16 @@ export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
       return withNotes(await parts.logs.histogram(input), await parts.services.logNotes(input));
     },
   },
+  'log.usage': {
+    summary: 'Show how far back the logs of each source reach, and how much space they take',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/logs/usage' },
+    run: async (input, { parts }) => {
+      await refuseUnknownNode(input.node, parts);
+      return parts.logs.usage(input);
+    },
+  },
   'log.watch': {
     summary: 'Show the latest log lines, then new ones as they arrive',
     role: 'viewer',

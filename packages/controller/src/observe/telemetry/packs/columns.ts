@@ -9,6 +9,7 @@ import {
   type StoredLine,
 } from '../log-line.js';
 import type { Encode } from '../new-blocks.js';
+import { sizesOfLines, sourceKey, sumSizes } from '../source-sizes.js';
 import type { LineBytes } from '../storage.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
 import type { Trace } from './sieve.js';
@@ -151,7 +152,12 @@ function decodeDetails<Text>(
 /** How the journals of logs encode a batch. */
 export const encodeLineBlock: Encode<LogItem> = (header, records) => {
   const content = contentOf(records);
-  if (Array.isArray(content)) return { header, data: encodeColumnBlock(header, encodeColumns(content)) };
-  const full = { ...header, inflated: content.inflated };
+  if (Array.isArray(content)) {
+    const full = { ...header, sources: sizesOfLines(content) };
+    return { header: full, data: encodeColumnBlock(full, encodeColumns(content)) };
+  }
+  const { service, source, inflated } = content;
+  const sources = sumSizes([{ [sourceKey(service, source)]: [inflated, header.count, header.min] }]);
+  const full = { ...header, inflated, sources };
   return { header: full, data: encodeCompressedBlock(full, content) };
 };

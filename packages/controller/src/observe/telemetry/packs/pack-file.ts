@@ -4,10 +4,13 @@ import { ShoalError } from '@shoal/common/log-threads';
 import type { BlockHeader } from '../block.js';
 import { readPart } from '../read-part.js';
 import type { Segment } from '../segment.js';
+import type { SourceSizes } from '../source-sizes.js';
 import type { Chunk } from './chunk.js';
 
 /** Consecutive blocks of a segment. Times are ms since the epoch. */
 export interface Span {
+  /** The segment of the last block. Only a thinned pack can have several. */
+  readonly segment?: number | undefined;
   /** Offsets in the segment as it was written. */
   readonly start: number;
   readonly end: number;
@@ -26,8 +29,18 @@ export interface PackSummary {
   readonly runs: readonly Pick<BlockHeader, 'spool' | 'from' | 'upto' | 'received'>[];
 }
 
+/** A chunk for a new pack. */
+export interface NewChunk extends Span, Chunk {
+  readonly sources: SourceSizes;
+}
+
+/** What the index says about a chunk. Earlier versions didn't record sources. */
+interface Described extends Span, Pick<Chunk, 'whole' | 'inflated'> {
+  readonly sources?: SourceSizes | undefined;
+}
+
 /** A chunk in the index, with the lengths of its parts in bytes. */
-interface Entry extends Span, Pick<Chunk, 'whole'> {
+interface Entry extends Described {
   readonly bloom: number;
   readonly details: number;
   readonly text: number;
@@ -38,7 +51,7 @@ interface Index extends PackSummary {
 }
 
 /** A chunk of an open pack. */
-export interface PackedChunk extends Span, Pick<Chunk, 'bloom' | 'whole'> {
+export interface PackedChunk extends Described, Pick<Chunk, 'bloom'> {
   read(): Promise<Pick<Chunk, 'details' | 'text'>>;
 }
 
@@ -51,30 +64,25 @@ const magic = Buffer.from('SHL2');
 const newerMagic = Buffer.from('SHL3');
 const headBytes = 16;
 
-export function encodePack(summary: PackSummary, chunks: readonly (readonly [Span, Chunk])[]): Buffer {
+export function encodePack(summary: PackSummary, chunks: readonly NewChunk[]): Buffer {
   const entries = chunks.map(
-    ([{ start, end, count, min, max, received }, { bloom, details, text, whole }]): Entry => {
-      return {
-        start,
-        end,
-        count,
-        min,
-        max,
-        received,
-        bloom: bloom.length,
-        details: details.length,
-        text: text.length,
-        whole,
-      };
-    },
+    ({ bloom, details, text, ...described }): Entry => ({
+      ...described,
+      bloom: bloom.length,
+      details: details.length,
+      text: text.length,
+    }),
   );
   const index = Buffer.from(JSON.stringify({ ...summary, chunks: entries }));
-  const blooms = Buffer.concat(chunks.map(([, { bloom }]) => bloom));
-  const head = Buffer.concat([entries.some(({ whole }) => whole) ? newerMagic : magic], headBytes);
+  const blooms = Buffer.concat(chunks.map(({ bloom }) => bloom));
+  const head = Buffer.concat(
+    [summary.segment.thinned || entries.some(({ whole }) => whole) ? newerMagic : magic],
+    headBytes,
+  );
   head.writeUInt32BE(crc32(blooms, crc32(index)), 4);
   head.writeUInt32BE(index.length, 8);
   head.writeUInt32BE(blooms.length, 12);
-  return Buffer.concat([head, index, blooms, ...chunks.flatMap(([, { details, text }]) => [details, text])]);
+  return Buffer.concat([head, index, blooms, ...chunks.flatMap(({ details, text }) => [details, text])]);
 }
 
 /** The error for a pack or segment that can't be read. */
@@ -104,28 +112,18 @@ export async function readPack(
   const index = parseIndex(data.toString('utf8', 0, indexBytes), path);
   let bloomEnd = indexBytes;
   let dataEnd = headBytes + data.length;
-  const chunks = index.chunks.map(
-    ({ start, end, count, min, max, received, whole, ...lengths }): PackedChunk => {
-      const position = dataEnd;
-      bloomEnd += lengths.bloom;
-      dataEnd += lengths.details + lengths.text;
-      const read = async () => {
-        const both = await readPart(file, position, lengths.details + lengths.text);
-        return { details: both.subarray(0, lengths.details), text: both.subarray(lengths.details) };
-      };
-      return {
-        start,
-        end,
-        count,
-        min,
-        max,
-        received,
-        whole,
-        bloom: data.subarray(bloomEnd - lengths.bloom, bloomEnd),
-        read,
-      };
-    },
-  );
+  const chunks = index.chunks.map((entry): PackedChunk => {
+    const { segment, start, end, count, min, max, received, whole, inflated, sources } = entry;
+    const position = dataEnd;
+    bloomEnd += entry.bloom;
+    dataEnd += entry.details + entry.text;
+    const read = async () => {
+      const both = await readPart(file, position, entry.details + entry.text);
+      return { details: both.subarray(0, entry.details), text: both.subarray(entry.details) };
+    };
+    const bloom = data.subarray(bloomEnd - entry.bloom, bloomEnd);
+    return { segment, start, end, count, min, max, received, whole, inflated, sources, bloom, read };
+  });
   return { segment: index.segment, runs: index.runs, chunks };
 }
 

@@ -11,7 +11,7 @@ const retryMs = 60_000;
 /** Packs the closed segments of all nodes in the background. */
 export class Packer {
   readonly #journals: JournalSet<LogItem>;
-  readonly #pack: (place: SegmentPlace) => Promise<number>;
+  readonly #pack: (place: SegmentPlace) => Promise<Segment>;
   readonly #logger: Logger;
   readonly #now: () => number;
   readonly #atOnce: number;
@@ -23,7 +23,7 @@ export class Packer {
   /** `pack`: see `packSegment`. `atOnce`: how many segments are packed at the same time. */
   constructor(
     journals: JournalSet<LogItem>,
-    pack: (place: SegmentPlace) => Promise<number>,
+    pack: (place: SegmentPlace) => Promise<Segment>,
     { logger, now, atOnce }: { readonly logger: Logger; readonly now: () => number; readonly atOnce: number },
   ) {
     this.#journals = journals;

@@ -7,7 +7,7 @@ import { JournalSet } from '../journal-set.js';
 import { type LogItem, toJournalRecord } from '../log-line.js';
 import type { OpenLogStorage } from '../log-storage.js';
 import type { ReadPosition } from '../read-in-order.js';
-import { emptySegment } from '../segment.js';
+import { emptySegment, type Segment } from '../segment.js';
 import { allLines, filesIn, now, openLogs } from '../storage.test.support.js';
 import { bloomOf, mayHave } from './bloom.js';
 import { encodeLineBlock } from './columns.js';
@@ -200,7 +200,7 @@ t.test('several segments are packed at the same time, and each of them once', as
   await journals.retain();
   const atStart: number[] = [];
   let running = 0;
-  const pack = (place: SegmentPlace): Promise<number> => {
+  const pack = (place: SegmentPlace): Promise<Segment> => {
     atStart.push(++running);
     return packSegment(place).finally(() => running--);
   };

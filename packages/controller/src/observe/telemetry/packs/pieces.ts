@@ -3,12 +3,13 @@ import { crc32 } from 'node:zlib';
 import { blockAt, blocksOf, type Columns, type PlacedBlock, recordsOf } from '../block.js';
 import type { LineBlock, StoredLine } from '../log-line.js';
 import { openIfExists, readPart } from '../read-part.js';
-import { packFile, segmentFile } from '../segment.js';
+import { packFile, segmentFile, sourcesOfBlock } from '../segment.js';
+import { sumSizes } from '../source-sizes.js';
 import { mayHaveAll } from './bloom.js';
 import { type Chunk, decodeChunk, decodeText, encodeChunk } from './chunk.js';
 import { decodeColumns, encodeColumns } from './columns.js';
 import { decodeCompressed } from './compressed-lines.js';
-import { damaged, type PackedChunk, readPack, type Span } from './pack-file.js';
+import { damaged, type NewChunk, type PackedChunk, readPack, type Span } from './pack-file.js';
 import type { Trace } from './sieve.js';
 import { textParts } from './text-parts.js';
 
@@ -43,7 +44,7 @@ export interface Piece extends Span {
 /** A piece of a segment that isn't packed. */
 export interface RawPiece extends Piece {
   /** Its form in a pack. @throws ShoalError `log-file-damaged` */
-  chunk(): Chunk;
+  chunk(): Omit<NewChunk, keyof Span>;
 }
 
 /** A piece ends with the block that reaches this size. Larger ones compress better, but take longer to search. */
@@ -69,8 +70,10 @@ export async function withPieces<T>(
   const file = await openIfExists(path);
   try {
     const chunks = file === undefined ? [] : (await readPack(file, path)).chunks;
-    const inRange = chunks.filter(({ start, end }) => end > from && start < bytes);
-    return await use(inRange.map((chunk) => packedPiece(number, chunk, path)));
+    const inRange = chunks.filter(({ segment = number, start, end }) =>
+      segment < number ? from === 0 : end > from && start < bytes,
+    );
+    return await use(inRange.map((chunk) => packedPiece(chunk.segment ?? number, chunk, path)));
   } finally {
     await file?.close();
   }
@@ -104,7 +107,10 @@ export function rawPieces(
           offset: from + block.offset,
           ...linesOf(data, block, wanted),
         })),
-    chunk: () => chunkOf(data, group.map(verified), from),
+    chunk: () => ({
+      ...chunkOf(data, group.map(verified), from),
+      sources: sumSizes(group.map(({ header }) => sourcesOfBlock(header))),
+    }),
   }));
 }
 
@@ -128,15 +134,12 @@ function chunkOf(data: Buffer, group: readonly PlacedBlock[], from: number): Chu
   const [first] = group;
   if (!first?.header.bloom)
     return encodeChunk(
-      group.map((block) => ({
-        header: block.header,
-        offset: from + block.offset,
-        ...columnsOf(data, block),
-      })),
+      group.map(({ header, offset }) => ({ header, offset: from + offset })),
+      group.map((block) => columnsOf(data, block)),
     );
-  const { spool, shared } = first.header;
+  const { spool, shared, inflated } = first.header;
   const parts = partsOf(data, first);
-  return { ...parts, whole: { spool, ...(shared && { shared }), crc: crc32(parts.details) } };
+  return { ...parts, inflated, whole: { spool, ...(shared && { shared }), crc: crc32(parts.details) } };
 }
 
 /** Earlier versions wrote JSON. */
@@ -169,8 +172,9 @@ function partsOf(data: Buffer, { header, payloadStart, end }: PlacedBlock): Omit
   };
 }
 
-function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
-  const { start, end, count, min, max, received, whole } = chunk;
+/** `segment`: see `Span`. `path`: of the pack. */
+export function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
+  const { start, end, count, min, max, received, whole, inflated = end - start } = chunk;
   const read: Piece['read'] = async (wanted = {}) => {
     const { words, traces, needsText = true } = wanted;
     if (!mayHaveAll(chunk.bloom, words)) return [];
@@ -186,15 +190,10 @@ function packedPiece(segment: number, chunk: PackedChunk, path: string): Piece {
             ...decodeCompressed(parts, count, wanted),
           },
         ];
-      return decodeChunk(
-        segment,
-        parts.details,
-        needsText ? decodeText(parts.text, end - start) : [],
-        traces,
-      );
+      return decodeChunk(segment, parts.details, needsText ? decodeText(parts.text, inflated) : [], traces);
     } catch (thrown) {
       throw damaged(path, thrown);
     }
   };
-  return { start, end, count, min, max, received, read };
+  return { segment, start, end, count, min, max, received, read };
 }

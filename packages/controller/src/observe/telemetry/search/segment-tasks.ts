@@ -4,6 +4,7 @@ import { type Inspection, inspectBlock } from '../packs/compressed-lines.js';
 import { isDamage } from '../packs/pack-file.js';
 import { packSegment } from '../packs/pack-segment.js';
 import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
+import { rewritePacks } from '../packs/rewrite-packs.js';
 import type { ReceivedBlock } from '../storage.js';
 import { type Steps, stepCount } from '../traffic/steps.js';
 import { Gathered } from './gathered.js';
@@ -27,8 +28,15 @@ export const segmentTasks: {
   readonly search: typeof search;
   readonly count: typeof count;
   readonly pack: typeof packSegment;
+  readonly rewrite: typeof rewritePacks;
   readonly inspect: (blocks: readonly ReceivedBlock[]) => Promise<Inspection[]>;
-} = { search, count, pack: packSegment, inspect: async (blocks) => blocks.map(inspectBlock) };
+} = {
+  search,
+  count,
+  pack: packSegment,
+  rewrite: rewritePacks,
+  inspect: async (blocks) => blocks.map(inspectBlock),
+};
 
 export type TaskName = keyof typeof segmentTasks;
 export type TaskInput<Name extends TaskName> = Parameters<(typeof segmentTasks)[Name]>[0];

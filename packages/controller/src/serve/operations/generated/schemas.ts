@@ -4196,6 +4196,27 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['node', 'service', 'source', 'at', 'line', 'fields', 'cursor'],
     additionalProperties: false,
   },
+  LogSourceUsage: {
+    description: 'What is stored of one source of logs.',
+    type: 'object',
+    properties: {
+      service: {
+        type: 'string',
+        description: 'Empty, like `source`, for other logs: mainly those that an earlier version stored.',
+      },
+      source: { type: 'string' },
+      bytes: { type: 'integer', description: 'On disk. An estimate where sources share a file.' },
+      lines: { type: 'integer', description: 'A line that two controllers have stored counts twice.' },
+      oldestAt: {
+        type: 'integer',
+        description: 'The time of its oldest line.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+    },
+    required: ['service', 'source', 'bytes', 'lines', 'oldestAt'],
+    additionalProperties: false,
+  },
   StatSeries: {
     description: 'The values of one metric of one node over time.',
     type: 'object',
@@ -8438,6 +8459,46 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         },
       },
       required: ['since', 'stepMs', 'counts', 'truncated'],
+      additionalProperties: false,
+    },
+  },
+  'log.usage': {
+    input: {
+      type: 'object',
+      properties: {
+        node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only lines of this node.' },
+        service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only lines of this service.' },
+        source: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description:
+            'Only lines of this source, as named by the blueprint: access, error, journal, stdout.',
+        },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        sources: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/LogSourceUsage' },
+          description: 'The largest first.',
+        },
+        maxBytes: {
+          type: 'integer',
+          description: '`retention.logs.bytes` of the leader. Each controller has its own limit.',
+        },
+        maxAgeMs: { type: 'integer', description: '`retention.logs.age` of the leader.' },
+        missing: {
+          type: 'array',
+          items: { type: 'string' },
+          description:
+            "Controllers that didn't answer, so what they received is left out. Absent if all answered.",
+        },
+      },
+      required: ['sources', 'maxBytes', 'maxAgeMs'],
       additionalProperties: false,
     },
   },
