@@ -30,3 +30,16 @@ test('a controller that does not answer is named, instead of "No requests"', {
   await checkLooks(t, page, 'logs-missing-history');
   t.same(problems, []);
 });
+
+test('a search says which logs are sampled', { skip: needs('chromium') }, async (t) => {
+  const note =
+    'The access log of web is sampled: it keeps requests with status 400 or higher, those slower than 1s, and 1% of the rest.';
+  const { page, problems } = await visit(t, {
+    ...madeUpCluster('none'),
+    'log.search': () => ({ lines: [], truncated: false, notes: [note] }),
+  });
+  await goTo(page, 'Logs');
+  await page.getByText(note).waitFor();
+  await checkLooks(t, page, 'logs-sampled');
+  t.same(problems, []);
+});

@@ -28,6 +28,7 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     logs: telemetry.backlog.status,
     problems: [
       ...lossProblems(parts),
+      ...[...telemetry.exportProblems].map(([service, problem]) => `service ${service}: ${problem}`),
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
     ],
     damagedFiles: parts.damage.sentences,

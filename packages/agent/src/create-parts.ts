@@ -99,6 +99,11 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     intervalMs: config.stats.intervalMs,
     logger,
     redactor: () => secrets.redactor,
+    reveal: (name, version) => secrets.reveal(name, version),
+    origin: () => ({
+      node: node.name,
+      cluster: { id: identity.enrolled.clusterId, name: identity.enrolled.clusterName },
+    }),
     observed: () => converger.observed(),
   });
   const converger: Converger = (seams.createConverger ?? createConverger)({

@@ -90,13 +90,17 @@ export function victoriaMetrics(directory: string, address: string): Engine {
 }
 
 /** An OpenTelemetry Collector that writes all it receives to a file. */
-export function collector(directory: string, address: string): Engine & { lines(): string[] } {
+export function collector(
+  directory: string,
+  address: string,
+  tls?: { readonly cert_file: string; readonly key_file: string },
+): Engine & { lines(): string[] } {
   const script = join(import.meta.dirname, '../../../../scripts/programs/otel-collector.mjs');
   const command = execFileSync(process.execPath, [script], { encoding: 'utf8' }).trim();
   const [config, path] = [join(directory, 'collector.yaml'), join(directory, 'collector.jsonl')];
   const pipeline = { receivers: ['otlp'], exporters: ['file'] };
   const settings = {
-    receivers: { otlp: { protocols: { http: { endpoint: address } } } },
+    receivers: { otlp: { protocols: { http: { endpoint: address, tls } } } },
     exporters: { file: { path, append: true } },
     service: { pipelines: { logs: pipeline, metrics: pipeline } },
   };

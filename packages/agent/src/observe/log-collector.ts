@@ -5,8 +5,11 @@ import { isPattern } from '../host/name-pattern.js';
 import type { LogBacklog } from './backlog/log-backlog.js';
 import { encodeLines } from './blocks/encode-lines.js';
 import type { SpooledLog } from './blocks/spooled-lines.js';
+import type { LogExports } from './export/log-exports.js';
 import { CpuThrottle } from './host/cpu-throttle.js';
 import type { ObservedService } from './model/observed-service.js';
+import { LineSampler } from './sampling/line-sampler.js';
+import { type SamplingRule, samplingRule } from './sampling/sampling-rule.js';
 import type { Spool } from './spool/spool.js';
 import { containerSelection } from './tail/container-lines.js';
 import { FileTail } from './tail/file-tail.js';
@@ -35,10 +38,12 @@ export interface LogCollectorOptions {
   readonly throttle?: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   /** Measures the lag, and drops lines that must make room. Default: none. */
   readonly backlog?: LogBacklog;
+  /** Has the spools of sources that go to a collector. It is closed by `stop`. Default: none do. */
+  readonly exports?: LogExports;
   readonly now?: () => number;
 }
 
-/** Runs a tail for each log source of the services in force. All lines go to the spool. */
+/** Runs a tail for each log source of the services in force. Lines go to a spool. */
 export class LogCollector {
   readonly #spool: Spool<SpooledLog>;
   readonly #logger: Logger;
@@ -47,11 +52,14 @@ export class LogCollector {
   readonly #settled: () => Promise<void>;
   readonly #throttle: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   readonly #backlog: LogBacklog | undefined;
+  readonly #exports: LogExports | undefined;
   readonly #now: () => number;
   readonly #redactor: () => Redactor;
   readonly #tails = new Map<string, Tail>();
   readonly #outputs = new Map<string, (line: string) => void>();
   readonly #work = new SerialQueue();
+  /** By service. Those of removed services stay for their last lines. */
+  readonly #sampling = new Map<string, SamplingRule | undefined>();
 
   constructor(options: LogCollectorOptions) {
     this.#spool = options.spool;
@@ -61,6 +69,7 @@ export class LogCollector {
     this.#settled = options.settled ?? (() => Promise.resolve());
     this.#throttle = options.throttle ?? new CpuThrottle();
     this.#backlog = options.backlog;
+    this.#exports = options.exports;
     this.#now = options.now ?? Date.now;
     this.#redactor = options.redactor ?? (() => noRedactor);
   }
@@ -76,25 +85,41 @@ export class LogCollector {
   }
 
   async stop(): Promise<void> {
-    await this.update([]);
+    await this.#work.run(async () => {
+      this.#traffic?.follow([]);
+      await this.#stopTails(() => true);
+      await this.#exports?.close();
+    });
   }
 
   async #reconcile(services: readonly ObservedService[]): Promise<void> {
     this.#traffic?.follow(services);
     const wanted = new Map<string, { service: string; source: LogSource }>();
-    for (const { service, logs } of services) {
+    for (const { service, logs, logPolicy } of services) {
+      this.#sampling.set(service, logPolicy?.sample && samplingRule(logPolicy.sample));
       for (const source of logs) wanted.set(JSON.stringify([service, source]), { service, source });
     }
-    for (const [id, tail] of this.#tails) {
-      if (wanted.has(id)) continue;
-      this.#tails.delete(id);
-      await tail.stop();
-    }
+    await this.#exports?.update(services);
+    await this.#stopTails((id) => {
+      const next = wanted.get(id);
+      if (next === undefined) return true;
+      // A process's output has no position to move, and would be lost meanwhile.
+      return !next.source.stdout && this.#exports?.mustMove(next.service, next.source.source) === true;
+    });
+    await this.#exports?.moveSources();
     for (const [id, { service, source }] of wanted) {
       if (this.#tails.has(id)) continue;
       const tail = this.#tailOf(service, source);
       this.#tails.set(id, tail);
       tail.start();
+    }
+  }
+
+  async #stopTails(mustStop: (id: string) => boolean): Promise<void> {
+    for (const [id, tail] of this.#tails) {
+      if (!mustStop(id)) continue;
+      this.#tails.delete(id);
+      await tail.stop();
     }
   }
 
@@ -130,7 +155,8 @@ export class LogCollector {
   }
 
   #outputOf(service: string, source: LogSource): Tail {
-    const sink = this.#sink(service, source);
+    const sampler = new LineSampler(source, () => this.#sampling.get(service));
+    const sink = sampler.labeling(this.#sink(service, source));
     const joining = source.traffic === undefined ? new JoiningSink(sink) : undefined;
     const output = joining === undefined ? { sink } : { sink: joining, flush: () => joining.flush() };
     const onDrop = () => this.#backlog?.addDropped({ lines: 1, at: this.#now() });
@@ -139,8 +165,8 @@ export class LogCollector {
       start: () =>
         this.#outputs.set(service, (line) => {
           // Count it first, because waiting lines may be dropped.
-          this.#traffic?.line(service, source, line);
-          buffer.push(line);
+          const request = this.#traffic?.line(service, source, line);
+          if (sampler.keeps(request)) buffer.push(line);
         }),
       stop: async () => {
         this.#outputs.delete(service);
@@ -151,40 +177,47 @@ export class LogCollector {
 
   #countingTail(service: string, source: LogSource): Tail {
     const key = keyOf(service, source);
+    const sampler = new LineSampler(source, () => this.#sampling.get(service));
     return new CountingTail({
-      sink: this.#sink(service, source),
-      hasRoom: () => this.#spool.hasRoom && this.#throttle.delayMs === 0,
+      sink: this.#sink(service, source, sampler),
+      hasRoom: () => this.#spoolOf(service, source).hasRoom && this.#throttle.delayMs === 0,
       open: (sink) => this.#reader(service, source, sink),
       isOwn: (other) => (key.endsWith(':') ? other.startsWith(key) : other === key),
       counted: this.#counted,
-      count: ({ text, at, after }) => this.#traffic?.line(service, source, text, at, after),
+      count: (line) =>
+        sampler.counted(line, this.#traffic?.line(service, source, line.text, line.at, line.after)),
       settled: this.#settled,
     });
   }
 
-  #sink(service: string, source: LogSource): LineSink {
-    const sink = this.#spoolSink(service, source);
+  #spoolOf(service: string, { source }: LogSource): Spool<SpooledLog> {
+    return this.#exports?.spoolOf(service, source) ?? this.#spool;
+  }
+
+  #sink(service: string, source: LogSource, sampler?: LineSampler): LineSink {
+    const toSpool = this.#spoolSink(service, source);
+    const sink = sampler?.filtering(toSpool) ?? toSpool;
     return (
       this.#backlog?.sinkOf(`${service}/${source.source}`, sink, source.traffic && this.#counted) ?? sink
     );
   }
 
   #spoolSink(service: string, source: LogSource): LineSink {
-    const spool = this.#spool;
+    const spool = () => this.#spoolOf(service, source);
     const parser = source.parser ?? 'plain';
     const origin = { v: service, s: source.source, ...(parser === 'plain' ? {} : { x: parser }) };
     return {
       append: async (lines, signal) => {
         const encode = () => encodeLines(lines, origin, this.#redactor(), this.#now());
         // A process's output can't wait in a file.
-        if (source.stdout === true) return spool.append(encode(), signal);
+        if (source.stdout === true) return spool().append(encode(), signal);
         const { delayMs } = this.#throttle;
         if (delayMs > 0) await pause(delayMs, undefined, { signal });
-        await spool.append(this.#throttle.charge(encode), signal);
+        await spool().append(this.#throttle.charge(encode), signal);
       },
-      mark: (moved) => spool.mark(moved),
-      positions: (prefix) => new Map([...spool.positions].filter(([key]) => key.startsWith(prefix))),
-      since: spool.createdAt,
+      mark: (moved) => spool().mark(moved),
+      positions: (prefix) => new Map([...spool().positions].filter(([key]) => key.startsWith(prefix))),
+      since: this.#spool.createdAt,
     };
   }
 }

@@ -5,6 +5,8 @@ import { withinDiskShare } from './backlog/disk-share.js';
 import { LogBacklog } from './backlog/log-backlog.js';
 import { droppedUnattended } from './backlog/trim-unattended.js';
 import type { SpooledLog } from './blocks/spooled-lines.js';
+import { LogExports, type LogExportsOptions } from './export/log-exports.js';
+import { CpuThrottle } from './host/cpu-throttle.js';
 import type { MetricValues } from './host/host-sampler.js';
 import { LogCollector } from './log-collector.js';
 import type { ObservedService } from './model/observed-service.js';
@@ -21,7 +23,7 @@ export interface Spools {
 }
 
 /** What telemetry needs. */
-export interface TelemetryOptions {
+export interface TelemetryOptions extends Pick<LogExportsOptions, 'origin' | 'reveal'> {
   readonly dataDir: string;
   /** Size limit of each spool. */
   readonly maxBytes: number;
@@ -53,6 +55,7 @@ export class Telemetry {
   readonly #directory: string;
   #spools: Spools | undefined;
   #logs: LogCollector | undefined;
+  #exports: LogExports | undefined;
   #stats: StatCollector | undefined;
 
   constructor(options: TelemetryOptions) {
@@ -70,7 +73,7 @@ export class Telemetry {
 
   /** Opens the spools. From then on, logs are collected. */
   async open(): Promise<void> {
-    const { logger, redactor } = this.#options;
+    const { logger, redactor, origin, reveal } = this.#options;
     const { maxBytes, backlog } = this;
     backlog.addDropped(await droppedUnattended(this.#directory));
     const logs = await Spool.open<SpooledLog>({
@@ -88,7 +91,17 @@ export class Telemetry {
     const counted = new CountedPlaces(stats.positions);
     const collector = this.#createStats(counted);
     this.#stats = collector;
+    this.#exports = await LogExports.open({
+      directory: this.#directory,
+      main: logs,
+      throttle: new CpuThrottle(),
+      maxBytes,
+      logger,
+      origin,
+      reveal,
+    });
     this.#logs = new LogCollector({
+      exports: this.#exports,
       spool: logs,
       logger,
       redactor,
@@ -117,6 +130,11 @@ export class Telemetry {
     if (this.#spools === undefined) return null;
     const { bytes, last, acked, hasRoom } = this.#spools.logs;
     return { bytes, waiting: last - acked, hasRoom };
+  }
+
+  /** Why logs don't reach their collectors, for people, by service. */
+  get exportProblems(): ReadonlyMap<string, string> {
+    return this.#exports?.problems() ?? new Map();
   }
 
   /** The newest sample. */
@@ -153,6 +171,7 @@ export class Telemetry {
   async close(): Promise<void> {
     await this.#logs?.stop();
     this.#logs = undefined;
+    this.#exports = undefined;
     await this.#stats?.finish();
     const spools = this.#spools;
     this.#spools = undefined;

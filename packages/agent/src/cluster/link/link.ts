@@ -306,6 +306,7 @@ export class ControllerLink {
         streamsTasks: true,
         runsLocalProxies: true,
         waitsForLongStops: true,
+        takesLogPolicies: true,
         claim: controller.claim ?? '',
       },
       report: () => this.#report(),

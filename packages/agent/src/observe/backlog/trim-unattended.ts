@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { jsonObject, readIfExists, writeFileAtomic } from '@shoal/common';
-import { savedPositions } from '../spool/recover.js';
+import { savedLogPositions } from '../export/export-spool.js';
 import { cutFile } from './cut-file.js';
 import { withinDiskShare } from './disk-share.js';
 import type { Dropped } from './dropping-sink.js';
@@ -21,7 +21,7 @@ export async function trimUnattended(path: string, maxBytes: number, spool: stri
   const files = await sourceFiles(path);
   const cuts = planCuts(files, withinDiskShare(maxBytes, path), Date.now());
   if (cuts.length === 0) return [];
-  const positions = await savedPositions(join(spool, 'logs'));
+  const positions = await savedLogPositions(spool);
   const offsets = offsetsIn(files, filePositions(positions ?? new Map()));
   for (const cut of cuts) {
     const isNew = positions !== undefined && !cut.file.isRotated;

@@ -214,6 +214,11 @@ export class Spool<T> {
     );
   }
 
+  /** Resolves when all that was written so far would survive a power cut. */
+  async sync(): Promise<void> {
+    await this.#serially(() => this.#sync());
+  }
+
   /** Saves pending data and closes the files. */
   async close(): Promise<void> {
     if (this.#closed) return;

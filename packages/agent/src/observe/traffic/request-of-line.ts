@@ -15,6 +15,8 @@ export interface LoggedRequest {
   readonly at?: number | undefined;
   readonly status: number;
   readonly seconds?: number | undefined;
+  /** It waited for its backend's restart. */
+  readonly isHeld?: boolean;
   /** It was rejected because of the lease's limit. */
   readonly isRefused: boolean;
   /** It got a load balancer's maintenance page. */
@@ -119,7 +121,8 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
   const code = numberOf(status);
   if (code === undefined || code < 100 || code > 599) return undefined;
   // The wait of a request that was held during a restart says nothing about the backend.
-  const took = numberOf(held) === undefined ? numberOf(seconds) : undefined;
+  const isHeld = numberOf(held) !== undefined;
+  const took = isHeld ? undefined : numberOf(seconds);
   // HAProxy logs 400 or 503 for a client that left before the answer began, where nginx logs 499.
   const answered = ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
   const received = textOf(upstreamBytes);
@@ -127,6 +130,7 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     at,
     status: answered,
     seconds: took === undefined || took < 0 ? undefined : took,
+    isHeld,
     isRefused: refused === refusedWord,
     isMaintenance: refused === 'maintenance',
     method: textOf(method),

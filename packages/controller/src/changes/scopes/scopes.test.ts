@@ -89,3 +89,14 @@ t.test('"extends" gives no access to the secrets of others, nor to their workers
   const withWorker = (value: string) => revision({ web: app(value), jobs: { extends: 'web' } });
   await t.rejects(running(withWorker('1')).admit(withWorker('2'), wim), { message: /affects .*jobs/ });
 });
+
+t.test("a caller with a scope can't send another service's secret to a collector", async (t) => {
+  const before = content(['db']);
+  const logs = { otlp: { url: 'http://127.0.0.1:4318', token: { secret: 'key' } } };
+  for (const nodes of [['b1'], []]) {
+    const services = { ...before.spec.services, web: { blueprint: 'plain', nodes, logs } };
+    await t.rejects(running(before).admit(content(['db'], { services }), wim), {
+      message: /the change uses secret key$/,
+    });
+  }
+});
