@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { MemberView, Params } from '@shoal/common';
 import { findProgram, needs } from '@shoal/common/testing/needs';
@@ -114,6 +116,28 @@ t.test('the only member serves until its successor does', { skip }, async (t) =>
     /gateway_18400\/s2 state ready.*gateway_18400\/s1 state maint/s,
   );
   t.same(await answering(url), [`${next}:18400`]);
+});
+
+t.test('members change while the process from before a reload still has a client', { skip }, async (t) => {
+  const [own, first, next] = ['127.41.17.9', '127.41.17.1', '127.41.17.2'];
+  await backends(t, [first, next]);
+  const { host, url, base } = await balance(t, own, [serving('one', first)]);
+  const idle = connect(8080, own);
+  t.teardown(() => idle.destroy());
+  const request = async (): Promise<string> => {
+    idle.write('GET / HTTP/1.1\r\nHost: lb\r\n\r\n');
+    return String(await once(idle, 'data'));
+  };
+  await request();
+  await host.converge(manifest('haproxy', 2, { ...base, readTimeout: '41s' }));
+
+  host.members = [member('lb', own), serving('two', next)];
+  const { failure } = await host.converge(manifest('haproxy', 3, { ...base, readTimeout: '42s' }));
+  t.equal(failure?.message, undefined);
+  t.same(await answering(url), [`${next}:18400`], 'with a revision');
+  await setMembers(host, [serving('one', first)], own);
+  t.same(await answering(url), [`${first}:18400`], 'and without one');
+  t.match(await request(), /^HTTP\/1.1 200.*^connection: close/ims, 'the old process was still there');
 });
 
 t.test('more members than there are places for are taken in by a reload', { skip }, async (t) => {
