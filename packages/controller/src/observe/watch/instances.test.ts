@@ -1,5 +1,6 @@
 import { gateRules, type TrafficWindow } from '@shoal/common';
 import t from 'tap';
+import type { Primary } from '../../fleet/nodes/primaries.js';
 import type { Period } from './ask-nodes.js';
 import { type Instance, type LookComponents, lookAt } from './instances.js';
 
@@ -12,12 +13,22 @@ function windowOf({ since, until }: Period): TrafficWindow {
   return { ms, requests: ms / 100, errors: since >= turnAt ? ms / 1000 : 0, latency: [] };
 }
 
-/** Looks at a node that last ran a good revision at this time. Returns what was found, and the periods asked for. */
-async function look(goodUntil: number): Promise<{ instance: Instance; asked: number[] }> {
+/**
+ * Looks at a node that last ran a good revision at this time. Returns what was found, and the periods asked for.
+ * `primary`: the last known one of its database. Only db2 claims that role now.
+ */
+async function look(goodUntil: number, primary?: Primary): Promise<{ instance: Instance; asked: number[] }> {
   const asked: number[] = [];
-  const topology = { httpPools: () => [], needs: () => [], nodesOf: () => [] };
+  const topology = { httpPools: () => [], needs: () => ['db'], nodesOf: () => [] };
   const parts = {
-    nodes: { places: () => [], measured: () => undefined, connection: () => ({}) },
+    nodes: {
+      places: () => [],
+      measured: () => undefined,
+      connection: () => ({}),
+      place: () => ({}),
+      primaries: { of: () => primary },
+      view: (node: string) => ({ connected: true, services: [{ service: 'db', primary: node === 'db2' }] }),
+    },
     questions: {
       answers: async () => true,
       atNodes: async () => ({ windows: new Map(), seenBy: '' }),
@@ -61,3 +72,15 @@ t.test(
     t.match(instance.finding, { state: 'bad', text: /10 % of 200 requests failed.* 0 % of 600 before/ });
   },
 );
+
+t.test("a switchover during the rollout doesn't count against the database's users", async (t) => {
+  const findingWith = async (primary: Primary) => (await look(turnAt, primary)).instance.finding;
+  const text = 'db switched over from db1 to db2';
+  const switched = (msAgo: number): Primary => ({ node: 'db2', switchover: { text, at: now - msAgo } });
+  t.match(await findingWith({ node: 'db1' }), {
+    state: 'doubt',
+    switchover: 'db is waiting for a new primary',
+  });
+  t.match(await findingWith(switched(8000)), { state: 'doubt', switchover: text });
+  t.match(await findingWith(switched(61_000)), { state: 'bad' }, 'later failures do');
+});

@@ -52,8 +52,6 @@ export interface LookComponents {
   /** Undefined: there was no revision. */
   readonly old: Topology | undefined;
   readonly topology: Topology;
-  /** The services that the rollout changes on some node. */
-  readonly changed: ReadonlySet<string>;
   readonly isUnchanged: (node: string) => boolean;
   readonly now: () => number;
 }
@@ -86,8 +84,8 @@ export async function lookAt(
   const isPooled = pooled !== undefined && pooled.seenBy !== '';
   const reading = isPooled ? pooled : await questions.atNodes(service, periods);
   await askBaselines(service, instances, isPooled, parts);
-  // A switchover that the rollout itself causes is no excuse.
-  const needed = topology.needs(service).filter((name) => !parts.changed.has(name));
+  // Also those that the rollout changes: a primary hands over before each restart, even for a good change.
+  const needed = topology.needs(service);
   const causes: (string | undefined)[] = [];
   for (const instance of instances) {
     const { node, before, isFresh } = instance;
