@@ -2,7 +2,7 @@ import type { Outcome } from './outcome.js';
 import type { JobResult } from './run-job.js';
 
 /** The whole output stays in the job's log. */
-const shown = { failures: 5, lines: 60, characters: 600 };
+const shown = { failures: 5, lines: 60, start: 300, end: 900 };
 
 /** `4 min 5 s` */
 export function formatSeconds(seconds: number): string {
@@ -33,10 +33,12 @@ export function failureLines({ outcomes, stderr, log }: JobResult): string[] {
   return [...details, ...errors.map((line) => `  | ${line}`), `${more}All output: ${log}`, ''];
 }
 
-/** A failure in one line, without its stack and source. */
+/** A failure in one line, without its stack and source. A long one loses its middle: commands give their reason last. */
 function gist(failure: string): string {
   const withoutPlaces = failure.replace(/^(at|stack|source):.*\n( .*\n?)*/gm, '');
-  return withoutPlaces.replace(/\s+/g, ' ').trim().slice(0, shown.characters);
+  const line = withoutPlaces.replace(/\s+/g, ' ').trim();
+  const { start, end } = shown;
+  return line.length <= start + end ? line : `${line.slice(0, start)} [...] ${line.slice(-end)}`;
 }
 
 /** The end of a run: why tests were skipped, which files failed, and the totals as the last line. */

@@ -46,6 +46,14 @@ t.test('each file in a shared process has its own hooks, results and figures', a
   t.match(failureLines(result)[0], /^FAILED \S+\/2\.mjs: outer > inner > one is two$/);
 });
 
+t.test('the summary of a failed command has its name, and the end of its output', async (t) => {
+  const message = JSON.stringify(`deploy: exit 7\n${'web1 app/run done\n'.repeat(200)}the disk is full`);
+  const { outcomes } = await run(t, [`t.test('long', async () => { throw new Error(${message}); });`]);
+  const [line = ''] = summaryLines(outcomes, 1);
+  t.match(line, /^Failed: \S+ long > deploy: exit 7 .* \[\.\.\.\] .* the disk is full/);
+  t.ok(line.length < 1500);
+});
+
 t.test('when a shared process dies, its remaining files fail', async (t) => {
   const dying =
     "t.test('dies', async (t) => { t.pass(); console.error('last words'); process.kill(process.pid, 9); });";
