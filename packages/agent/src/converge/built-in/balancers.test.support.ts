@@ -114,7 +114,7 @@ export async function setMembers(
   host.converger.factsChanged();
   const told = () => host.kinds().some((kind) => /^(run|members):done$/.test(kind));
   await until('the change of members to be done', told);
-  await until('the end', () => host.converger.report().state === 'IDLE');
+  await host.settled();
 }
 
 /** Little is asked of the machine. */

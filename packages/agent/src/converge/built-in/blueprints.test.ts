@@ -137,7 +137,7 @@ t.test('nginx passes requests to upstreams and to the members that live', { skip
   host.events.length = 0;
   host.converger.factsChanged();
   await until('the dead member to be out', () => host.kinds().includes('run:done'));
-  await until('the end', () => host.converger.report().state === 'IDLE');
+  await host.settled();
   t.same(await seen(), ['127.40.1.3']);
   const given = await host.converge(manifest('nginx', 2, { ...base, upstreams: ['127.40.1.4:18300'] }));
   t.equal(given.failedHash, '', given.failure?.output ?? '');

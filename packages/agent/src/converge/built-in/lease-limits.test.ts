@@ -153,7 +153,7 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     host.lease = { tier: 'free', limits };
     host.converger.factsChanged();
     await until('the limits to be rendered', () => digests() !== before);
-    await until('their end', () => host.converger.report().state === 'IDLE');
+    await host.settled();
     isChanged = true;
     const below = await steady;
     t.strictSame(below.statuses, { 200: below.sent }, 'below the limit nothing fails, across the change');
@@ -200,7 +200,7 @@ for (const [index, { blueprint, program, params }] of cases.entries()) {
     host.converger.factsChanged();
     const changed = digests();
     await until('the limits to be lifted', () => digests() !== changed);
-    await until('their end', () => host.converger.report().state === 'IDLE');
+    await host.settled();
     t.strictSame((await pace(url, 100, 1)).statuses, { 200: 100 }, 'all pass again');
   });
 }
@@ -266,7 +266,7 @@ t.test(
     before.converger.offer(manifest, manifestHash(manifest), { retryFailed: false, secrets: [value] });
     const url = `http://${address}:8085/`;
     await until('the service', async () => (await fetchText(url)) === 'paid a-long-password');
-    await until('the end of the attempt', () => before.converger.report().state === 'IDLE');
+    await before.settled();
     await before.converger.stop();
 
     class SlowStore extends SecretStore {

@@ -2,14 +2,16 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import type { GatePolicy, Manifest, ManifestService, MemberView, NodeReport, StepEvent } from '@shoal/common';
-import { createLogger, manifestHash } from '@shoal/common';
+import { createLogger, listIfExists, manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import type { ObservedService } from '../../observe/model/observed-service.js';
 import { TestSupply } from '../certificates/test-supply.test.support.js';
+import { convergePaths } from '../context/paths.js';
 import type { Converger } from '../converger.js';
 import { createConverger } from '../create-converger.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergerOptions } from '../options.js';
+import { probeAfterReload } from './old-workers.test.support.js';
 
 /** What a tap test offers that the harness needs. */
 export interface TestCase {
@@ -33,6 +35,8 @@ export interface TestHost {
   offer(manifest: Manifest, retryFailed?: boolean, gate?: GatePolicy): string;
   /** Offers it and waits for its outcome. */
   converge(manifest: Manifest, retryFailed?: boolean): Promise<NodeReport>;
+  /** Waits for the end of the changes that have begun. The report alone says `IDLE` during side attempts. */
+  settled(): Promise<void>;
   /** Kinds of events, as `step:kind`. */
   kinds(): string[];
 }
@@ -85,6 +89,7 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
       processOutput: (_service, line) => output.push(line),
     },
     factsDelayMs: 20,
+    probe: probeAfterReload,
     ...given,
   });
   const host: TestHost = {
@@ -97,6 +102,13 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     members,
     membersFrozen: false,
     lease,
+    settled: async () => {
+      const { sideAttempts } = convergePaths(dataDir);
+      await until(
+        'the end of the changes',
+        async () => (await listIfExists(sideAttempts)).length === 0 && converger.report().state === 'IDLE',
+      );
+    },
     kinds: () => events.map(({ step, kind }) => `${step}:${kind}`),
     offer: (manifest, retryFailed = false, gate = undefined) => {
       const hash = manifestHash(manifest);

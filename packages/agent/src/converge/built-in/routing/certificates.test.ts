@@ -15,7 +15,7 @@ for (const [index, balancer] of balancers.entries()) {
   t.test(balancer, { skip: needs(...programs[balancer]) }, async (t) => {
     const network = `127.54.${index}`;
     const edge = await Edge.start(t, balancer, `${network}.9`);
-    const { supply, converger } = edge.host;
+    const { supply } = edge.host;
     const shop = await supply.certificate('shop', ['shop.example']);
     const rest = await supply.certificate('shop.pem', ['*.other.example']);
     const inner = await supply.certificate('inner', ['app.internal']);
@@ -51,11 +51,10 @@ for (const [index, balancer] of balancers.entries()) {
       for (const socket of sockets) socket.destroy();
       return serials;
     };
-    const serves = (...pairs: { chain: string }[]) =>
-      until('the new versions', async () => {
-        const isServed = (await served()).join() === pairs.map(serialOf).join();
-        return isServed && converger.report().state === 'IDLE';
-      });
+    const serves = async (...pairs: { chain: string }[]): Promise<void> => {
+      await until('the new versions', async () => (await served()).join() === pairs.map(serialOf).join());
+      await edge.host.settled();
+    };
     t.same(await served(), [shop, shop, rest].map(serialOf));
     t.equal(
       (await edge.received('https://other.example/')).by,
@@ -93,7 +92,7 @@ for (const [index, balancer] of balancers.entries()) {
         'the answer',
         async () => (await edge.ask(`http://new.example${challenge}a`)).status === 200,
       );
-      await until('the end of the reload', () => converger.report().state === 'IDLE');
+      await edge.host.settled();
       t.match(await edge.ask(`http://Shop.example:8080${challenge}to-k_en`), {
         status: 200,
         headers: { 'content-type': 'text/plain' },
