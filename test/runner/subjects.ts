@@ -77,6 +77,10 @@ export const subjects: readonly Subject[] = [
     [agent('observe/backlog/ trim-logs.'), ['deploy/systemd/shoal-trim-logs.']],
     [lab('busy/busy-disk.')],
   ),
+  subject(
+    [agent('observe/export/ observe/sampling/'), ['packages/common/src/logs/export/']],
+    [lab('busy/busy-collector. operate/operate-export.')],
+  ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],

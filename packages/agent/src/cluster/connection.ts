@@ -17,6 +17,7 @@ import type { ControllerAddresses } from './link/controller-addresses.js';
 import { createShippers } from './link/create-shippers.js';
 import { ControllerLink, type LinkOptions } from './link/link.js';
 import type { ClusterOptions } from './options.js';
+import { withWarnings } from './service-warnings.js';
 
 /** Handles the messages whose effects outlast a connection. */
 type Owner = Required<Pick<LinkOptions, 'removed' | 'address'>>;
@@ -200,7 +201,7 @@ export class Connection {
     const { converger, lease, membership } = this.#options;
     const keys = membership.keyState();
     return {
-      ...converger.report(),
+      ...withWarnings(converger.report(), this.#options.telemetry.exportProblems),
       host: hostState(this.#options),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),
