@@ -18,6 +18,7 @@
     disk.read_bytes_per_s, disk.written_bytes_per_s: All disks.
     net.rx_bytes_per_s, net.tx_bytes_per_s: All interfaces except loopback.
     agent.sample_interval_s: Only while an [overloaded controller](docs/guides/overload.md) has lengthened the interval.
+    agent.log_lag_bytes, agent.log_lag_seconds, agent.log_dropped_lines: How far [logs are behind](docs/guides/log-files.md), and the lines dropped so far.
     agent.rss_bytes: The agent's memory.
     service.<service>.requests_per_s: Over the last interval, at most a minute; longer if refused requests would be missed. This and the next three need [`traffic`](docs/reference/blueprints.md#metrics-and-logs) in the blueprint.
     service.<service>.refused_per_s: Refused because of the [license's limit](docs/guides/licensing.md#request-limits). They count as requests, not as errors.
@@ -137,6 +138,8 @@
     shoal_agent_services, shoal_agent_services_unhealthy: Running services, and those with a failing health check.
     shoal_agent_drifts: Steps that have [drifted](docs/guides/drift.md).
     shoal_agent_spool_bytes, shoal_agent_spool_waiting_lines, shoal_agent_spool_full: Log lines not yet stored by the controller.
+    shoal_agent_log_lag_bytes, shoal_agent_log_lag_seconds: "How far [logs are behind](docs/guides/log-files.md): unread bytes of files plus the spool, and the age of the oldest unsent line."
+    shoal_agent_log_dropped_lines_total: Log lines removed before they were sent.
     shoal_agent_gossip_members_alive, shoal_agent_gossip_members_suspect, shoal_agent_gossip_members_dead, shoal_agent_gossip_members_left: Members as seen by this node.
     shoal_agent_gossip_packets_refused_total, shoal_agent_gossip_streams_refused_total, shoal_agent_gossip_malformed_total: "Dropped data: a wrong key, another cluster on the network, a slow stream, or an attack."
     shoal_agent_gossip_health_score: "0: healthy, 7: worst."

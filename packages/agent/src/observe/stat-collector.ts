@@ -1,4 +1,4 @@
-import { SerialQueue, serviceMetric } from '@shoal/common';
+import { type LogShipping, SerialQueue, serviceMetric } from '@shoal/common';
 import type { Logger } from 'pino';
 import { type Clock, systemClock } from '../host/clock.js';
 import { untilNextRound } from '../host/next-round.js';
@@ -31,6 +31,8 @@ export interface StatCollectorOptions {
   readonly traffic: Traffic;
   /** How far requests were counted; saved with the samples. */
   readonly counted?: CountedPlaces;
+  /** Default: samples say nothing about logs. */
+  readonly logs?: () => LogShipping;
   readonly logger: Logger;
   readonly sampler?: HostSampler;
   readonly clock?: Pick<Clock, 'now' | 'elapsed'>;
@@ -168,6 +170,7 @@ export class StatCollector {
         this.#measured = {
           ...(await this.#sampler.sample()),
           ...(await this.#services()),
+          ...logValues(this.#options.logs?.()),
           ...agentValues(),
           ...announced,
         };
@@ -220,6 +223,15 @@ export class StatCollector {
     if (spool?.hasRoom === false) return save();
     return this.#saving.run(save);
   }
+}
+
+function logValues(logs: LogShipping | undefined): MetricValues {
+  if (logs === undefined) return {};
+  return {
+    'agent.log_lag_bytes': logs.lagBytes,
+    'agent.log_lag_seconds': logs.lagSeconds,
+    'agent.log_dropped_lines': logs.droppedLines,
+  };
 }
 
 function agentValues(): MetricValues {
