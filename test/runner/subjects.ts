@@ -264,7 +264,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      controller('observe/telemetry/ observe/history/ observe/export/ observe/alerts/'),
+      controller('observe/telemetry/ observe/history/ observe/export/ observe/alerts/ observe/overload/'),
       agent('observe/'),
       below('deploy/')('prometheus/ grafana/'),
     ],

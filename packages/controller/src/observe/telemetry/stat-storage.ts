@@ -1,5 +1,6 @@
 import type { Logger, StatSample__Output, StatSeries } from '@shoal/common';
 import { blocksOf, recordsOf } from './block.js';
+import { inDiskTurn } from './disk-turns.js';
 import { type Holdings, holds, runOf } from './holdings.js';
 import type { Journal } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
@@ -245,12 +246,14 @@ export async function openStatStorage(options: StatStorageOptions): Promise<Open
   });
   nodesAtStart = journals.nodes.length;
   const since = options.now() - hourMs;
-  for (const node of journals.nodes) {
-    const journal = journals.get(node);
-    if (journal === undefined) continue;
+  // One after another, each file operation would wait behind the handshakes of returning agents.
+  const loading = journals.entries.map(([node, journal]) => {
     const held = recentOf(node);
     held.complete = journal.segments.every((segment) => segment.records === 0 || segment.min >= since);
-    await eachSample(journal, since, Number.POSITIVE_INFINITY, (...sample) => held.add(...sample));
-  }
+    return inDiskTurn(() =>
+      eachSample(journal, since, Number.POSITIVE_INFINITY, (...sample) => held.add(...sample)),
+    );
+  });
+  await Promise.all(loading);
   return new FileStatStorage(options, journals, recent, stored);
 }

@@ -24,6 +24,9 @@ import { controllerName } from './node-record.js';
 
 /** How often changed peers are stored, and the announced address is checked. */
 const persistIntervalMs = 10_000;
+/** A list of that many peers is used again for a moment: one of them will answer. */
+const manyPeers = 16;
+const keepPeersMs = 1000;
 const leaveTimeoutMs = 2000;
 /** For how many intervals an elected leader repeats its join. */
 const announcements = 3;
@@ -100,6 +103,7 @@ export class GossipMembership implements Membership {
   #nodeAddresses: () => readonly string[] = () => [];
   #persisted = '';
   #intervals = 0;
+  #peers: { readonly list: readonly string[]; readonly at: number } = { list: [], at: 0 };
 
   private constructor(gossip: Gossip, options: GossipMembershipOptions, claims: Claims) {
     this.#gossip = gossip;
@@ -215,7 +219,11 @@ export class GossipMembership implements Membership {
   }
 
   peers(): readonly string[] {
-    return this.#gossip.peers();
+    // Each agent that connects gets them, and finding them sorts all members.
+    const now = performance.now();
+    if (this.#peers.list.length < manyPeers || now - this.#peers.at >= keepPeersMs)
+      this.#peers = { list: this.#gossip.peers(), at: now };
+    return this.#peers.list;
   }
 
   /** A UDP packet that this member answers to any sender. */
