@@ -24,6 +24,13 @@ export interface CountingTailOptions {
   readonly settled: () => Promise<void>;
 }
 
+/** Each line of an old log can need a time slot of its own, so a sample may be due after so many. */
+const linesPerStep = 1000;
+
+function* inSteps(lines: readonly SourceLine[]): Generator<readonly SourceLine[]> {
+  for (let at = 0; at < lines.length; at += linesPerStep) yield lines.slice(at, at + linesPerStep);
+}
+
 /**
  * Sends the lines of a source to a sink, and counts each of them once. While the sink is full, a second tail
  * reads on and counts, because traffic must be known without the controller, too. It also counts lines that
@@ -43,7 +50,7 @@ export class CountingTail implements Tail {
     this.#main = open({
       ...sink,
       append: async (lines, signal) => {
-        await this.#count(lines, 'main');
+        for (const step of inSteps(lines)) await this.#count(step, 'main');
         this.#startSecondWhenFull();
         // Other lines can take the last room before these get there.
         const timer = setInterval(() => this.#startSecondWhenFull(), 500).unref();
@@ -84,7 +91,7 @@ export class CountingTail implements Tail {
       since: this.#options.sink.since,
       positions: (prefix) => new Map([...places].filter(([key]) => key.startsWith(prefix))),
       append: async (lines) => {
-        if (this.#second === second) await this.#count(lines, 'second');
+        for (const step of inSteps(lines)) if (this.#second === second) await this.#count(step, 'second');
       },
       mark: async (moved) => {
         if (this.#second !== second) return;
