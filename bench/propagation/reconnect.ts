@@ -84,7 +84,7 @@ async function measureRestarts(cluster: Cluster, bareMs: number, seconds: number
   await workers.ask(() => ({ kind: 'sample' }));
   await delay(sampleEveryMs);
   await controller.restart();
-  const [busy, statusMeanwhile] = await withStatus(controller, connect());
+  const [busy, [firstStatus = Number.NaN, ...statusMeanwhile]] = await withStatus(controller, connect());
   const samplesBefore = await workers.total('samplesConfirmed');
   const [after, statusAfter] = await withStatus(
     controller,
@@ -98,6 +98,7 @@ async function measureRestarts(cluster: Cluster, bareMs: number, seconds: number
     { name: 'until all are connected', value: alone.seconds, unit: 's' },
     perNode('with samples and status: to reconnect a node', busy),
     { name: 'with samples and status: until all are connected', value: busy.seconds, unit: 's' },
+    { name: 'first status, which waits for the rest of the start', value: firstStatus, unit: 's' },
     { name: 'status meanwhile, median', value: median(statusMeanwhile), unit: 's' },
     { name: 'status meanwhile, max', value: Math.max(...statusMeanwhile), unit: 's', aim: 2 },
     { name: 'status afterwards, max', value: Math.max(...statusAfter), unit: 's', aim: 2 },
@@ -117,6 +118,6 @@ async function withStatus(controller: ControllerProcess, work: Promise<Cost>): P
     const answer = await costOf(controller, () => controller.status()).catch(() => undefined);
     times.push(answer?.seconds ?? Number.POSITIVE_INFINITY);
     const cost = await Promise.race([work, delay(statusPauseMs)]);
-    if (cost) return [cost, times];
+    if (cost && times.length > 1) return [cost, times];
   }
 }

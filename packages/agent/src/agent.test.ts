@@ -260,6 +260,27 @@ t.test('drained services become a tag, offers contain their gate, and logs becom
   );
 });
 
+t.test('an overloaded controller gets fewer samples with all requests, while the link lasts', async (t) => {
+  const { controller, start } = await world(t);
+  const { agent, converger } = await start();
+  await until('the link', () => agent.status().cluster?.link === 'connected');
+  const file = join(t.testdirName, 'access.log');
+  const logs = [{ source: 'access', file, parser: 'json', traffic: { status: 'status' } }] as const;
+  converger.observe([{ service: 'web', logs, metrics: [] }]);
+  const interval = () => controller.samples.at(-1)?.values['agent.sample_interval_s'];
+  controller.send({ pace: { minSampleIntervalMs: 2000 } });
+  await until('the announcement', () => interval() === 2);
+  await appendFile(file, '{"status":200}\n'.repeat(20));
+  const counts = () => controller.samples.flatMap((s) => s.traffic.flatMap((slot) => slot.counts));
+  const requests = () => counts().reduce((sum, count) => sum + count.requests, 0);
+  await until('all requests', () => requests() >= 20);
+  t.equal(requests(), 20);
+  controller.down();
+  await until('the loss', () => agent.status().cluster?.link !== 'connected');
+  await controller.up();
+  await until('the configured interval', () => interval() === undefined);
+});
+
 t.test('step events arrive in order, also those from an outage', async (t) => {
   const { controller, log, start } = await world(t);
   const { agent, converger } = await start();

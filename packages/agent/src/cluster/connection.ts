@@ -156,6 +156,7 @@ export class Connection {
       leased: (document) => void receiveLease(lease, document, identity.enrolled, logger),
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
+      minSampleInterval: (ms) => telemetry.setMinSampleInterval(ms),
       answers: (request) => telemetry.traffic.answers(request),
       pool: (request) => answerPool(request, converger),
       task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),

@@ -163,6 +163,11 @@ export class Telemetry {
     this.#stats?.live(everyMs, forMs);
   }
 
+  /** See `StatCollector.setMinInterval`. */
+  setMinSampleInterval(ms: number): void {
+    this.#stats?.setMinInterval(ms);
+  }
+
   async stopSampling(): Promise<void> {
     await this.#stats?.stop();
   }

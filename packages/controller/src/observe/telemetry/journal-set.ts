@@ -70,7 +70,12 @@ export class JournalSet<T> {
     await mkdir(options.dir, { recursive: true, mode: 0o700 });
     const set = new JournalSet(options);
     const entries = await readdir(options.dir, { withFileTypes: true });
-    for (const entry of entries) if (entry.isDirectory()) await set.#journal(entry.name);
+    const nodes = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    // One after another, each file operation would wait behind the handshakes of returning agents.
+    const opened = await Promise.all(nodes.map(async (node) => [node, await set.#journal(node)] as const));
+    // Their order must not depend on which one was faster.
+    set.#journals.clear();
+    for (const [node, journal] of opened) set.#journals.set(node, journal);
     await set.retain();
     return set;
   }
