@@ -10,10 +10,12 @@ const { linkClient } = (await import(
   `${agent}/trust/enrol/channel.js`
 )) as typeof import('../../packages/agent/src/trust/enrol/channel.js');
 
-/** As a busy agent has them: bytes of text in a block, zlib's level, and lines without an acknowledgment. */
+/** As an agent with a backlog has them: text in a block, zlib's level, and lines without an acknowledgment. */
 const blockBytes = 256 * 1024;
 const level = 3;
-const window = 4000;
+const window = 20_000;
+/** A batch ends with the block that reaches this size. */
+const batchBytes = 160 * 1024;
 
 /** Encoded `LogBatch`es, one after another in a file. */
 export interface Spool {
@@ -36,7 +38,9 @@ export async function spoolText(textPath: string, startAt: number): Promise<Spoo
     const { batch, upto } = batchOf(text, batches.at(-1)?.upto ?? 0, startAt);
     const message = requestSerialize(batch);
     await output.appendFile(message);
-    batches.push({ bytes: message.length, upto });
+    // Consecutive messages are decoded as one, with the blocks of all.
+    const before = (batches.at(-1)?.bytes ?? batchBytes) < batchBytes ? batches.pop() : undefined;
+    batches.push({ bytes: (before?.bytes ?? 0) + message.length, upto });
     position += text.length;
   }
   await Promise.all([input.close(), output.close()]);

@@ -164,6 +164,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     ]);
     t.match(around, /^> .* 200 GET/m);
     t.match(histogram, /█/);
+    t.match((await shoal(cwd, 'logs', '--usage')).stdout, /^web +access .*B +\d+ .*retention\.logs/ms);
     t.match(fields, /^status +\d+ +\S+ +200$/m);
     t.match(JSON.parse(all.split('\n')[0] ?? ''), { fields: { status: '200' } });
     let sampled: { node: string }[] = [];

@@ -71,7 +71,11 @@ t.test('limits count only what is in the scope', async (t) => {
   t.same(await call(actor, 'log.search', { grep: 'from_db', limit: 1 }), { lines: [], truncated: false });
   const { counts } = await call(actor, 'log.histogram', { grep: 'from_db', since: 0 });
   t.equal(Math.max(...counts), 0);
-  t.match((await call(actor, 'log.usage', {})).sources, { length: 1, 0: { service: 'web', lines: 1 } });
+  const { lines } = await call(actor, 'log.search', {});
+  t.match((await call(actor, 'log.usage', {})).sources, {
+    length: 1,
+    0: { service: 'web', lines: lines.length },
+  });
   t.same(
     (await call(web, 'node.list', {})).nodes.map(({ name }) => name),
     ['b1', 'p1'],

@@ -65,6 +65,7 @@ shoal logs 'status=5*' --fields # See which paths and nodes failed
 shoal logs '"connection refused"' -C 3 # Show the lines around each hit
 shoal logs -f --service web -- -health # Follow, without health checks
 shoal logs --since 1d --all --json > day # Save a day of logs
+shoal logs --usage # See how far back each source reaches
 shoal traffic # Show requests, errors and latency of each service
 shoal traffic --by backend --service lb -f # Find the backend that fails, live
 shoal traffic --by route --since 24h # Find the slowest routes of a day
