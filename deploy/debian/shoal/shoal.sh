@@ -4,12 +4,9 @@ library=/usr/lib/shoal
 case "$1 $2" in
   'agent run')
     if [ -e "$library/agent.cjs" ]; then
-      # Small while idle: its own bundle, no optimized code until it is busy, one malloc arena, and unused memory given
-      # back (docs/internals/decisions/0007-agent-footprint.md).
-      export MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=65536
-      exec "$library/node" --no-node-snapshot --max-semi-space-size=4 --no-opt --no-maglev \
-        --expose-gc --flush-code-based-on-time --no-memory-reducer --disable-warning=ExperimentalWarning \
-        "$library/agent.cjs" "$@"
+      # These save memory, and cost no processor time (docs/internals/decisions/0007-agent-footprint.md).
+      export MALLOC_ARENA_MAX=1
+      exec "$library/node" --no-node-snapshot --max-semi-space-size=4 "$library/agent.cjs" "$@"
     fi
     ;;
   demo*) export SHOAL_COMMAND="$0" ;;

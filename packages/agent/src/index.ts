@@ -1,8 +1,6 @@
 import { runUntilSignal } from '@shoal/common';
 import { Agent } from './agent.js';
-import { compileWhenBusy } from './host/compile-when-busy.js';
 import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './host/config.js';
-import { freeWhenIdle } from './host/free-when-idle.js';
 
 export type { AgentConfig, AgentConfigSources } from './host/config.js';
 export { type InspectedAgent, inspectAgent } from './inspect.js';
@@ -33,8 +31,6 @@ export async function startAgent(options: AgentConfigSources): Promise<RunningAg
  * immediately. SIGHUP is logged. Throws ShoalError if it can't start.
  */
 export async function runAgent(options: AgentConfigSources): Promise<void> {
-  compileWhenBusy();
-  freeWhenIdle();
   await runUntilSignal(
     () => startAgent(options),
     async (agent) => agent.hangUp(),

@@ -76,6 +76,8 @@
     - Percentiles are those of all requests together, not means of the nodes' percentiles, and accurate to 2 %.
     - Latencies that are shorter than the log can show are `< 1 ms`, and 0 in the API.
     - The newest step may not have ended. Its requests per second are those of the part that is known.
+    - The current rate (`NOW/S`, *Now*, `currentPerSecond` in the API) is that of the newest 10 to 20 seconds. For routes and
+      clients of a single node, it covers up to 70 seconds. All other figures cover the whole period.
     - Errors are requests that were answered with 500 to 599, or not at all.
     - The other requests are counted by status class: 2xx (with 1xx), 3xx and 4xx. Requests that an older version counted or
       stored have no class: `?` in the CLI, *unknown* in the console. If a period has both, shares come from the known ones.
