@@ -116,7 +116,16 @@ export class Telemetry {
     const { intervalMs, logger, observed } = this.#options;
     const { traffic } = this;
     const spool = this.#spools?.stats;
-    return new StatCollector({ intervalMs, logger, observed, traffic, spool, ...(counted && { counted }) });
+    const logs = () => this.backlog.status;
+    return new StatCollector({
+      logs,
+      intervalMs,
+      logger,
+      observed,
+      traffic,
+      spool,
+      ...(counted && { counted }),
+    });
   }
 
   /** The open spools. */

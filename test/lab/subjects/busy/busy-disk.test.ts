@@ -95,6 +95,29 @@ async function accounts(gateway: Gateway): Promise<{ counted: number; stored: nu
   };
 }
 
+/** Reads the log beside the agent. The function that it returns ends that. Not all of HAProxy's lines are requests. */
+async function startWitness({
+  node,
+  logs,
+}: Gateway): Promise<() => Promise<{ lines: number; requests: number }>> {
+  const host = cluster.lab.host(node);
+  const follow = `tail -c +1 -f ---disable-inotify -s 0.05 ${logs}/access.log & echo $! > /run/witness.pid`;
+  const count = `awk '/"status":"?[1-5]/ { requests++ } END { printf "[%d,%d]", NR, requests }'`;
+  await host.write('/run/witness.sh', `(${follow}) | ${count} > /run/witness.json`);
+  await host.exec('systemd-run sh /run/witness.sh');
+  return async () => {
+    const pid = (await host.exec('cat /run/witness.pid')).stdout.trim();
+    await until('the witness to reach the end', () =>
+      host.exec(`grep -qx "pos:.$(stat -c %s ${logs}/access.log)" /proc/${pid}/fdinfo/3`),
+    );
+    await host.exec(`kill ${pid}`);
+    const [lines, requests] = await until('its count', async () =>
+      JSON.parse((await host.exec('cat /run/witness.json')).stdout),
+    );
+    return { lines, requests };
+  };
+}
+
 t.before(async () => {
   cluster = await createBusyGateway({ prepare: mountSmallDisks });
 });
@@ -105,6 +128,7 @@ t.teardown(async () => {
 });
 
 t.test('full load through an outage of the controller', async (t) => {
+  const witnesses = await Promise.all(gateways.map(startWitness));
   const [load, usages] = await Promise.all([
     runBusyLoad(cluster, seconds),
     Promise.all(gateways.map(watchUsage)),
@@ -127,13 +151,19 @@ t.test('full load through an outage of the controller', async (t) => {
     t.ok(late < early * 1.25, "the agent's memory is flat");
     t.ok(highest(samples, 'lagSeconds') >= seconds / 4, 'the lag showed');
 
+    const written = await witnesses[index]?.();
     const { counted, stored, dropped } = await until('each request to be stored or dropped', async () => {
       const found = await accounts(gateway);
-      if (found.counted >= load.requests && found.stored + found.dropped === found.counted) return found;
-      throw new Error(JSON.stringify(found));
+      if (found.counted === written?.requests && found.stored + found.dropped === written.lines) return found;
+      throw new Error(JSON.stringify({ ...found, written }));
     });
     t.comment(`${gateway.service}: ${counted} requests counted, ${stored} lines stored, ${dropped} dropped`);
-    t.ok(counted - load.requests <= connections, "the count is wrk's, plus the requests that it left open");
+    // HAProxy leaves out a line if another of its threads is writing for too long.
+    if (gateway.service === 'shop')
+      t.ok(
+        counted >= load.requests && counted <= load.requests + connections,
+        "the count is wrk's, plus the requests that it left open",
+      );
     if (dropped > 0) t.comment(await noticeAppears(cluster, /unsent logs were dropped/));
   }
 });
