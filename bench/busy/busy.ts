@@ -14,6 +14,7 @@ const moderateRate = 500;
 /** Agents send their counts, and the controller maintains its files, this often. */
 const roundSeconds = 10;
 
+type RepeatedLoad = Load & { readonly rounds: number };
 type Results = Pick<Report, 'figures' | 'versions'>;
 
 const nameOf = ({ rate }: Load): string => (rate === undefined ? 'full load' : `${rate}/s`);
@@ -28,10 +29,14 @@ export async function busy(options: BenchOptions): Promise<Report> {
   const layers = { lb: peers, web: peers, [receiverName]: peers };
   const cluster = await createBusyGateway({ spares: [receiverName], layers });
   try {
-    const loads = [undefined, moderateRate].map((rate) => ({ seconds, rate }));
+    const loads = [
+      { rate: undefined, seconds, rounds: trials },
+      // Longer, so that each phase has enough lines to be packed.
+      { rate: moderateRate, seconds: 2 * seconds, rounds: Math.ceil(trials / 2) },
+    ];
     const { figures, versions } =
       profiles === undefined
-        ? await measure(cluster, loads, trials, progress)
+        ? await measure(cluster, loads, progress)
         : await measureProfiled(cluster, seconds, profiles);
     const output = async (command: string): Promise<string> =>
       (await cluster.controller.exec(command)).stdout.trim();
@@ -46,7 +51,7 @@ export async function busy(options: BenchOptions): Promise<Report> {
       },
       setup: {
         packages: packages ?? 'this checkout',
-        'each phase (s)': seconds,
+        'a phase at full load (s)': seconds,
         ...(profiles === undefined ? { rounds: trials } : { 'slowed by the profiler, see': profiles }),
         µs: 'processor time for a request',
       },
@@ -59,8 +64,7 @@ export async function busy(options: BenchOptions): Promise<Report> {
 
 async function measure(
   cluster: Cluster,
-  loads: readonly Load[],
-  rounds: number,
+  loads: readonly RepeatedLoad[],
   progress: BenchOptions['progress'],
 ): Promise<Results> {
   const phases = new Phases(cluster);
@@ -69,7 +73,7 @@ async function measure(
   progress('warming up ...');
   await phases.untilPacked({ seconds: 3, rate: undefined });
   const measured: [Load, Series][] = [];
-  for (const load of loads) measured.push([load, await alternate(phases, load, rounds, progress)]);
+  for (const load of loads) measured.push([load, await alternate(phases, load, progress)]);
 
   // The peers start only now, because they take processor time from the services.
   progress('beside mtail and rsyslog ...');
@@ -96,12 +100,11 @@ async function measure(
 /** Phases take turns, so that a change in the machine's speed affects both kinds. */
 async function alternate(
   phases: Phases,
-  load: Load,
-  rounds: number,
+  load: RepeatedLoad,
   progress: BenchOptions['progress'],
 ): Promise<Series> {
   const series: Record<keyof Series, PackedPhase[]> = { running: [], paused: [] };
-  for (let round = 0; round < rounds; round++) {
+  for (let round = 0; round < load.rounds; round++) {
     for (const agents of ['paused', 'running'] as const) {
       const phase = await phases.untilPacked(load, agents);
       series[agents].push(phase);
