@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogPolicy } from '@shoal/common';
+import { type LogPolicy, rehearsalAddress } from '@shoal/common';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { programFile } from '@shoal/common/testing/program';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { processes, shoal, startDemo, temporaryDirectory } from '../../../demo.js';
+import { processes, run, shoal, startDemo, temporaryDirectory } from '../../../demo.js';
 import { collector } from '../../cluster/engines.js';
 
 const network = await ownNetwork('127.124');
@@ -34,8 +34,7 @@ t.test("the demo's nginx samples its access log, and sends it to a real collecto
     writeFileSync(file, `${spec}    logs: ${JSON.stringify(logs)}\n`);
     const { code, stdout, stderr } = await shoal(cwd, 'apply', file);
     t.equal(code, 0, stderr);
-    t.comment(stdout);
-    t.notMatch(stdout, /drain|restart|reload/i);
+    t.notMatch(stdout + stderr, /drain|restart|reload/i);
   };
   let made = 0;
   const request = async (word: string, count: number, method = 'GET'): Promise<void> => {
@@ -54,22 +53,30 @@ t.test("the demo's nginx samples its access log, and sends it to a real collecto
   const workersBefore = workers();
   t.equal(workersBefore.length, 3);
 
+  await request('start', 3);
+  await until('the first lines', async () => (await stored('source=access start')) === 3, patient);
+  // The demo has sent requests too. Rehearsals are logged, but not counted.
+  made = await stored(`source=access client!=${rehearsalAddress}`);
+  t.comment(`at the start: ${made} requests in ${await stored('source=access')} lines`);
+
   await use({ sample: { share: '0%' } });
-  await request('good', 300);
+  // More could exceed the free tier's rate, and would then be errors.
+  await request('good', 150);
   await request('bad', 6, 'DELETE');
   await until('the errors', async () => (await stored('bad')) === 6, patient);
   t.equal(await stored('good'), 0);
   for (const flags of [[], ['--all'], ['--histogram']])
     t.match((await shoal(cwd, 'logs', ...flags)).stderr, 'The access log of web is sampled');
-  t.comment((await shoal(cwd, 'logs', 'shoal_sampled=0%')).stdout);
+  t.equal(await stored('shoal_sampled=0%'), 6);
+  const following = run(t, cwd, 'logs', '-f');
+  await until('the note of logs -f', () => following.output().includes('is sampled'), patient);
+  following.child.kill();
 
   const otlp = { url: `https://${network}.9:4318`, token: { secret: 'otel' }, sources: ['access'] };
   await use({ otlp });
   await request('early', 300);
-  const warning =
-    /Service web on node-\d: logs haven't reached the collector since .*self.signed certificate/;
+  const warning = /Service web on node-\d: its logs don't reach the collector: self.signed certificate/;
   await until('the warning', async () => warning.test(await status()), patient);
-  t.comment(await status());
   await use({ otlp: { ...otlp, ca: readFileSync(tls.cert_file, 'utf8') } });
   await until('the lines that waited', () => exported('early') >= 300, patient);
   t.match((await shoal(cwd, 'logs')).stderr, `Logs of web (access) go to the collector at ${network}.9:4318`);

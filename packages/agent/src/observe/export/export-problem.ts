@@ -1,4 +1,4 @@
-import { plainText, utcTime } from '@shoal/common';
+import { plainText } from '@shoal/common';
 import type { SenderState } from '@shoal/common/export';
 
 /** How long rejected lines are reported, milliseconds. */
@@ -13,7 +13,7 @@ export function exportProblem(
   // A single failure is usually a connection that the server had just closed.
   if (failure !== undefined && failure.tries > 1) {
     const full = hasRoom ? '' : ', and their spool is full';
-    return `logs haven't reached the collector since ${utcTime(failure.since)}${full}: ${plainText(failure.reason)}`;
+    return `its logs don't reach the collector${full}: ${plainText(failure.reason)}`;
   }
   if (lastDrop === undefined || now - lastDrop.at >= lossShownMs) return undefined;
   return `the collector rejected log lines in the last hour: ${plainText(lastDrop.reason)}`;
