@@ -30,7 +30,7 @@ export const houses: readonly House[] = [
   house('packages/gossip/src', 'fuzz sim net core', {
     circles: ['core: . judgment nodes protocol', 'sim: . chaos invariants scale'],
   }),
-  house('bench', 'api routing logs busy change footprint operations balancers propagation gossip shared'),
+  house('bench', 'api routing logs change footprint operations balancers propagation gossip shared'),
   house('scripts', 'generate lint programs package shared'),
   house('test/lab', 'subjects cluster machine', { withTests: true }),
 ];

@@ -45,7 +45,7 @@ export async function startPeers(cluster: Cluster): Promise<Record<string, strin
     const file = `/var/log/${program}/access.log`;
     await receiver.write(`/var/log/received-${program}`, '');
     await startRsyslog(host, forwarderConfig(file, program));
-    await host.copyIn(`${root}bench/busy/access.mtail`, '/etc/mtail/access.mtail');
+    await host.copyIn(`${root}bench/footprint/access.mtail`, '/etc/mtail/access.mtail');
     await host.exec(
       `systemd-run --unit=peer-mtail mtail --progs /etc/mtail --logtostderr --address 127.0.0.1 --logs ${file}`,
     );

@@ -5,7 +5,7 @@ import type { Cluster } from '../../test/lab/cluster/cluster.js';
 
 /**
  * Restarts controller and agents under V8's profiler, and stops them after `work`. `directory` gets a folder for each
- * host, with a `.cpuprofile` for each thread.
+ * host, with its `.cpuprofile` files.
  */
 export async function profile<T>(cluster: Cluster, directory: string, work: () => Promise<T>): Promise<T> {
   const programs = [cluster.controller, ...cluster.nodes].map((host) => {

@@ -52,8 +52,7 @@ export async function busy(options: BenchOptions): Promise<Report> {
       setup: {
         packages: packages ?? 'this checkout',
         'a phase at full load (s)': seconds,
-        ...(profiles === undefined ? { rounds: trials } : { 'slowed by the profiler, see': profiles }),
-        µs: 'processor time for a request',
+        ...(profiles === undefined ? { rounds: trials, µs: 'processor time for a request' } : { profiles }),
       },
       figures,
     };
@@ -122,10 +121,11 @@ async function idleCost({ controller }: Cluster): Promise<number> {
   return used() / roundSeconds;
 }
 
-function measureProfiled(cluster: Cluster, seconds: number, directory: string): Promise<Results> {
-  return profile(cluster, directory, async () => {
-    const running = [await new Phases(cluster).untilPacked({ seconds, rate: undefined })];
-    const figures = costFigures({ running, paused: [] }, gatewaysOf(cluster), await idleCost(cluster));
-    return { figures, versions: {} };
-  });
+/** Reports no processor times, because the profiler adds to them. */
+async function measureProfiled(cluster: Cluster, seconds: number, directory: string): Promise<Results> {
+  const phases = new Phases(cluster);
+  const { requests } = await profile(cluster, directory, () =>
+    phases.untilPacked({ seconds, rate: undefined }),
+  );
+  return { figures: [{ name: 'requests in the profiles', value: requests, unit: '' }], versions: {} };
 }
