@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { formatBytes, type LogShipping, type TrafficView } from '@shoal/common';
+import { formatBytes, type LogShipping, rehearsalAddress, type TrafficView } from '@shoal/common';
 import t from 'tap';
 import { busySpec, connections, createBusyGateway, runBusyLoad } from '../../cluster/busy-gateway.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -95,14 +95,14 @@ async function accounts(gateway: Gateway): Promise<{ counted: number; stored: nu
   };
 }
 
-/** Reads the log beside the agent. The function that it returns ends that. Not all of HAProxy's lines are requests. */
+/** Reads the log beside the agent. The function that it returns ends that. Rehearsals and messages aren't requests. */
 async function startWitness({
   node,
   logs,
 }: Gateway): Promise<() => Promise<{ lines: number; requests: number }>> {
   const host = cluster.lab.host(node);
   const follow = `tail -c +1 -f ---disable-inotify -s 0.05 ${logs}/access.log & echo $! > /run/witness.pid`;
-  const count = `awk '/"status":"?[1-5]/ { requests++ } END { printf "[%d,%d]", NR, requests }'`;
+  const count = `awk '/"status":"?[1-5]/ && !/${rehearsalAddress}"/ { requests++ } END { printf "[%d,%d]", NR, requests }'`;
   await host.write('/run/witness.sh', `(${follow}) | ${count} > /run/witness.json`);
   await host.exec('systemd-run sh /run/witness.sh');
   return async () => {
