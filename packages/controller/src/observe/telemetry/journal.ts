@@ -61,6 +61,7 @@ export class Journal<T> {
   #pending: Pending<T>[] = [];
   #busy: Promise<void> | undefined;
   #stopped = false;
+  #duplicates = 0;
   /** Packs were merged since the last checkpoint. */
   #isOutdated = false;
   #deletedUntil: number | undefined;
@@ -139,6 +140,11 @@ export class Journal<T> {
     return first === undefined || first.number === 1 ? 0 : first.firstReceived;
   }
 
+  /** Records that were dropped since it was opened, because it had them already. */
+  get duplicates(): number {
+    return this.#duplicates;
+  }
+
   /** Size on disk. */
   get bytes(): number {
     return this.#closed.reduce((sum, segment) => sum + sizeOnDisk(segment), this.#active?.bytes ?? 0);
@@ -204,6 +210,8 @@ export class Journal<T> {
       { received: now(), ...(isShared ? { shared: true } : {}) },
       encode,
     );
+    for (const { records } of group) for (const { count = 1 } of records) this.#duplicates += count;
+    for (const { header } of prepared) this.#duplicates -= header.count;
     const [first] = prepared;
     if (first === undefined) return;
     // Logs and stats can wait on the nodes. The controller's state needs the last space.

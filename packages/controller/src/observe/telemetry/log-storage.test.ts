@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { LogLine } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { logRecords, silent } from './fixtures.test.support.js';
@@ -215,3 +216,13 @@ async function take(lines: AsyncIterator<LogLine>, count: number): Promise<strin
   }
   return taken;
 }
+
+t.test('the count of duplicates is right while an append closes its segment', async (t) => {
+  const storage = await open(t, 100);
+  const appended = storage.append('web1', 'a', logRecords(1, 20));
+  while (storage.counts.lines === 0) await setImmediate();
+  t.strictSame(storage.counts, { lines: 20, duplicates: 0 });
+  await appended;
+  await storage.append('web1', 'a', logRecords(16, 30));
+  t.strictSame(storage.counts, { lines: 30, duplicates: 5 });
+});

@@ -112,7 +112,6 @@ class FileLogStorage implements OpenLogStorage {
   readonly #followers: Set<Follower>;
   readonly #queues = new Set<BoundedQueue<LogLine>>();
   #lines = 0;
-  #offered = 0;
 
   constructor(
     { now, logger, retention: limits, searchMs = 15_000 }: LogStorageOptions,
@@ -133,7 +132,8 @@ class FileLogStorage implements OpenLogStorage {
   }
 
   get counts(): { readonly lines: number; readonly duplicates: number } {
-    return { lines: this.#lines, duplicates: this.#offered - this.#lines };
+    const duplicates = this.#journals.all.reduce((sum, journal) => sum + journal.duplicates, 0);
+    return { lines: this.#lines, duplicates };
   }
 
   get bytes(): number {
@@ -154,7 +154,6 @@ class FileLogStorage implements OpenLogStorage {
       logger: this.#scan.logger,
     })) {
       upto = await this.#journals.append(node, spoolId, records, runOf(records));
-      this.#offered += records.reduce((sum, { count = 1 }) => sum + count, 0);
     }
     // The node also waits for the acknowledgment of an invalid block.
     const last = numbered.at(-1);
