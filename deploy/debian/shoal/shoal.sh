@@ -6,7 +6,8 @@ case "$1 $2" in
     if [ -e "$library/agent.cjs" ]; then
       # These save memory, and cost no processor time (docs/internals/decisions/0007-agent-footprint.md).
       export MALLOC_ARENA_MAX=1
-      exec "$library/node" --no-node-snapshot --max-semi-space-size=4 "$library/agent.cjs" "$@"
+      exec "$library/node" --no-node-snapshot --max-semi-space-size=4 \
+        --no-allocation-site-pretenuring --heap-growing-percent=50 "$library/agent.cjs" "$@"
     fi
     ;;
   demo*) export SHOAL_COMMAND="$0" ;;
