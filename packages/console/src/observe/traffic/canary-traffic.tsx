@@ -75,7 +75,7 @@ function Titled({ title, children }: { title: string; children: JSX.Element }): 
 function Comparison({ rollout }: { rollout: RolloutView }): JSX.Element | null {
   const { revision, nodes, startedAt } = rollout;
   const { data } = usePoll(
-    (signal) => call('traffic.query', { by: 'node', since: startedAt, points: 1, limit: 200 }, signal),
+    (signal) => call('traffic.query', { by: 'node', since: startedAt, points: 15, limit: 200 }, signal),
     everyMs,
     [startedAt],
   );
