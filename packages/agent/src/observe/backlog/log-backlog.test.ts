@@ -229,7 +229,7 @@ t.test('a file gets shorter once its hole is large', { skip: !isExt4 && 'needs e
 });
 
 t.test(
-  'a standalone agent trims, and deletes the oldest rotated files, but only of bounded sources',
+  'a standalone agent trims, and deletes the oldest uncompressed copies, but only of bounded sources',
   async (t) => {
     const host = new TestHost(t);
     host.write(2000);
@@ -254,6 +254,7 @@ t.test(
     t.strictSame(fs.readdirSync(host.directory), [
       'access.log',
       'access.log.1',
+      'access.log.2.gz',
       'access.log.saved',
       'other.log.1',
     ]);

@@ -21,7 +21,7 @@ export function planCuts(files: readonly SourceFile[], maxBytes: number, now: nu
     if (!file.isRotated) return trimTo(file, index === 0 ? maxBytes : maxBytes / (files.length - 1));
     rotatedBytes += file.diskBytes;
     if (rotatedBytes <= maxBytes) return [];
-    const mayBeWritten = now - file.modifiedMs < writtenMs && !/\.(gz|xz|bz2|zst)$/.test(file.path);
+    const mayBeWritten = now - file.modifiedMs < writtenMs;
     return mayBeWritten ? trimTo(file, maxBytes) : [{ file, upTo: file.size, action: 'delete' }];
   });
 }

@@ -14,7 +14,7 @@ export interface SourceFile {
   readonly size: number;
   readonly diskBytes: number;
   readonly modifiedMs: number;
-  /** It is named like `access.log.1`, `access.log-20270101.gz` or `access.2027-01-01.log`. */
+  /** It is named like `access.log.1`, `access.log-20270101` or `access.2027-01-01.log`. */
   readonly isRotated: boolean;
   /** Whether a position is from a file with the same first bytes. */
   readonly beginsLike: (position: FilePosition) => boolean;
@@ -35,11 +35,12 @@ export async function sourceFiles(source: string): Promise<SourceFile[]> {
   return files.sort((a, b) => Number(a.isRotated) - Number(b.isRotated) || b.modifiedMs - a.modifiedMs);
 }
 
+/** Without compressed copies: those are the operator's archive, and may be the only one. */
 async function rotatedPaths(path: string): Promise<string[]> {
   const { dir, name, ext } = parse(path);
   const [stem, ending] = [escapeText(name), escapeText(ext)];
   const rotated = new RegExp(
-    `^${stem}(${ending}[.-]\\d[\\d-]*|\\.?\\d{4}-\\d\\d-\\d\\d(-\\d+)?${ending})(\\.(gz|xz|bz2|zst))?$`,
+    `^${stem}(${ending}[.-]\\d[\\d-]*|\\.?\\d{4}-\\d\\d-\\d\\d(-\\d+)?${ending})$`,
   );
   const names = await readdir(dir).catch(() => []);
   return names.filter((other) => rotated.test(other)).map((other) => join(dir, other));
