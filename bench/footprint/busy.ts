@@ -5,7 +5,7 @@ import type { BenchOptions } from '../shared/arguments.js';
 import { createBusyGateway, ensureLogPeersLayers, prepareLab } from '../shared/lab-modules.js';
 import { type Figure, machine, type Report } from '../shared/report.js';
 import { costFigures, effectFigures, peerFigures, type Series, totalFigures } from './figures.js';
-import { cpuMeter, gatewaysOf, received } from './meters.js';
+import { cpuMeter, gatewaysOf, received, unwrittenLines } from './meters.js';
 import { measurePeers, receiverName, startPeers } from './peers.js';
 import { type Load, type PackedPhase, Phases } from './phases.js';
 import { profile } from './profiles.js';
@@ -92,7 +92,13 @@ async function measure(
   await delay(1.2 * roundSeconds * 1000);
   const end = await received(cluster);
   const requests = end.requests.map((count, index) => count - (start.requests[index] ?? 0));
-  figures.push(...totalFigures(phases.results, { lines: end.lines - start.lines, requests }));
+  figures.push(
+    ...totalFigures(
+      phases.results,
+      { lines: end.lines - start.lines, requests },
+      await unwrittenLines(cluster),
+    ),
+  );
   return { figures, versions };
 }
 

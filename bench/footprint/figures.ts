@@ -76,12 +76,18 @@ export function peerFigures(phase: PeerPhase, gateways: readonly Gateway[]): Fig
 export function totalFigures(
   results: readonly LoadResult[],
   received: { readonly lines: number; readonly requests: readonly number[] },
+  unwritten: number,
 ): Figure[] {
   const answered = sum(results.map(({ requests }) => requests));
   return [
     { name: 'requests that wrk counted', value: answered },
     { name: '  failed', value: sum(results.map(({ failed }) => failed)), aim: 0 },
-    { name: '  not counted by Shoal', value: Math.max(0, answered - Math.min(...received.requests)), aim: 0 },
+    { name: '  not logged by HAProxy', value: unwritten },
+    {
+      name: '  logged, but not counted by Shoal',
+      value: Math.max(0, answered - unwritten - Math.min(...received.requests)),
+      aim: 0,
+    },
     {
       name: '  only counted by Shoal: open when wrk ended',
       value: Math.max(...received.requests) - answered,

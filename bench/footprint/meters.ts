@@ -69,6 +69,12 @@ export async function received(cluster: Cluster): Promise<{ lines: number; reque
   };
 }
 
+/** The lines that HAProxy didn't write, because another of its threads was writing for too long. */
+export async function unwrittenLines({ lab }: Cluster): Promise<number> {
+  const ask = "echo '@1 show info' | socat -t 5 - /run/haproxy-master.sock | grep ^DroppedLogs";
+  return Number((await lab.host('lb').exec(ask)).stdout.split(':')[1]);
+}
+
 /** Whether the controller has no segment of logs left to pack. */
 export function isPacked({ controller }: Cluster): boolean {
   const logs = `${controller.root}${controllerData}/logs`;

@@ -75,7 +75,8 @@ export async function measurePeers(cluster: Cluster, run: () => Promise<Phase>):
   const phase = await run();
   const isComplete = async (): Promise<true> => {
     const lines = (await countLines()).map((count, index) => count - (before[index] ?? 0));
-    if (Math.min(...lines) < phase.requests) throw new Error(`they have ${lines} of ${phase.requests} lines`);
+    if (Math.min(...lines) < phase.requests - phase.unwritten)
+      throw new Error(`they have ${lines} of ${phase.requests} lines`);
     return true;
   };
   await cluster.lab.waitFor(isComplete, { what: 'mtail and rsyslog', timeoutMs: 60_000, intervalMs: 1000 });

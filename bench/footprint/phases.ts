@@ -2,7 +2,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { LoadResult } from '../../test/lab/cluster/busy-gateway.js';
 import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import { runBusyLoad } from '../shared/lab-modules.js';
-import { cpuMeter, type Gateway, gatewaysOf, isPacked, memoryMeter, received } from './meters.js';
+import {
+  cpuMeter,
+  type Gateway,
+  gatewaysOf,
+  isPacked,
+  memoryMeter,
+  received,
+  unwrittenLines,
+} from './meters.js';
 
 const timeoutMs = 180_000;
 
@@ -12,6 +20,8 @@ export interface Phase extends LoadResult {
   readonly serviceUs: readonly number[];
   readonly agentUs: readonly number[];
   readonly agentMb: readonly number[];
+  /** See `unwrittenLines`. */
+  readonly unwritten: number;
   /** Lines that weren't stored when wrk ended, and how long they took. */
   readonly lagLines: number;
   readonly lagSeconds: number;
@@ -45,6 +55,7 @@ export class Phases {
   /** Paused agents continue when wrk ends, and send their backlog within this phase. */
   async untilStored({ seconds, rate }: Load, agents: 'running' | 'paused' = 'running'): Promise<Phase> {
     const before = await received(this.#cluster);
+    const unwrittenBefore = await unwrittenLines(this.#cluster);
     const memory = await Promise.all(this.#gateways.map(({ host }) => memoryMeter(host, 'shoal-agent')));
     const agentCpu = this.#gateways.map(({ host }) => cpuMeter(host, 'shoal-agent'));
     const serviceCpu = this.#gateways.map(({ host, program }) => cpuMeter(host, program));
@@ -53,9 +64,10 @@ export class Phases {
     const serviceUs = serviceCpu.map((read) => read());
     if (agents === 'paused') await this.#signalAgents('CONT');
     this.results.push(result);
-    const lag = await this.#waitForLines(before.lines + this.#gateways.length * result.requests);
+    const unwritten = (await unwrittenLines(this.#cluster)) - unwrittenBefore;
+    const lag = await this.#waitForLines(before.lines + this.#gateways.length * result.requests - unwritten);
     const agentUs = agentCpu.map((read) => read());
-    return { ...result, ...lag, serviceUs, agentUs, agentMb: memory.map((read) => read()) };
+    return { ...result, ...lag, unwritten, serviceUs, agentUs, agentMb: memory.map((read) => read()) };
   }
 
   /** Like `untilStored`, but leaves no work for the next phase. */
