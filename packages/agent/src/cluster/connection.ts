@@ -77,6 +77,7 @@ export class Connection {
       use: (keys) => membership.useKeys(keys),
       changed: () => this.link.reportChanged(),
     });
+    options.telemetry.backlog.onWarningsChanged = () => this.link.reportChanged();
     this.#maintenance = new HostMaintenance(options, this.link);
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
     this.#renewal = new CertificateRenewal({

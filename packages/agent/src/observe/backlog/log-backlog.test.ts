@@ -287,3 +287,15 @@ t.test('saving positions does not make a full spool grow', async (t) => {
   t.equal((await reopened.read(0)).length, 1);
   await reopened.close();
 });
+
+t.test('the start and the end of a lag are reported at once', async (t) => {
+  const spool = { bytes: 100, acked: 0, last: 5 };
+  let now = 0;
+  const backlog = new LogBacklog({ maxFileBytes: limit, spool: () => spool, logger, now: () => now });
+  const reported: number[] = [];
+  backlog.onWarningsChanged = () => reported.push(backlog.status.lagSeconds);
+  for (; now <= 60_000; now += 20_000) await backlog.check();
+  spool.acked = 5;
+  await backlog.check();
+  t.strictSame(reported, [40, 0]);
+});

@@ -1,4 +1,11 @@
-import { type Logger, type LogShipping, type LogSource, messageOf, SerialQueue } from '@shoal/common';
+import {
+  type Logger,
+  type LogShipping,
+  type LogSource,
+  logShippingWarnings,
+  messageOf,
+  SerialQueue,
+} from '@shoal/common';
 import { systemClock } from '../../host/clock.js';
 import { untilNextRound } from '../../host/next-round.js';
 import type { ObservedService } from '../model/observed-service.js';
@@ -26,6 +33,8 @@ const checkMs = { usual: 2000, urgent: 250 };
 
 /** The log lines that wait on this host: bounds their files, and knows how far shipping is behind and what it dropped. */
 export class LogBacklog {
+  /** Called when a warning about the status begins or ends. */
+  onWarningsChanged: () => void = () => undefined;
   readonly #options: Required<LogBacklogOptions>;
   /** By `service/source`. Those of removed sources stay, so that the total of dropped lines doesn't fall. */
   readonly #readers = new Map<string, Reader>();
@@ -36,6 +45,7 @@ export class LogBacklog {
   #lag = { lagBytes: 0, lagSeconds: 0 };
   #dropped: Dropped = { lines: 0, at: 0 };
   #trimProblem = '';
+  #warnings = '';
 
   constructor(options: LogBacklogOptions) {
     this.#options = { now: Date.now, ...options };
@@ -130,8 +140,15 @@ export class LogBacklog {
       if (problem !== '' && this.#trimProblem === '') logger.error({ problem }, 'trimming a log file failed');
       this.#trimProblem = problem;
       this.#measure(now());
+      this.#notify(now());
       return isUrgent;
     });
+  }
+
+  #notify(now: number): void {
+    const before = this.#warnings;
+    this.#warnings = String(logShippingWarnings(this.status, now).map(({ code }) => code));
+    if (this.#warnings !== before) this.onWarningsChanged();
   }
 
   #measure(now: number): void {
