@@ -22,6 +22,8 @@ const expected: readonly RegExp[] = [
   /^(controller\.list|member\.list|status\.get\.(controllers|startedAt))/,
   /^controller\.get\.(leader|term|addresses|active\.addresses)/,
   /^setting\.get\.consoleUrl/,
+  // Each controller has its own retention, and packing changes the sizes.
+  /^log\.usage/,
   // The commands add audit records. The earlier records and the result of the chain's check are compared.
   /^audit\.(status|verify\.(at|entries|head))/,
   // The newest sample may be only in memory, and is then lost at any restart.
@@ -244,7 +246,11 @@ async function thereAndBack(t: Test): Promise<void> {
   // What c2 knows only from the node's connection ends with its term, as at any restart.
   await c2.run('shoal controller step-down --to c3');
   const recent = await journey.baseline(c3);
-  t.same(differences(received, recent, [/^(?!log\.|stat.query|traffic.query)/]), [], "c3 finds c2's history");
+  t.same(
+    differences(received, recent, [/^(?!log\.(search|histogram)|stat.query|traffic.query)/]),
+    [],
+    "c3 finds c2's history",
+  );
   await journey.expect(t, 'with new history', recent, [c1, c2]);
   journey.period = then;
   const earlier = await journey.read(c3);
