@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { formatBytes, type LogShipping, rehearsalAddress, type TrafficView } from '@shoal/common';
 import t from 'tap';
-import { busySpec, connections, createBusyGateway, runBusyLoad } from '../../cluster/busy-gateway.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import { noticeAppears } from '../../cluster/notices.js';
-import type { Host } from '../../machine/host.js';
-import { keepControllerDown, killController, startController } from '../../machine/outage.js';
+import { busySpec, connections, createBusyGateway, runBusyLoad } from '../../../cluster/busy-gateway.js';
+import type { Cluster } from '../../../cluster/cluster.js';
+import { noticeAppears } from '../../../cluster/notices.js';
+import type { Host } from '../../../machine/host.js';
+import { keepControllerDown, killController, startController } from '../../../machine/outage.js';
 
 // Full load through HAProxy to nginx on small disks, with the controller away for half of the time.
 // SHOAL_LAB_SECONDS sets the length of the load.
