@@ -8,7 +8,7 @@ import { nextSaturation, unsaturated } from './saturation.js';
 const lengthenedMs = 30_000;
 /** The load is the mean over this time. */
 const periodMs = 10_000;
-const checkMs = 1000;
+const checkMs = 2000;
 /** How many agents get a new pace with each check: about 0.1 s of work. */
 const agentsAtOnce = 1000;
 /** What an agent assumes on a new connection. */
@@ -30,6 +30,8 @@ export class Overload {
   #saturation = unsaturated;
   #changedAt = 0;
   #pace = usualPace;
+  /** Those that still have an earlier pace. */
+  #due: Session[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   constructor(parts: OverloadComponents) {
@@ -48,7 +50,7 @@ export class Overload {
   }
 
   start(): void {
-    this.#check();
+    this.#setPace();
     this.#timer = setInterval(() => this.#check(), checkMs).unref();
   }
 
@@ -57,13 +59,16 @@ export class Overload {
   }
 
   #check(): void {
+    this.#measure();
+    for (const session of this.#due.splice(0, agentsAtOnce)) this.#send(session);
+  }
+
+  /** This looks at all nodes, so it runs only once in a period. */
+  #setPace(): void {
     const { nodes } = this.#parts;
-    const sessions = nodes.sessions();
-    this.#measure(sessions.length);
     const { minSampleIntervalMs } = this;
     this.#pace = { minSampleIntervalMs, reconnectWindowMs: reconnectWindowMs(nodes.places().length) };
-    for (const session of sessions.filter((one) => this.#isDue(one)).slice(0, agentsAtOnce))
-      this.#send(session);
+    this.#due = nodes.sessions().filter((session) => this.#isDue(session));
   }
 
   notices(): Notice[] {
@@ -79,17 +84,19 @@ export class Overload {
     ];
   }
 
-  #measure(links: number): void {
-    const { logger, now } = this.#parts;
+  #measure(): void {
+    const { nodes, logger, now } = this.#parts;
     const time = performance.eventLoopUtilization();
     const activeMs = time.active - this.#periodStart.active;
     const elapsedMs = activeMs + time.idle - this.#periodStart.idle;
     if (elapsedMs < periodMs) return;
     const load = activeMs / elapsedMs;
+    const links = nodes.sessions().length;
     const wasSaturated = this.#saturation.isSaturated;
     this.#periodStart = time;
     this.#load = load;
     this.#saturation = nextSaturation(this.#saturation, { load, links, now: time.active + time.idle });
+    this.#setPace();
     if (this.#saturation.isSaturated === wasSaturated) return;
     this.#changedAt = now();
     if (wasSaturated) logger.info({ load, links }, 'no longer overloaded; agents send samples as configured');
