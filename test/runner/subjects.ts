@@ -75,7 +75,7 @@ export const subjects: readonly Subject[] = [
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject(
     [agent('observe/backlog/ trim-logs.'), ['deploy/systemd/shoal-trim-logs.']],
-    [lab('busy/busy-disk.')],
+    [lab('busy/alone/busy-disk.')],
   ),
   subject(
     [agent('observe/export/ observe/sampling/'), ['packages/common/src/logs/export/']],

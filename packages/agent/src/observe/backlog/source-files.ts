@@ -39,9 +39,7 @@ export async function sourceFiles(source: string): Promise<SourceFile[]> {
 async function rotatedPaths(path: string): Promise<string[]> {
   const { dir, name, ext } = parse(path);
   const [stem, ending] = [escapeText(name), escapeText(ext)];
-  const rotated = new RegExp(
-    `^${stem}(${ending}[.-]\\d[\\d-]*|\\.?\\d{4}-\\d\\d-\\d\\d(-\\d+)?${ending})$`,
-  );
+  const rotated = new RegExp(`^${stem}(${ending}[.-]\\d[\\d-]*|\\.?\\d{4}-\\d\\d-\\d\\d(-\\d+)?${ending})$`);
   const names = await readdir(dir).catch(() => []);
   return names.filter((other) => rotated.test(other)).map((other) => join(dir, other));
 }

@@ -52,7 +52,7 @@ function* headerMistakes({ token, headers = {} }: OtlpTarget): Generator<Mistake
 }
 
 function isPlainAddress(url: string): boolean {
-  return /^https?:\/\/[!-~]{1,500}$/.test(url) && !/[@?#]/.test(url) && URL.canParse(url);
+  return /^https?:\/\/[!-~]{1,500}$/.test(url) && !/[@?#]/.test(url) && URL.parse(url) !== null;
 }
 
 function isCertificate(pem: string): boolean {
