@@ -1,5 +1,5 @@
 name: krakend
-version: 1.5.0
+version: 1.6.0
 description: KrakenD API gateway (Community Edition)
 
 parameters:
