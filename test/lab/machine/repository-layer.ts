@@ -61,7 +61,13 @@ export async function ensurePreinstalledLayers(
   return `${installed}:${repository}`;
 }
 
-function ensureLayer(name: string, file: string, lower: string, words: readonly string[]): Promise<string> {
+/** The layer that the script `file` of this folder builds above `lower`, with `words` as its arguments. */
+export function ensureLayer(
+  name: string,
+  file: string,
+  lower: string,
+  words: readonly string[],
+): Promise<string> {
   const script = join(scripts, file);
   const hash = createHash('sha256').update(lower).update(words.join()).update(readFileSync(script));
   return cached(`${name}-${hash.digest('hex').slice(0, 12)}`, async (layer) => {
