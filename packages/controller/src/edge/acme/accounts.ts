@@ -47,10 +47,11 @@ export class Accounts {
   }
 
   /**
-   * A client with a valid account, which is created if needed.
+   * Calls `use` with a client for the account, which is created if needed. It never reads the account, because some
+   * CAs refuse that. So `use` runs again if the CA answers that the account doesn't exist.
    * @throws ShoalError `acme-terms-not-agreed`, `acme-binding-missing`, or what the CA answers
    */
-  async logIn(ca: Ca, registration: Registration): Promise<CaClient> {
+  async withClient<T>(ca: Ca, registration: Registration, use: (client: CaClient) => Promise<T>): Promise<T> {
     const { byDirectory, ...accountKey } = await this.#open();
     const known = byDirectory[ca.url];
     const email = registration.email ?? known?.email;
@@ -58,9 +59,11 @@ export class Accounts {
     if (known !== undefined) {
       const client = new CaClient(ca, accountKey, known.url);
       try {
-        await client.post(known.url, email === known.email ? undefined : contact);
-        if (email !== known.email) await this.#save(ca.url, { ...known, email });
-        return client;
+        if (email !== known.email) {
+          await client.post(known.url, contact);
+          await this.#save(ca.url, { ...known, email });
+        }
+        return await use(client);
       } catch (error) {
         // A private CA may have lost its database.
         if (!(error instanceof CaError && error.type === 'accountDoesNotExist')) throw error;
@@ -72,7 +75,7 @@ export class Accounts {
     const client = new CaClient(ca, accountKey);
     const url = await client.register({ ...contact, termsOfServiceAgreed: isAgreed }, binding);
     await this.#save(ca.url, { url, email });
-    return client;
+    return use(client);
   }
 
   /** Creates the key if there is none, or if secrets.key was replaced while no certificate needed it. */

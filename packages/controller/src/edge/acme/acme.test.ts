@@ -215,11 +215,39 @@ t.test('undoing an order at another CA also undoes it for the renewals', { skip 
   t.strictSame([ordersAt(ca), ordersAt(staging)], [2, 1]);
 });
 
+t.test('it renews at a CA that refuses to read accounts', { skip }, async (t) => {
+  const ca = await startMockCa(t, tls);
+  const { order, renew } = await startAcme(t, ca);
+  ca.answers.set('/account/1', problem(400, 'malformed'));
+  await order();
+  await renew();
+  t.equal(ca.requests.filter((path) => path === '/certificate').length, 2);
+});
+
+t.test("404 from a CA's lagging replica is repeated, but not forever", { skip }, async (t) => {
+  const ca = await startMockCa(t, tls);
+  const { order } = await startAcme(t, ca);
+  ca.answers.set('/finalize', problem(404, 'malformed'));
+  await t.rejects(order(), { message: /HTTP 404/, hint: /Try again later/ });
+  t.equal(ca.requests.filter((path) => path === '/finalize').length, 5);
+  for (const path of ['/finalize', '/certificate']) {
+    ca.answers.set(path, (response) => {
+      ca.answers.delete(path);
+      problem(404, 'malformed')(response);
+    });
+  }
+  await t.resolves(order());
+});
+
 t.test('an account that the CA has lost is created again', { skip }, async (t) => {
   const ca = await startMockCa(t, tls);
   const { order, renew } = await startAcme(t, ca);
   await order();
-  ca.answers.set('/account/1', problem(400, 'accountDoesNotExist'));
+  ca.answers.set('/order', problem(400, 'accountDoesNotExist'));
+  ca.answers.set('/account', (response) => {
+    ca.answers.clear();
+    response.writeHead(201).end('{}');
+  });
   await renew();
   t.equal(ca.requests.filter((path) => path === '/account').length, 2);
 });

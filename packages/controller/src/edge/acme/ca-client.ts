@@ -19,6 +19,8 @@ export interface Binding {
 
 /** CAs refuse nonces at any time, such as after a long pause. */
 const nonceRetries = 5;
+/** A CA's replicas may not know a new order, authorization or certificate yet. These retries take 15 s. */
+const notFoundRetries = 4;
 
 /** Sends signed requests for one account (RFC 8555, section 6), one at a time. */
 export class CaClient {
@@ -72,7 +74,8 @@ export class CaClient {
   async post(url: string, payload?: object): Promise<CaAnswer> {
     const { connection, directory } = this.#ca;
     const signer = this.#accountUrl === undefined ? { jwk: this.#jwk() } : { kid: this.#accountUrl };
-    for (let retried = 0; ; retried += 1) {
+    const retried = { nonce: 0, notFound: 0 };
+    for (;;) {
       if (connection.nonce === undefined) await connection.send(directory.newNonce, 'HEAD');
       const { nonce } = connection;
       if (nonce === undefined) throw invalidAnswer('it has no nonce');
@@ -83,7 +86,10 @@ export class CaClient {
           await sign({ alg: 'ES256', url, nonce, ...signer }, payload, this.#key),
         );
       } catch (error) {
-        if (!(error instanceof CaError && error.type === 'badNonce') || retried === nonceRetries) throw error;
+        if (!(error instanceof CaError)) throw error;
+        if (error.httpStatus === 404 && retried.notFound < notFoundRetries)
+          await connection.backOff(retried.notFound++);
+        else if (error.type !== 'badNonce' || retried.nonce++ === nonceRetries) throw error;
       }
     }
   }

@@ -91,10 +91,15 @@ export class CaConnection {
         const isShort =
           reason === 'acme-ca-unavailable' || (reason === 'acme-ca-limit' && this.retryAfterMs > 0);
         if (!isShort || repeated === repetitions || this.retryAfterMs > longestPauseMs) throw error;
-        const pauseMs = Math.max(this.retryAfterMs, doubledWait(this.#timing.repeatMs, repeated));
-        await delay(pauseMs, undefined, { signal: this.#options.signal });
+        await this.backOff(repeated);
       }
     }
+  }
+
+  /** Waits before a request is repeated. */
+  async backOff(repeated: number): Promise<void> {
+    const pauseMs = Math.max(this.retryAfterMs, doubledWait(this.#timing.repeatMs, repeated));
+    await delay(Math.min(pauseMs, longestPauseMs), undefined, { signal: this.#options.signal });
   }
 
   async #sendOnce(url: string, method: string, body: unknown): Promise<CaAnswer> {

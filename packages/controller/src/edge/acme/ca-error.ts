@@ -11,16 +11,23 @@ export interface CaProblem {
 export class CaError extends ShoalError {
   /** The last part of the ACME error type, such as `badNonce`; empty if there is none. */
   readonly type: string;
+  readonly httpStatus: number;
   /** How long the CA asks to wait; 0 if it doesn't. */
   readonly retryAfterMs: number;
 
   constructor(
     reason: ErrorReason,
     message: string,
-    { hint, type, retryAfterMs }: { hint: string; type: string; retryAfterMs: number },
+    {
+      hint,
+      type,
+      status,
+      retryAfterMs,
+    }: { hint: string; type: string; status: number; retryAfterMs: number },
   ) {
     super(reason, message, { hint });
     this.type = type;
+    this.httpStatus = status;
     this.retryAfterMs = retryAfterMs;
   }
 }
@@ -61,9 +68,10 @@ export function answerError(
   const answer = `(HTTP ${status})${detail === '' ? '' : `: ${detail}`}`;
   const wait = retryAfterMs > 0 ? `The CA asks to wait ${lengthOfTime(retryAfterMs)}.` : 'Try again later.';
   const error = (reason: ErrorReason, what: string, hint: string) =>
-    new CaError(reason, `The CA at ${ca} ${what} ${answer}`, { hint, type, retryAfterMs });
+    new CaError(reason, `The CA at ${ca} ${what} ${answer}`, { hint, type, status, retryAfterMs });
   if (status === 429 || type === 'rateLimited') return error('acme-ca-limit', 'reports a rate limit', wait);
   if (status >= 500) return error('acme-ca-unavailable', 'has a server error', wait);
+  if (status === 404 && type !== '') return error('acme-refused', "doesn't find what it was asked for", wait);
   const hint =
     type === '' ? "Check that --directory is the URL of the CA's ACME directory." : hints.get(type);
   return error(

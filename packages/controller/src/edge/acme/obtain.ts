@@ -45,11 +45,12 @@ export async function obtain(
   const ca = { url: settings.directory, directory: await connection.directory(), connection };
   const clock = clockWarning(connection.clockAheadMs);
   if (clock !== undefined) report(`Warning: ${clock}. Renewals follow the CA's clock`);
-  const client = await accounts.logIn(ca, registration).catch(blameAnswer);
-  const solver = provider ? dnsSolver(provider, signal, report) : httpSolver(await announce(), report);
-  const received = await runOrder({ settings, ca, client, solver, replaces, signal, report }).catch(
-    blameAnswer,
-  );
+  const received = await accounts
+    .withClient(ca, registration, async (client) => {
+      const solver = provider ? dnsSolver(provider, signal, report) : httpSolver(await announce(), report);
+      return runOrder({ settings, ca, client, solver, replaces, signal, report });
+    })
+    .catch(blameAnswer);
   const checked = await checkIssued(received, settings.hosts, now() - connection.clockAheadMs);
   return { ...checked, key: received.key };
 }
