@@ -48,6 +48,15 @@ export function fetchFailure(stderr: string, { url, branch }: Pick<Settings, 'ur
       hint: 'Push it, or choose another: shoal git follow --branch NAME',
     });
   }
+  if (/mismatched algorithms|unknown object format/.test(stderr)) {
+    return new ShoalError(
+      'git-unreadable',
+      'The repository has SHA-256 object names; Shoal only reads SHA-1',
+      {
+        hint: 'Keep the spec in a repository that was created with: git init --object-format=sha1',
+      },
+    );
+  }
   const hints: readonly (readonly [RegExp, string])[] = [
     [/certificate/i, 'If it has a private CA: shoal git follow --ca-file FILE'],
     [/returned error: 30\d/, "Redirects aren't followed. Give the final address, which often ends in .git."],

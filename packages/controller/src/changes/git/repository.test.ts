@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
@@ -171,7 +171,10 @@ t.test(
       const { content } = await head({ signers });
       return 'reason' in content ? content.reason : 'accepted';
     };
-    t.same((await head({ signers })).content, { reason: 'unsigned', text: "It isn't signed" });
+    t.match((await head({ signers })).content, {
+      reason: 'unsigned',
+      text: /^It isn't signed. A merge on .* git commit -S --allow-empty$/,
+    });
     t.equal(await verdict('ssh', at('eve')), 'unsigned');
     t.equal(await verdict('ssh', at('zoe')), 'accepted');
     t.equal(await verdict('openpgp', 'eve@example.com'), 'unsigned');
@@ -181,6 +184,14 @@ t.test(
     t.match((await head({ signers })).content, { reason: 'unsigned' });
   },
 );
+
+t.test('a repository with SHA-256 object names is refused as such', { skip }, async (t) => {
+  const { work, head } = await scene(t);
+  rmSync(join(work.path, '.git'), { recursive: true });
+  work.git('init', '-b', 'main', '--object-format=sha256');
+  work.git('-c', 'user.name=a', '-c', 'user.email=a@example.com', 'commit', '--allow-empty', '-m', 'Begin');
+  await t.rejects(head(), { message: /has SHA-256 object names/, hint: /--object-format=sha1/ });
+});
 
 t.test('a host without git is told which package it needs', { skip }, async (t) => {
   const { head, home } = await scene(t);

@@ -23,6 +23,8 @@ const defaultLimits: FetchLimits = { bytes: 200 * 2 ** 20, timeoutMs: 120_000 };
 /** Each fetch of new commits adds a pack. After this many, fetching everything again joins them. */
 const mostPacks = 200;
 const followed = 'refs/heads/followed';
+const mergeAdvice =
+  "A merge on the Git server's website doesn't carry your signature. Review it, then push a signed commit: git commit -S --allow-empty";
 
 const fixedConfig = {
   'core.hooksPath': '/dev/null',
@@ -102,7 +104,7 @@ export class Repository {
   /** Why the commit's signature doesn't count; undefined if it does. */
   async signatureFault(id: string, signers: Signers, signal: AbortSignal): Promise<string | undefined> {
     const [header = ''] = (await this.read(['cat-file', 'commit', id], signal)).toString().split('\n\n', 1);
-    if (!/^gpgsig /m.test(header)) return "It isn't signed";
+    if (!/^gpgsig /m.test(header)) return `It isn't signed. ${mergeAdvice}`;
     const files = {
       allowed: signers.ssh,
       'keys.asc': signers.openPgp,
@@ -115,7 +117,7 @@ export class Repository {
       return this.#git(['verify-commit', id], run, { 'gpg.ssh.allowedSignersFile': 'allowed' });
     });
     if (/cannot run ssh-keygen/.test(stderr)) throw missingProgram('ssh-keygen');
-    return isOk ? undefined : "Its signature isn't a valid one by an allowed key";
+    return isOk ? undefined : `Its signature isn't a valid one by an allowed key. ${mergeAdvice}`;
   }
 
   /** The output of a command that reads the copy. @throws ShoalError `git-unreadable`, and like `runProgram` */
