@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OperationInput, OperationName, OperationOutput, SpecAttachments } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { admin, agents, blueprint, ended, fixture, logger, start } from '../controller.test.support.js';
@@ -8,6 +9,7 @@ import { operations } from '../features.js';
 import { keyFile, writeKey } from '../records/vault/sealing-key.js';
 import {
   allowedValues,
+  encrypt,
   firstValues,
   recipient,
   sealingKey,
@@ -208,4 +210,19 @@ t.test('a token adds only blueprints with its names, unless they are built in or
     message: /blueprint shop by service theirs$/,
   });
   t.same(await shops(), ['1.0.0 theirs', '1.1.0 shop']);
+});
+
+t.test('values that SOPS converts are reported', { skip: needs('sops') }, async (t) => {
+  const { call } = await scene(t);
+  const plan = (t: Test, page: string) => {
+    const text = encrypt(t, 'a.yaml', `page: ${page}\nother: "01234567"\n`, { age: recipient });
+    return call('spec.plan', { spec, file: 'cluster.yaml', ...files(text) });
+  };
+  for (const page of ['012345670', '123456.10', '2027-01-01'])
+    await t.test(page, async (t) =>
+      t.match((await plan(t, page)).warnings?.join('\n'), /again in quotes: page$/m),
+    );
+  await t.test('binary', (t) =>
+    t.rejects(plan(t, '!!binary //79/Pv6+fj3'), { message: /0.sops.yaml:1:\d+: page: expected UTF-8 text/ }),
+  );
 });

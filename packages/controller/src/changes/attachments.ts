@@ -118,16 +118,27 @@ export async function attachedValues(
     which.length === 0 ? [] : [`${text}: ${listed(which, 10)}`];
   const foreign = names.filter((name) => used.has(name) && !settable.has(name));
   const unused = names.filter((name) => !used.has(name) && secrets.get(name)?.value !== undefined);
+  const unquoted = [...values.keys()].filter((name) => secrets.get(name)?.flaw === 'unquoted');
   return {
     values,
     warnings: [
       ...warning('These secrets keep their values, because they are used outside your scope', foreign),
       ...warning("These encrypted values aren't stored, because the spec doesn't use them", unused),
+      ...warning(
+        'SOPS may have changed these secrets, as it turns 012345 into 5349. Enter them again in quotes',
+        unquoted,
+      ),
     ],
   };
 }
 
-function valueIn({ name, value, isInList, position }: SopsEntry): string {
+function valueIn({ name, value, isInList, flaw, position }: SopsEntry): string {
+  if (flaw === 'binary') {
+    const message = `${name}: expected UTF-8 text, found binary data`;
+    throw problemsError([{ message, position }], 'secret-file-invalid', {
+      hint: 'Store it as base64 text, without !!binary.',
+    });
+  }
   if (value === undefined || isInList) {
     const found = isInList ? 'a list' : 'an empty or unencrypted one';
     const message = `${name}: expected an encrypted value, found ${found}`;

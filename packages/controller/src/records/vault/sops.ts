@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { createDecipheriv, createHash } from 'node:crypto';
 import {
   type ErrorReason,
@@ -21,6 +22,8 @@ export interface SopsEntry {
   readonly isInList: boolean;
   /** Undefined: it isn't encrypted. SOPS doesn't protect the keys of such values, so they can't be trusted. */
   readonly value: string | undefined;
+  /** `binary`: it isn't UTF-8. `unquoted`: SOPS took it for a number, date or boolean, and kept only its meaning. */
+  readonly flaw?: 'binary' | 'unquoted' | undefined;
   readonly position: SourcePosition;
 }
 
@@ -90,11 +93,16 @@ export async function openSopsFile(file: SecretFile, ageKey: AgeKey): Promise<So
     mac.update(opened.bytes);
     const value = opened.bytes.toString();
     const isBoolean = opened.type === 'bool' && /^(True|False)$/.test(value);
-    return [{ ...entry, value: isBoolean ? value.toLowerCase() : value }];
+    return [{ ...entry, value: isBoolean ? value.toLowerCase() : value, flaw: flawOf(opened) }];
   });
   const expected = decrypt(metadata.get('mac') ?? '', key, metadata.get('lastmodified') ?? '');
   if (expected?.bytes.toString() === mac.digest('hex').toUpperCase()) return entries;
   throw altered(start, "its MAC doesn't match; entries were added, removed, changed or reordered");
+}
+
+function flawOf({ bytes, type }: { bytes: Buffer; type: string }): SopsEntry['flaw'] {
+  if (!isUtf8(bytes)) return 'binary';
+  return type === 'str' || type === 'bytes' ? undefined : 'unquoted';
 }
 
 /** The values below the key `sops` that are set, by their paths with dots. */
