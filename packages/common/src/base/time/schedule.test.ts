@@ -23,9 +23,23 @@ t.test('lists, ranges, steps and names are read as in cron', async (t) => {
   t.strictSame(times('0 0 29 2 *', 'America/St_Johns', '2026-01-01', '2030-01-01'), ['02-29T03:30']);
 });
 
+t.test('a range of weekdays can end with Sunday, and shorthands have synonyms', async (t) => {
+  const spellings = {
+    '0 3 * * sat-sun': '0 3 * * 0,6',
+    '0 3 * * MON-SUN ': '0 3 * * 0-6',
+    '0 3 * * 5-0/2,tue': '0 3 * * 0,2,5',
+    '0 3 * * sun-sun': '0 3 * * 0',
+    '@midnight': '0 0 * * *',
+    '@annually': '0 0 1 1 *',
+  };
+  for (const [text, same] of Object.entries(spellings))
+    t.strictSame(parseSchedule(text), parseSchedule(same), text);
+  t.match(parseSchedule('0 5-0 * * *'), 'an ascending range or *, found "5-0"');
+});
+
 t.test('a mistake names its field', async (t) => {
   t.match(parseSchedule('*-*-* 03:00'), 'as in cron, such as "30 3 * * *"');
-  t.match(parseSchedule('60 * * * *'), 'expected a minute from 0 to 59, a range or *, found "60"');
+  t.match(parseSchedule('60 * * * *'), 'expected a minute from 0 to 59, an ascending range or *, found "60"');
   for (const bad of ['5-1', '*/0', '1,', 'mon', '-1', '1.5'])
     t.match(parseSchedule(`0 0 ${bad} * *`), 'a day from 1');
   t.equal(parseSchedule('0 0 30 feb *'), 'none of these months has a day 30');

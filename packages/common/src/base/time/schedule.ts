@@ -31,9 +31,18 @@ const shorthands = new Map([
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
+/** The same schedule in a spelling that agents of every version read. */
+export function portableSchedule(text: string): string {
+  return text
+    .replace('@midnight', '@daily')
+    .replace('@annually', '@yearly')
+    .replace(/\b(mon|tue|wed|thu|fri|sat|[1-6])-(sun|0)\b(?=\S*\s*$)/gi, '$1-7');
+}
+
 /** Reads a cron expression, such as `30 3 * * mon-fri`. Returns the mistake as a text if it has one. */
 export function parseSchedule(text: string): Schedule | string {
-  const words = (shorthands.get(text.trim()) ?? text).trim().toLowerCase().split(/\s+/);
+  const portable = portableSchedule(text).trim();
+  const words = (shorthands.get(portable) ?? portable).toLowerCase().split(/\s+/);
   if (words.length !== fields.length)
     return `expected minute, hour, day, month and weekday as in cron, such as "30 3 * * *", found ${JSON.stringify(text)}`;
   const lists: number[][] = [];
@@ -41,7 +50,7 @@ export function parseSchedule(text: string): Schedule | string {
     const word = words[index] ?? '';
     const ranges = word.split(',').map((part) => parseRange(part, field));
     if (ranges.some(({ length }) => length === 0))
-      return `expected a ${field.what} from ${field.least} to ${field.most}, a range or *, found ${JSON.stringify(word)}`;
+      return `expected a ${field.what} from ${field.least} to ${field.most}, an ascending range or *, found ${JSON.stringify(word)}`;
     const values = ranges.flat().map((value) => (field.what === 'weekday' ? value % 7 : value));
     lists.push([...new Set(values)].sort((a, b) => a - b));
   }

@@ -1,7 +1,7 @@
 import type { PinnedImages } from '../../artifacts/images/image.js';
 import { formatDuration, parseDuration } from '../../base/config/duration.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { isTimeZone, parseSchedule } from '../../base/time/schedule.js';
+import { isTimeZone, parseSchedule, portableSchedule } from '../../base/time/schedule.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { defaultNodeDeadline } from '../spec/gate-defaults.js';
 import type { ServiceSpec, Spec, TaskSpec } from '../spec/spec.js';
@@ -27,7 +27,7 @@ export function compileTasks(
     return {
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
       ...(task.arguments && { arguments: true }),
-      ...(schedule !== undefined && { schedule }),
+      ...(schedule !== undefined && { schedule: portableSchedule(schedule) }),
       ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
     };
   });
