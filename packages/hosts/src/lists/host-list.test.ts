@@ -153,3 +153,24 @@ t.test('a bad list is refused with the place and the reason', async (t) => {
   ] as const)
     t.throws(() => read(text), { reason: 'host-list-invalid', message }, String(message));
 });
+
+t.test("an inventory isn't taken for CSV if its groups are named like columns", async (t) => {
+  const inventory = {
+    _meta: { hostvars: {} },
+    all: { children: ['ungrouped', 'server', 'edge'] },
+    server: { hosts: ['192.0.2.21'] },
+  };
+  const texts = [0, 4, '\t'].map((indent) => JSON.stringify(inventory, undefined, indent));
+  for (const text of [
+    ...texts,
+    `# Exported\n${texts[1]}`,
+    '[server]\n192.0.2.21\n[web:children]\n\tserver\n',
+    'server:\n  hosts:\n    192.0.2.21:\n',
+  ])
+    t.strictSame(
+      parseHostList(text).map(({ host }) => host),
+      ['192.0.2.21'],
+      text,
+    );
+  t.throws(() => read(JSON.stringify(['server', 'web'], undefined, 2)), { message: /expected a mapping/ });
+});

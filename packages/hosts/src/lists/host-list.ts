@@ -70,7 +70,9 @@ function entriesOf(
   group: string | undefined,
   warn: (text: string) => void,
 ): Entry[] {
-  const header = findHeader(text);
+  // A group's name, such as `"server",`, can look like headings.
+  const isJson = /^\s*(\{|\[\s*["{])|\n\{\n/.test(text);
+  const header = isJson || /^\[[\w.-]+:children\]/m.test(text) ? undefined : findHeader(text);
   if (header !== undefined) {
     if (group !== undefined)
       throw listError(source, 'CSV has no groups', 'Only an Ansible inventory has them.');
@@ -83,7 +85,7 @@ function entriesOf(
       'Use the output of: ansible-inventory --list',
     );
   const first = text.split('\n').find((line) => !/^\s*([#;]|$)/.test(line)) ?? '';
-  const read = /^\s*(---|- |%YAML|\{|[^\s=]+:(\s|$))/.test(first) ? yamlInventory : iniInventory;
+  const read = isJson || /^\s*(---|- |%YAML|\{|[^\s=]+:(\s|$))/.test(first) ? yamlInventory : iniInventory;
   return read(text, source).entries(group ?? 'all', warn);
 }
 
