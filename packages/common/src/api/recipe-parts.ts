@@ -220,7 +220,7 @@ function balancerOnPort({ nodes, texts }: Answers, around: Surroundings): [strin
   return balancers(around).find(([, service]) => {
     const { tlsPort = 443, tlsCertificate, sites } = service.params ?? {};
     const hasHttps = Boolean(tlsCertificate) || (Array.isArray(sites) && sites.some(({ tls }) => tls));
-    return hasHttps && tlsPort === toPort(texts['tlsPort']) && mayOverlap(nodes, service.nodes);
+    return hasHttps && Number(tlsPort) === toPort(texts['tlsPort']) && mayOverlap(nodes, service.nodes);
   });
 }
 

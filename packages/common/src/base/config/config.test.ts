@@ -187,7 +187,7 @@ t.test('what does not fit a schema is told at its place, in plain words', async 
     ],
     ['port: 1\ncluster: {tokn: x}', 'c.yaml:2:11: unknown key "tokn" in cluster; did you mean "token"?'],
     ['level: info', 'c.yaml:1:1: missing key "port"'],
-    ['port: "80"', 'c.yaml:1:7: port: expected an integer, found string "80"'],
+    ['port: "080"', 'c.yaml:1:7: port: expected an integer, found string "080"'],
     ['port: 70000', 'c.yaml:1:7: port: expected a number <= 65535, found number 70000'],
     ['port:', 'c.yaml:1:6: port: expected an integer, found nothing'],
     ['port: [1]', 'c.yaml:1:7: port: expected an integer, found a list'],
@@ -223,7 +223,7 @@ t.test('what does not fit a schema is told at its place, in plain words', async 
 });
 
 t.test('an error names the first problem and counts the others, in the order of the text', async (t) => {
-  const text = 'level: x\nport: "1"\nnope: 1\n';
+  const text = 'level: x\nport: "x"\nnope: 1\n';
   try {
     validate(parseYaml(text, 'c.yaml'), validator);
     t.fail('accepted');

@@ -1,6 +1,7 @@
 import { problemsError } from '../errors/problems.js';
 import { type Problem, ShoalError } from '../errors/shoal-error.js';
 import { readTextFile } from '../text/read-text.js';
+import { coerceQuoted } from './coerce-quoted.js';
 import { environmentLayer, flagLayer } from './config-layers.js';
 import { isMapping } from './is-mapping.js';
 import { findMistakes } from './schema-mistakes.js';
@@ -40,7 +41,7 @@ export async function readConfig<T>(sources: ConfigSources<T>): Promise<T> {
     environmentLayer(validator.schema, sources.env, problems),
     flagLayer(validator.schema, sources.flags, problems),
   ];
-  let value: unknown = merge(defaults, document.value ?? {});
+  let value: unknown = merge(defaults, coerceQuoted(validator.schema, document.value ?? {}));
   for (const layer of layers) for (const entry of layer) value = withValue(value, entry.path, entry.value);
   const entries = layers.flat();
   for (const { path, part, message } of findMistakes(validator, value)) {

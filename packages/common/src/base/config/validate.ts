@@ -1,6 +1,7 @@
 import { problemsError } from '../errors/problems.js';
 import type { ErrorReason } from '../errors/reasons.js';
 import type { Problem } from '../errors/shoal-error.js';
+import { coerceQuoted } from './coerce-quoted.js';
 import { findMistakes } from './schema-mistakes.js';
 import type { Validator } from './validator.js';
 import type { DocumentPath, YamlDocument } from './yaml-document.js';
@@ -11,9 +12,10 @@ import type { DocumentPath, YamlDocument } from './yaml-document.js';
  * error.
  */
 export function validate<T>(document: YamlDocument, validator: Validator<T>, cause?: ErrorReason): T {
-  const problems = validationProblems(document, validator);
+  const value = coerceQuoted(validator.schema, document.value);
+  const problems = validationProblems({ ...document, value }, validator);
   if (problems.length > 0) throw problemsError(problems, cause);
-  return document.value as T;
+  return value as T;
 }
 
 /**

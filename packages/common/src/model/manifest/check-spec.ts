@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { didYouMean, meantOrKnown } from '../../base/config/nearest.js';
 import { pointer } from '../../base/config/validate.js';
@@ -310,7 +311,7 @@ function checkParams(
         const conflict = `"${key}" is the former name of "${name}", and the two have different values`;
         report(place, `${formatPath(layer)}: ${conflict}; remove "${key}"`, 'key');
       } else {
-        const mistakes = parameterMistakes(schema, value, place);
+        const mistakes = parameterMistakes(schema, coerceQuoted(schema, value), place);
         for (const mistake of mistakes.length > 0 || isStored
           ? mistakes
           : joinedMistakes(schema, value, place)) {

@@ -128,8 +128,8 @@ t.test('faulty specs are told with file, line and column', async (t) => {
       'cluster.yaml:6:23: unknown parameter "prot" of blueprint "web"; did you mean "port"?',
     ],
     [
-      spec('blueprint: web\nnodes: all\nparams: {root: /, port: "80"}'),
-      'cluster.yaml:6:29: services.web.params.port: expected an integer, found string "80"',
+      spec('blueprint: web\nnodes: all\nparams: {root: /, port: "8o"}'),
+      'cluster.yaml:6:29: services.web.params.port: expected an integer, found string "8o"',
     ],
     [
       spec('blueprint: web\nnodes: all\nparams: {root: /}\nperSite:\n  south: {pool: [{host: 5}]}'),
@@ -378,4 +378,22 @@ t.test('only on a node with many services, those behind a balancer are marked', 
   };
   t.same(marked(30), ['application-2']);
   t.same(marked(3), []);
+});
+
+t.test('a spec with quoted numbers gives the same manifest', async (t) => {
+  const quoted = spec(
+    'blueprint: web\nnodes: all\nparams: {root: /, port: "8080"}\nperNode: {n1: {paths: {/: {to: a, retries: ["2"]}}}}',
+  );
+  const manifestOf = (text: string) =>
+    compileManifest({
+      spec: parseSpec(text, 'cluster.yaml'),
+      blueprints,
+      clusterId: 'c-1',
+      revision: 1,
+      node: { name: 'n1', site: 'north' },
+    });
+  t.equal(complaint(quoted), 'fine');
+  t.strictSame(manifestOf(quoted), manifestOf(quoted.replaceAll('"', '')));
+  t.equal(parseSpec(spec('blueprint: web\ncount: "2"'), 'cluster.yaml').services['web']?.count, 2);
+  t.match(complaint(quoted.replace('8080', '0')), 'port: expected a number >= 1');
 });

@@ -1,3 +1,4 @@
+import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
@@ -65,6 +66,18 @@ export function keyIn(params: Params, name: string, { formerName }: ParameterSch
   return [name, formerName].find((key) => key !== undefined && Object.hasOwn(params, key));
 }
 
+const coercedValues = new WeakMap<object, { readonly schema: ParameterSchema; readonly value: ParamValue }>();
+
+/** Remembers lists and mappings, because callers resolve them for every node. */
+function coerced(schema: ParameterSchema, written: ParamValue): ParamValue {
+  if (typeof written !== 'object' || written === null) return coerceQuoted(schema, written);
+  const known = coercedValues.get(written);
+  if (known?.schema === schema) return known.value;
+  const value = coerceQuoted(schema, written);
+  coercedValues.set(written, { schema, value });
+  return value;
+}
+
 /** Applies layers to the blueprint's defaults. Values are replaced as a whole. */
 export function resolveLayers(
   { parameters }: Pick<Blueprint, 'parameters'>,
@@ -77,7 +90,7 @@ export function resolveLayers(
     for (const layer of layers) {
       const key = keyIn(layer.params, name, schema);
       if (key === undefined || layer.params[key] === undefined) continue;
-      value = layer.params[key];
+      value = coerced(schema, layer.params[key]);
       sources.set(name, [...layer.path, key]);
     }
     if (value !== undefined) params[name] = value;

@@ -1,3 +1,4 @@
+import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import { compileSchema, type JsonSchema } from '../../base/config/validator.js';
 import { withReferencesAsText } from '../blueprint/parameters.js';
 import type { Params } from '../spec/spec.js';
@@ -73,7 +74,7 @@ const validator = compileSchema<BalancerParams>(mapping(parameters));
  * `{ secret: NAME }`. Undefined if they have another shape, as those of a user's own blueprint may.
  */
 export function readBalancerParams(params: Params): BalancerParams | undefined {
-  const named = withReferencesAsText({ parameters }, params);
+  const named = withReferencesAsText({ parameters }, coerceQuoted(validator.schema, params));
   return validator.fits(named) ? named : undefined;
 }
 

@@ -285,3 +285,17 @@ t.test('positions in the rendered text lead to the files', async (t) => {
     },
   );
 });
+
+t.test('a key that an empty overlay should have set is reported at the overlay', async (t) => {
+  const files = (overlay: string) => ({ 'cluster.yaml': web, 'environments/live.yaml': overlay });
+  for (const empty of ['', '# Nothing yet\n'])
+    t.match(
+      await refusal(files(empty), 'live'),
+      /^d\/environments\/live.yaml:\d:1: this file is empty: missing key "cluster"/,
+    );
+  await t.rejects(render(files('rollout: {}'), 'live'), {
+    name: 'ShoalError',
+    hint: /in d\/environments\/live.yaml, or in a shared/,
+  });
+  await t.resolves(render({ 'services/web.yaml': web, 'environments/live.yaml': '' }, 'live'));
+});

@@ -1,6 +1,7 @@
 import { validate } from '../../base/config/validate.js';
 import { documentOfValue } from '../../base/config/yaml-document.js';
-import { ShoalError } from '../../base/errors/shoal-error.js';
+import { problemsError } from '../../base/errors/problems.js';
+import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { specValidator } from '../spec/parse-spec.js';
 import type { Spec } from '../spec/spec.js';
 import { type FolderBlueprint, readFolderBlueprint } from './folder-blueprints.js';
@@ -9,7 +10,7 @@ import { type Locator, locatorOf } from './locator.js';
 import { joinParts, withOverlay } from './merge-parts.js';
 import { PartLoader } from './part-loader.js';
 import { renderedText } from './rendered-text.js';
-import { plainValue, type Sourced, sourceOf } from './sourced-value.js';
+import { membersOf, plainValue, problemAt, type Sourced, sourceOf } from './sourced-value.js';
 import { FolderReader, type SpecFiles } from './spec-files.js';
 
 /** A folder as one spec, with what it brings along. */
@@ -40,13 +41,9 @@ export async function renderSpecFolder(files: SpecFiles, environment?: string): 
   const loader = new PartLoader(reader);
   const [main, ...others] = await inOrder(layout.parts, (path) => loader.load(path));
   const base = joinParts(main as Sourced, others);
-  const root = layout.overlay === undefined ? base : withOverlay(base, await loader.load(layout.overlay));
-  const positionOf = sourceOf.bind(undefined, root);
-  const written = validate(
-    { ...documentOfValue(plainValue(root), renderedFile), positionOf },
-    specValidator,
-    'spec-invalid',
-  );
+  const overlay = layout.overlay === undefined ? undefined : await loader.load(layout.overlay);
+  const root = overlay === undefined ? base : withOverlay(base, overlay);
+  const written = validated(root, overlay);
   const own = new Map(
     await inOrder(
       layout.blueprints,
@@ -74,6 +71,30 @@ export async function renderSpecFolder(files: SpecFiles, environment?: string): 
     })),
     ...locatorOf(root, spec, renderedFile),
   };
+}
+
+/** Shared files often leave keys to the environments, so a missing key may be the overlay's fault. */
+function validated(root: Sourced, overlay: Sourced | undefined): Spec {
+  const positionOf = sourceOf.bind(undefined, root);
+  try {
+    return validate(
+      { ...documentOfValue(plainValue(root), renderedFile), positionOf },
+      specValidator,
+      'spec-invalid',
+    );
+  } catch (thrown) {
+    const { problems } = ShoalError.from(thrown);
+    const isMissing = ({ message }: Problem): boolean => message.startsWith('missing key');
+    if (overlay === undefined || !problems.some(isMissing)) throw thrown;
+    const located = problems.map((problem) =>
+      isMissing(problem) && membersOf(overlay).size === 0
+        ? { ...problem, ...problemAt(overlay, `this file is empty: ${problem.message}`) }
+        : problem,
+    );
+    throw problemsError(located, 'spec-invalid', {
+      hint: `Set a missing key in ${overlay.document.file}, or in a shared file for all environments.`,
+    });
+  }
 }
 
 /**
