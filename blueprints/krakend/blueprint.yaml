@@ -29,8 +29,8 @@ parameters:
       properties:
         path:
           type: string
-          pattern: "^/([^_]|_[^_]|$)"
-          expected: a path such as /users/{id} that doesn't begin with /__
+          pattern: '^(?!/__)(?=/)[^*?&%]*(/\*)?$'
+          expected: a path such as /users/{id} that has no ?, & or %, and doesn't begin with /__
           description: Path that clients ask for; {name} stands for any segment
         method:
           type: string
@@ -63,7 +63,10 @@ parameters:
                   enum: [GET, POST, PUT, PATCH, DELETE],
                   description: "Default: the endpoint's",
                 }
-              encoding: { type: string, description: "json (default), safejson, xml, string, no-op, ..." }
+              encoding:
+                type: string
+                enum: [json, safejson, fast-json, xml, rss, string, no-op, yaml]
+                description: "Format of the backend's response. Default: json"
               group:
                 { type: string, description: Name below which this backend's answer stands in the merged one }
               allow:
@@ -113,7 +116,7 @@ parameters:
           {
             type: integer,
             minimum: 1,
-            maximum: 10,
+            maximum: 5,
             description: Equal calls that are made at once; the first answer counts,
           }
         rateLimit:
@@ -254,6 +257,7 @@ parameters:
     description: Number of gateways that share the rate limits; 0 follows the nodes that run this service, minutes after they changed and one node after another
   tls:
     type: object
+    dependentRequired: { certificate: [key], key: [certificate] }
     additionalProperties: false
     properties:
       certificate:

@@ -484,3 +484,23 @@ t.test('limits are shared out among the gateways, whole and at least 1', async (
     ],
   });
 });
+
+t.test("values that KrakenD's schema refuses don't pass the spec's check", async (t) => {
+  const check = (params: Params) => () => {
+    const text = JSON.stringify({
+      cluster: 'c',
+      services: { api: { blueprint: 'krakend', nodes: 'all', params } },
+    });
+    checkSpec(parseSpec(text, 'c.yaml'), blueprints, { nodes: [] }, parseYaml(text, 'c.yaml'));
+  };
+  const withEndpoint = (more: Params) => check({ endpoints: [{ ...endpoint, ...more }] });
+  t.throws(withEndpoint({ concurrentCalls: 6 }), { message: /concurrentCalls: expected a number <= 5/ });
+  t.throws(withEndpoint({ backends: [{ urlPattern: '/', encoding: 'noop' }] }), {
+    message: /did you mean "no-op"/,
+  });
+  for (const path of ['/a?b=1', '/a/*/b', '/__debug', 'a'])
+    t.throws(withEndpoint({ path }), { message: /expected a path/ });
+  for (const path of ['/', '/_a/{id}', '/a/*']) t.doesNotThrow(withEndpoint({ path, concurrentCalls: 5 }));
+  t.throws(check({ tls: { certificate: '/a.pem' } }), { message: /missing key "key"/ });
+  t.throws(check({ tls: { key: '/a.key' } }), { message: /missing key "certificate"/ });
+});
