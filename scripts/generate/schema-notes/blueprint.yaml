@@ -110,6 +110,9 @@ steps[].dropin.notify: { description: What a change asks of the service's proces
 steps[].package.type: A package is installed.
 steps[].package.name: The package's name, or a parameter with a list of names.
 steps[].package.version: "Exact version. Default: any installed one, else the newest."
+steps[].package.minVersion: Oldest version that works, without epoch and revision. Hosts with an older one are refused.
+steps[].package.alternatives: Packages that also satisfy the step, if the named one is missing or too old.
+steps[].package.hint: The remedy to show if a host's sources have no suitable package.
 steps[].package.manager: "Default: dnf on Red Hat's family, otherwise apt. yum means dnf."
 steps[].selinux.type: SELinux allows what the service needs.
 steps[].selinux.booleans: Booleans to turn on, each a template. Empty ones are ignored.

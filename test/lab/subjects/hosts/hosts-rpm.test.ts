@@ -117,7 +117,9 @@ t.test('a package step installs and changes versions, and is undone with its dep
 
 t.test('an unknown version, and a package that would remove another, are refused', async (t) => {
   await sh('rpm -i /opt/rpms/*/retired-1* /opt/rpms/*/fixed-1* /opt/rpms/*/improved-1*');
-  t.match(await tool({ version: '3.0' }), { text: "tool-3.0: it isn't in this host's dnf repositories" });
+  t.match(await tool({ version: '3.0' }), {
+    text: `version 3.0 of package "tool" isn't in this host's dnf repositories, which have 1:2.0`,
+  });
   t.match(await tool({ version: '1.0', successor: true }), { text: 'would remove retired' });
 });
 

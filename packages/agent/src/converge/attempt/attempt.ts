@@ -12,6 +12,7 @@ import { StepFailed } from '../model/step-failed.js';
 import { taskStep } from '../model/task-names.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
+import { requirePackage } from '../steps/package-lookup.js';
 import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
 import { notifyingFiles, wantedOf } from '../steps/service-action.js';
 import { recordClaims } from '../written/claims.js';
@@ -28,6 +29,7 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
+import { checkRequirements } from './requirements.js';
 import { retireTasks } from './retire-tasks.js';
 import { retireUnits } from './retire-units.js';
 import { runBeforeRollout } from './run-task.js';
@@ -64,6 +66,7 @@ export async function runAttempt(
       for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
     }
     for (const service of services) await checkPorts(service, services, attempt);
+    if (journal.begun().length === 0) await checkPackages(services, attempt);
   }
   for (const service of services) {
     await followers.within(service.name, 'locked', () =>
@@ -153,6 +156,9 @@ async function runService(change: ServiceChange, judgments: Judgments): Promise<
       change.tolerate(step.id, thrown);
     });
     if (change.service !== service) return runService(change, judgments);
+    // Its version may have been unknown until now, or an earlier step has installed it.
+    if (change.purpose === 'manifest' && step.type === 'package' && step.minVersion !== undefined)
+      await requirePackage(step, stepContext(service, step.id, attempt)).catch(failAt(step.id));
     followers?.passed(service.name, step);
     if (change.purpose === 'manifest') await awaitProxy(step, service, attempt).catch(failAt(step.id));
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
@@ -189,6 +195,14 @@ async function checkPorts(
   } catch (thrown) {
     throw failed(service, portsStep, thrown, attempt);
   }
+}
+
+async function checkPackages(services: readonly RenderedService[], attempt: AttemptContext): Promise<void> {
+  const { host, signals } = attempt;
+  const signal = AbortSignal.any([signals.ending, signals.superseded]);
+  const findings = await checkRequirements(services, host, { signal, isDryRun: false });
+  const refusal = findings.find(({ isCertain }) => isCertain);
+  if (refusal) throw failed(refusal.service, refusal.step.id, new StepError(refusal.message), attempt);
 }
 
 /** Reports the configuration that the service replaces, and backs up files that would be overwritten. */

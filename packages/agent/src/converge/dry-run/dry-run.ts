@@ -1,5 +1,6 @@
 import { messageOf, type StepDifference } from '@shoal/common';
 import { preflight } from '../attempt/preflight.js';
+import { checkRequirements, type PackageFinding } from '../attempt/requirements.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { StepCheck, StepContext } from '../context/step-handler.js';
 import { replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
@@ -29,6 +30,7 @@ export async function dryRun(
       : `stop ${name}; its data and its files without secrets are kept`;
     differences.push({ service: name, step: 'remove', difference });
   }
+  const findings = await checkRequirements(services, host, { signal, isDryRun: true });
   for (const service of services) {
     const { problem, warnings } = conflictReport(service.name, conflicts);
     const check = { service: service.name, step: conflictsStep };
@@ -36,7 +38,8 @@ export async function dryRun(
     for (const difference of warnings) differences.push({ ...check, difference });
     const context = checkContext(service, host, signal);
     for (const step of service.steps) {
-      const found = await differenceOf(() => checkStep(step, context));
+      const finding = findings.find((one) => one.service === service && one.step === step);
+      const found = withFinding(await differenceOf(() => checkStep(step, context)), finding);
       if (found !== undefined) differences.push({ service: service.name, step: step.id, ...found });
     }
     const replaced = await replacedFiles(service, state, host);
@@ -54,6 +57,14 @@ export async function dryRun(
   return differences;
 }
 
+type Found = Pick<StepDifference, 'difference' | 'action' | 'problem'>;
+
+function withFinding(found: Found | undefined, finding: PackageFinding | undefined): Found | undefined {
+  if (finding === undefined) return found;
+  if (finding.isCertain) return { ...found, problem: finding.message };
+  return { ...found, difference: `${found?.difference ?? ''}\nWarning: ${finding.message}`.trim() };
+}
+
 /** The check of a step may have found the same problem. */
 function isReported(
   { service, step, problem }: StepDifference,
@@ -64,9 +75,7 @@ function isReported(
   );
 }
 
-async function differenceOf(
-  check: () => Promise<StepCheck>,
-): Promise<Pick<StepDifference, 'difference' | 'action' | 'problem'> | undefined> {
+async function differenceOf(check: () => Promise<StepCheck>): Promise<Found | undefined> {
   try {
     const { holds, ...found } = await check();
     return holds ? undefined : found;

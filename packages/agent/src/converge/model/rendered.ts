@@ -84,6 +84,9 @@ export interface RenderedPackage extends RenderedBase {
   readonly type: 'package';
   readonly name: string;
   readonly version?: string;
+  readonly minVersion?: string;
+  readonly alternatives?: readonly string[];
+  readonly hint?: string;
   /** Absent: apt. */
   readonly manager?: 'dnf';
 }

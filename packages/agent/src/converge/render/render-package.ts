@@ -1,5 +1,5 @@
 import { type PackageStep, packagePattern, ShoalError } from '@shoal/common';
-import type { RenderedPackage } from '../model/rendered.js';
+import type { RenderedPackage, RenderedStep } from '../model/rendered.js';
 import type { Renderer } from '../template/renderer.js';
 import { common, nameMatching } from '../template/values.js';
 
@@ -15,15 +15,31 @@ export async function renderPackage(step: PackageStep, renderer: Renderer): Prom
     const message = `unknown package manager "${manager}". Upgrade the agent`;
     throw new ShoalError('rendered-package-manager-unsupported', message);
   }
+  const minVersion = await renderer.text(step.minVersion ?? '', `${id}.minVersion`);
+  if (!/^(\d+(\.\d+)*)?$/.test(minVersion)) {
+    const message = `expected numbers and dots as minVersion, found ${JSON.stringify(minVersion)}`;
+    throw new ShoalError('rendered-package-version-invalid', message);
+  }
+  const hint = (await renderer.text(step.hint ?? '', `${id}.hint`)).trim().replace(/\.$/, '');
   const rendered: RenderedPackage = {
     type: 'package',
     ...common(step),
     name,
     ...(manager === 'apt' ? {} : { manager: 'dnf' }),
+    ...(minVersion && { minVersion }),
+    ...(step.alternatives && { alternatives: step.alternatives }),
+    ...(hint && { hint }),
   };
   const version = step.version === undefined ? '' : await renderer.text(step.version, `${id}.version`);
   if (version === '') return rendered;
   if (/^[0-9A-Za-z][0-9A-Za-z.+:~_^-]*$/.test(version)) return { ...rendered, version };
   const found = JSON.stringify(version);
   throw new ShoalError('rendered-package-version-invalid', `expected a package version, found ${found}`);
+}
+
+/** A step as it counts for a service's digest: requirements alone don't change the service. */
+export function withoutRequirements(step: RenderedStep): RenderedStep {
+  if (step.type !== 'package') return step;
+  const { minVersion: _minVersion, alternatives: _alternatives, hint: _hint, ...rest } = step;
+  return rest;
 }

@@ -38,6 +38,7 @@ import { localProxies } from '../proxy/local-proxy.js';
 import { outerWaitOf, type TemplateContext, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
 import { renderDrain } from './render-drain.js';
+import { withoutRequirements } from './render-package.js';
 import { renderPublishes } from './render-publishes.js';
 import { renderStep } from './render-step.js';
 import { renderTaskRunner, renderTasks } from './render-tasks.js';
@@ -112,7 +113,8 @@ export async function renderService(
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));
   // CA and CRL are in steps, and a service that an earlier agent applied must keep its digest.
   const withoutTrust = { ...parts, supplied: supplied && { ...supplied.versions, trust: undefined } };
-  const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(withoutTrust))));
+  const digested = { ...withoutTrust, steps: steps.map(withoutRequirements) };
+  const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(digested))));
   const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));
   const actions = await attributed('actions', () => renderActions(service.actions ?? [], renderer));

@@ -61,9 +61,10 @@ export async function simulate(step: Wanted, ask: RunCommand): Promise<AptResult
   return { ...(await ask(command, { timeoutMs: askTimeoutMs, environment: aptEnvironment, onLine })), lines };
 }
 
-/** Whether updating the package lists may help. */
+/** Whether updating the package lists may help: after any failure, except of dpkg, a lock, the disk or the network. */
 export function needsUpdate(result: AptResult): boolean {
-  return result.code !== 0 && /Unable to locate package|was not found|404/.test(result.lines.join('\n'));
+  const otherCauses = [/Sub-process \S*dpkg|Could not get lock/, noSpace, noNetwork];
+  return result.code === 100 && !otherCauses.some((cause) => cause.test(result.lines.join('\n')));
 }
 
 /**
@@ -81,6 +82,8 @@ export function mustSucceed(result: AptResult, wanted: Wanted, update?: AptResul
   throw passes ? new PassingError(reason, result.lines) : new StepError(reason, result.lines);
 }
 
+const noSpace = /No space left on device|don't have enough free space/;
+
 /** apt's messages if servers are unreachable; a 404 is an answer. */
 const noNetwork =
   /failure resolving|Could not resolve|Could not connect|Unable to connect|Connection (timed out|failed|refused)|Network is unreachable|No route to host/;
@@ -93,7 +96,7 @@ export function lacksSource({ lines }: AptResult): boolean {
 }
 
 function reasonOf(output: string, { name, version }: Wanted, updating: string): string | undefined {
-  if (/No space left on device|don't have enough free space/.test(output)) {
+  if (noSpace.test(output)) {
     return `no space left on the disk for package "${name}"`;
   }
   const [, process = '', program] = /held by process (\d+)(?: \((.+?)\))?/.exec(output) ?? [];

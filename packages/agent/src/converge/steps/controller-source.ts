@@ -9,6 +9,7 @@ import type { ControllerPackages, Offered } from '../context/controller-packages
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
 import { apt, mustSucceed, simulate, wordOf } from './apt.js';
+import { isNewEnough } from './package-verdict.js';
 
 /** Where a step takes its packages from, and commands whose apt-get uses that source. */
 export interface PackageSource extends Pick<StepContext, 'ask' | 'run'> {
@@ -81,6 +82,8 @@ async function download(
     return 'host';
   }
   const planned = plannedVersions(lines);
+  const version = planned.get(step.name);
+  if (version !== undefined && !isNewEnough(version, step)) return 'host';
   const needed = offered.filter((one) => planned.get(one.name) === one.version);
   for (const [index, one] of needed.entries()) {
     context.output(

@@ -163,6 +163,17 @@ const systemPackage: JsonSchema = {
     pattern: '^([0-9A-Za-z][0-9A-Za-z.+:~_^-]*$|\\{\\{)',
     expected: "a package's version (or a template)",
   },
+  minVersion: {
+    type: 'string',
+    pattern: '^(\\d+(\\.\\d+)*$|\\{[{%])',
+    expected: 'numbers and dots in quotes, such as "3.10" (or a template)',
+  },
+  alternatives: {
+    type: 'array',
+    minItems: 1,
+    items: { type: 'string', pattern: packagePattern, expected: "a package's name" },
+  },
+  hint: text,
   manager: { type: 'string', enum: ['apt', 'yum', 'dnf'] },
 };
 

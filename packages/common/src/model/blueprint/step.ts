@@ -102,6 +102,12 @@ export interface PackageStep extends StepBase {
   readonly name: string;
   /** Template for the exact version. If missing or empty: the installed version, or the newest. */
   readonly version?: string;
+  /** Template for the oldest version that works, such as `3.4`; empty: any. Older agents ignore it and the next two. */
+  readonly minVersion?: string;
+  /** Packages that also satisfy the step. The first suitable one is installed if `name` is missing or too old. */
+  readonly alternatives?: readonly string[];
+  /** Template for the remedy, if the host's sources have no suitable package. */
+  readonly hint?: string;
   /** Default: `dnf` on Red Hat's family, otherwise `apt`. `yum` means `dnf`. */
   readonly manager?: 'apt' | 'yum' | 'dnf';
 }
