@@ -23,6 +23,7 @@ import type { AgentStatus } from './local-api/status.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
 import { recoverFiles } from './recover-files.js';
 import { replaceLostFiles } from './replace-lost-files.js';
+import { setUpProxy } from './set-up-proxy.js';
 import { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
@@ -83,7 +84,10 @@ export class Agent {
       const serials = await recoverFiles(dataDir, secrets);
       const identity = await IdentityKeeper.open(dataDir, config.cluster, logger);
       const address = await ownAddress(addressHints(config, identity.current));
-      const facts = await hostFacts(config.supervisor);
+      const facts = {
+        ...(await hostFacts(config.supervisor)),
+        ...(await setUpProxy(config, address, secrets)),
+      };
       const healthAddress = (): string => agent.#ports.localHealthAddress;
       const damage = new DamageReport(logger);
       const basis = { config, logger, secrets, identity, address, facts, damage, healthAddress };

@@ -40,5 +40,11 @@ drift: The check for changes on the host.
 drift.interval: Time between two checks; at least 1s.
 updates: The check for system updates.
 updates.interval: Time between two checks, which run apt-get update; at least 1h, or 0s to check only on request. The first is 15 to 30 minutes after the start.
+proxy: HTTP proxy for downloads, packages, images, builds, and the built-in services that call other systems.
+proxy.url: { description: Its address., examples: ["http://proxy.example.com:3128"] }
+proxy.user: User for basic authentication at the proxy.
+proxy.passwordFile: File with that user's password.
+proxy.except:
+  { description: "Domains, addresses and networks that are reached directly.", examples: [[corp.example]] }
 log: The agent's own log.
 log.level: Least severe messages that are written.

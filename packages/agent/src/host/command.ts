@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { LongTimer, noRedactor, type Redactor } from '@shoal/common';
 import { LineSplitter } from './line-splitter.js';
+import { proxyEnvironment } from './node-proxy.js';
 
 /** Options of a command. */
 export interface CommandOptions {
@@ -56,7 +57,7 @@ export const runCommand: RunCommand = (command, options) =>
     const [program = '', ...args] = command;
     const child = spawn(program, args, {
       cwd: options.directory ?? '/',
-      env: commandEnvironment(options.environment),
+      env: commandEnvironment({ ...proxyEnvironment(command), ...options.environment }),
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });

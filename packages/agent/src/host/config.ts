@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { JsonSchema } from '@shoal/common';
+import type { JsonSchema, ProxySettings } from '@shoal/common';
 import {
   addressExpected,
   addressPattern,
+  checkProxySettings,
   compileSchema,
   durationExpected,
   durationPattern,
@@ -11,6 +12,7 @@ import {
   nodeNamePattern,
   parseAddress,
   parseDuration,
+  proxySchema,
   readConfig,
   ShoalError,
 } from '@shoal/common';
@@ -49,6 +51,7 @@ export interface AgentConfig {
   readonly drift: { readonly intervalMs: number };
   /** How often to look for system updates; 0: only on request. */
   readonly updates: { readonly intervalMs: number };
+  readonly proxy?: ProxySettings;
   readonly log: { readonly level: string };
 }
 
@@ -123,6 +126,7 @@ export const agentConfigSchema: JsonSchema = {
     stats: section({ interval }),
     drift: section({ interval }),
     updates: section({ interval }),
+    proxy: proxySchema,
     log: section({ level: { enum: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] } }),
   },
 };
@@ -183,6 +187,7 @@ export function agentConfigDefaults(): object {
 }
 
 function complete({ cluster, ...read }: ConfigFile): AgentConfig {
+  if (read.proxy !== undefined) checkProxySettings(read.proxy);
   const maxBytes = parseBytes(read.spool.maxBytes);
   if (maxBytes < smallestSize) throw tooSmall('spool.maxBytes', '1MiB or more');
   const fileBytes =

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { createServer as createTlsServer } from 'node:tls';
 import { promisify } from 'node:util';
-import { CertificateAuthority } from '@shoal/common';
+import { CertificateAuthority, type ProxySettings } from '@shoal/common';
 import { findProgram, installed, needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
@@ -17,7 +17,6 @@ import { startPebble } from '../edge/acme/pebble.test.support.js';
 import { startOidcProvider } from '../people/sso/oidc-provider.test.support.js';
 import { publicUrl } from '../people/sso.test.support.js';
 import { startSeaweed } from '../recovery/backup/seaweedfs.test.support.js';
-import type { ProxySettings } from './config/proxy-settings.js';
 import { send } from './outgoing/send.js';
 import type { Trial } from './outside-proxy.test.support.js';
 

@@ -1,4 +1,5 @@
-import { ShoalError } from '@shoal/common';
+import { isDeepStrictEqual } from 'node:util';
+import { type ProxySettings, ShoalError } from '@shoal/common';
 import { type Document, isMap, parseDocument } from 'yaml';
 
 /** The file that the agent's unit reads. */
@@ -43,6 +44,13 @@ export class AgentConfig {
 
   get hasCluster(): boolean {
     return this.#document.hasIn(['cluster', 'controller']);
+  }
+
+  /** Replaces the setting `proxy`. Returns the file's new text, or undefined if it had this setting. */
+  setProxy(proxy: ProxySettings): string | undefined {
+    if (isDeepStrictEqual(this.#document.toJS().proxy, proxy)) return undefined;
+    this.#document.set('proxy', this.#document.createNode(proxy));
+    return this.#document.toString({ lineWidth: 0 });
   }
 
   /** The file's text with these settings. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AddHostStep, type AddHostStepState, formatDuration, ShoalError } from '@shoal/common';
 import type { Remote, RunOptions, RunResult, Target } from '../ssh/index.js';
-import type { InstallOptions } from './options.js';
+import type { HostProxy, InstallOptions } from './options.js';
 
 /** Asks `HostJob.until` for another try, and reports why unless the text is empty. */
 export class NotYet {
@@ -22,6 +22,7 @@ export class HostJob {
   readonly target: Target;
   readonly signal: AbortSignal;
   readonly hasJoined: boolean;
+  readonly proxy: HostProxy | undefined;
   step: AddHostStep = 'check';
   readonly #options: InstallOptions;
   #remote: Remote | undefined;
@@ -30,6 +31,7 @@ export class HostJob {
     this.target = target;
     this.signal = options.signal ?? new AbortController().signal;
     this.hasJoined = options.joined?.includes(target.name) ?? false;
+    this.proxy = options.proxy;
     this.#options = options;
   }
 

@@ -1,5 +1,12 @@
 import { Readable } from 'node:stream';
-import { type HostCheckView, type PackageView, ShoalError, systemOf } from '@shoal/common';
+import {
+  environmentLines,
+  type HostCheckView,
+  type PackageView,
+  proxyVariables,
+  ShoalError,
+  systemOf,
+} from '@shoal/common';
 import type { Downloads } from './downloads.js';
 import { type HostJob, NotYet } from './host-job.js';
 import type { AddCluster } from './options.js';
@@ -58,6 +65,10 @@ async function copy(job: HostJob, packages: readonly PackageView[], downloads: D
 async function install(job: HostJob, format: 'deb' | 'rpm', packages: readonly PackageView[]): Promise<void> {
   job.report('install', 'running');
   const args = packages.map(({ file }) => `./${file}`);
+  // apt or dnf may have to fetch a dependency.
+  const { proxy } = job;
+  if (proxy) args.unshift(environmentLines(proxyVariables(proxy, proxy.password)));
+  const script = `${proxy ? 'set -a; eval "$1"; set +a; shift' : ''}${installScript(format)}`;
   await job.until('the package manager', 'Let that process finish, then add the host again.', async () => {
     let isLocked = false;
     const onLine = (line: string): void => {
@@ -65,7 +76,7 @@ async function install(job: HostJob, format: 'deb' | 'rpm', packages: readonly P
       if (line.startsWith('Waiting for process')) job.report('install', 'waiting', `dnf: ${line}`);
       else if (!isLocked) job.output(line);
     };
-    const { code, stdout, stderr } = await job.attempt(installScript(format), { args, onLine });
+    const { code, stdout, stderr } = await job.attempt(script, { args, onLine });
     if (code === 0) return;
     if (isLocked) return new NotYet(`apt is in use by ${await lockHolder(job, stdout)}`);
     return await job.fail(`${stdout}\n${stderr}`);

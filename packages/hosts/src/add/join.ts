@@ -11,6 +11,7 @@ import {
 import { type HostJob, NotYet } from './host-job.js';
 import type { NodeWatch } from './node-watch.js';
 import type { AddCluster } from './options.js';
+import { setProxy } from './set-proxy.js';
 
 /** The token is created right before the agent starts. */
 const tokenTtl = '15m';
@@ -24,6 +25,8 @@ export class Join {
   readonly #cluster: AddCluster;
   readonly #nodes: NodeWatch;
   readonly #tokenIds: string[] = [];
+  /** Also after a lost connection, the agent must still restart for it. */
+  #hasNewProxy = false;
 
   constructor(job: HostJob, check: HostCheckView, cluster: AddCluster, nodes: NodeWatch) {
     this.#job = job;
@@ -39,13 +42,15 @@ export class Join {
     const [first = '', ...text] = (await job.run(readAgentScript)).split('\n');
     const words = first.split(' ');
     const isRunning = words.includes('active') && words.includes('enabled');
-    if (this.#check.member && isRunning && (await this.#nodes.find(job))?.connected) {
+    const config = new AgentConfig(text.join('\n'));
+    const node = this.#check.member ? await this.#nodes.find(job) : undefined;
+    if (await setProxy(job, config, node?.agentVersion)) this.#hasNewProxy = true;
+    if (isRunning && node?.connected && !this.#hasNewProxy) {
       job.report('configure', 'skipped', 'the agent is configured');
       job.report('start', 'skipped', 'the agent is running');
       job.report('join', 'skipped', 'the node is connected');
       return false;
     }
-    const config = new AgentConfig(text.join('\n'));
     await this.#configure(config, words);
     job.report('start', 'running');
     const since = (await job.run(startScript)).trim();

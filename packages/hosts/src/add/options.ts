@@ -6,6 +6,7 @@ import type {
   HostCheckView,
   OperationInput,
   OperationOutput,
+  ProxySettings,
   StreamOperationName,
   UnaryOperationName,
 } from '@shoal/common';
@@ -34,7 +35,14 @@ export type AddEvent =
   | { readonly type: 'output'; readonly host: string; readonly step: AddHostStep; readonly line: string }
   | ({ readonly type: 'result' } & AddHostResult);
 
+/** The setting `proxy` for the hosts, with the password instead of its file. */
+export interface HostProxy extends Omit<ProxySettings, 'passwordFile'> {
+  readonly password?: string;
+}
+
 interface CommonOptions {
+  /** Default: each host keeps its setting. */
+  readonly proxy?: HostProxy | undefined;
   readonly targets: readonly Target[];
   /** Names of targets that joined in an earlier run. They get no login: only their services are awaited. */
   readonly joined?: readonly string[];

@@ -37,20 +37,23 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
     },
     async readUpload({ name, ...request }, signal) {
       for (
-        const deadline = Date.now() + patienceMs;
+        let deadline = Date.now() + patienceMs;
         Date.now() < deadline;
         await delay(500, undefined, { signal })
       ) {
         signal.throwIfAborted();
         const link = client();
         if (link === undefined) continue;
-        const part = await new Promise<{ data: Buffer; bytes: number } | undefined>((resolve, reject) => {
-          link.FetchUpload(request, { deadline }, (failure, found) => {
-            if (failure?.code !== status.NOT_FOUND) resolve(found);
-            else reject(new StepError(`can't get ${name}: ${fromServiceError(failure).message}`));
-          });
-        });
-        if (part !== undefined) return part;
+        const part = await new Promise<{ data: Buffer; bytes: number; pending?: boolean } | undefined>(
+          (resolve, reject) => {
+            link.FetchUpload(request, { deadline }, (failure, found) => {
+              if (failure?.code !== status.NOT_FOUND) resolve(found);
+              else reject(new StepError(`can't get ${name}: ${fromServiceError(failure).message}`));
+            });
+          },
+        );
+        if (part?.pending) deadline = Date.now() + patienceMs;
+        else if (part !== undefined) return part;
       }
       throw new PassingError(unreachable);
     },

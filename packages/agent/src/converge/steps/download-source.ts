@@ -1,4 +1,4 @@
-import { shortUpload } from '@shoal/common';
+import { bypassesProxy, shortUpload } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
 import type { RenderedDownload } from '../model/rendered.js';
@@ -18,15 +18,45 @@ export interface Body {
 export interface DownloadSource {
   /** Safe to show. */
   readonly name: string;
-  open(from: number, signal: AbortSignal): Promise<Body>;
+  /** `output` receives progress lines. */
+  open(from: number, signal: AbortSignal, output: (line: string) => void): Promise<Body>;
 }
 
-/** The step's URL, or the controller for an upload. */
+/** The step's URL, or the controller: for an upload, and if the URL can't be reached. */
 export function downloadSource(
   step: RenderedDownload,
   controller: ControllerPackages | undefined,
 ): DownloadSource {
-  return step.upload === undefined ? urlSource(step) : uploadSource(step.upload, step.sha256, controller);
+  const { upload, url, sha256 } = step;
+  if (upload !== undefined) return controllerSource(`the upload ${shortUpload(upload)}`, sha256, controller);
+  // Neither a proxy nor the controller can reach this host's loopback.
+  if (bypassesProxy(new URL(url))) return urlSource(step);
+  return withFallback(
+    urlSource(step),
+    controller && controllerSource('it from the controller', sha256, controller),
+  );
+}
+
+function withFallback(direct: DownloadSource, fallback: DownloadSource | undefined): DownloadSource {
+  const advice = 'If this node needs a proxy, check "proxy" in its agent.yaml';
+  let refusal: StepError | undefined;
+  return {
+    name: direct.name,
+    open: (from, signal, output) =>
+      direct.open(from, signal, output).catch(async (failure: unknown) => {
+        if (!(failure instanceof Unanswered) || signal.aborted) throw failure;
+        if (fallback === undefined) throw failure.and(advice);
+        if (refusal === undefined) {
+          output(`${failure.message}; downloading through the controller`);
+          try {
+            return await fallback.open(from, signal, output);
+          } catch (thrown) {
+            refusal = StepError.of(thrown);
+          }
+        }
+        throw failure.and(`${advice}. Also, ${refusal.message}`, refusal.passing);
+      }),
+  };
 }
 
 function urlSource({ url, headers }: RenderedDownload): DownloadSource {
@@ -52,12 +82,11 @@ function urlSource({ url, headers }: RenderedDownload): DownloadSource {
   };
 }
 
-function uploadSource(
-  reference: string,
+function controllerSource(
+  name: string,
   sha256: string,
   controller: ControllerPackages | undefined,
 ): DownloadSource {
-  const name = `the upload ${shortUpload(reference)}`;
   return {
     name,
     async open(from, signal) {

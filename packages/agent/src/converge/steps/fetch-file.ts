@@ -45,7 +45,7 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
     for (let failures = 0; ; ) {
       const before = gathered.size;
       try {
-        await gathered.take(await options.source.open(gathered.size, options.signal));
+        await gathered.take(await options.source.open(gathered.size, options.signal, options.output));
         await file.sync();
         return gathered.result();
       } catch (thrown) {

@@ -1,6 +1,7 @@
 import { get as getHttp, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { get as getHttps } from 'node:https';
 import { wayOut } from '@shoal/common';
+import { proxyFor } from '../../host/node-proxy.js';
 import { StepError } from '../../host/step-error.js';
 import { type Ending, isPassing } from './passing.js';
 
@@ -14,12 +15,17 @@ export class Unanswered extends Error {
     this.passing = isPassing(ending);
   }
 
+  /** The same error with a further sentence. */
+  and(sentence: string, passing = false): Unanswered {
+    return new Unanswered(`${this.message}. ${sentence}`, { timedOut: this.passing || passing });
+  }
+
   /** Creates the error for a failed connection, with a URL that is safe to show. */
-  static of(url: string, thrown: unknown): Unanswered {
+  static of(url: string, thrown: unknown, note = ''): Unanswered {
     const { code, message } = thrown as NodeJS.ErrnoException;
     // Without a code, it is a timeout or an incomplete response.
     const ending = code === undefined ? { timedOut: true } : { code };
-    return new Unanswered(`${shownUrl(url)}: ${code ?? message}`, ending, { cause: thrown });
+    return new Unanswered(`${shownUrl(url)}: ${code ?? message}${note}`, ending, { cause: thrown });
   }
 }
 
@@ -81,11 +87,19 @@ async function once(
     'accept-encoding': 'identity',
     ...(from === 0 ? {} : { range: `bytes=${from}-` }),
   };
-  const way = await wayOut(url, undefined, signal);
+  const proxy = proxyFor(url);
+  const through = proxy ? ` (through the proxy ${new URL(proxy).host})` : '';
+  const way = await wayOut(url, proxy, signal);
   return new Promise((resolve, reject) => {
-    const request = get(url, { ...way, headers, signal, timeout: idleMs }, resolve);
+    const request = get(url, { ...way, headers, signal, timeout: idleMs }, (response) => {
+      const status = response.statusCode ?? 0;
+      const mayBeRefusal = [401, 403, 407].includes(status) || status >= 500;
+      if (!proxy || !mayBeRefusal) return resolve(response);
+      response.destroy();
+      reject(new Unanswered(`${shownUrl(url)} answered ${status}${through}`, { status }));
+    });
     request.on('timeout', () => request.destroy(new Error(`no data received for ${idleMs / 1000} s`)));
-    request.on('error', (error) => reject(Unanswered.of(url.href, error)));
+    request.on('error', (error) => reject(Unanswered.of(url.href, error, through)));
   });
 }
 

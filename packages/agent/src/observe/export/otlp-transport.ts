@@ -6,6 +6,7 @@ import { gzip } from 'node:zlib';
 import { createRedactor, type NamedValue, type OtlpTarget, version } from '@shoal/common';
 import { connectionTo } from '@shoal/common/connection';
 import type { OtlpTransport } from '@shoal/common/otlp';
+import { proxyFor } from '../../host/node-proxy.js';
 
 const timeoutMs = 30_000;
 /** Longer answers are cut. */
@@ -22,7 +23,12 @@ export function otlpTransport(target: OtlpTarget, reveal: Reveal): OtlpTransport
     const own = headersOf(target, reveal);
     const compressed = await promisify(gzip)(body, { level: 1 });
     const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, {
-      ...(await connectionTo(url, '', { trust: { ca: target.ca }, keepAlive: true }, signal)),
+      ...(await connectionTo(
+        url,
+        proxyFor(url) ?? '',
+        { trust: { ca: target.ca }, keepAlive: true },
+        signal,
+      )),
       method: 'POST',
       headers: { 'user-agent': `shoal/${version}`, ...own.headers, ...headers, 'content-encoding': 'gzip' },
       signal,

@@ -45,6 +45,7 @@ export class SecretStore {
   readonly #path: string;
   readonly #values = new Map<string, SecretValue>();
   readonly #former = new Map<string, SecretValue>();
+  #hidden: readonly NamedValue[] = [];
   #key: NodeKey | undefined;
   #redactor: Redactor = noRedactor;
   #keyRedactor: Redactor = noRedactor;
@@ -108,6 +109,12 @@ export class SecretStore {
   remember(values: readonly SecretValue[]): void {
     for (const value of values) this.#former.set(idOf(value.name, value.version), value);
     if (values.length > 0) this.#changed();
+  }
+
+  /** Removes these values of the agent's own configuration from texts, for as long as it runs. */
+  hideAlways(values: readonly NamedValue[]): void {
+    this.#hidden = values;
+    this.#changed();
   }
 
   /** Removes these private keys from texts, instead of those from the last call. */
@@ -191,7 +198,7 @@ export class SecretStore {
   }
 
   #changed(): void {
-    const values = createRedactor([...this.#values.values(), ...this.#former.values()]);
+    const values = createRedactor([...this.#values.values(), ...this.#former.values(), ...this.#hidden]);
     this.#redactor = bothRedactors(this.#keyRedactor, values);
   }
 

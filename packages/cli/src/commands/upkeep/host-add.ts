@@ -1,4 +1,5 @@
-import type { AddEvent } from '@shoal/hosts/add';
+import { checkProxySettings, readSecretLine, ShoalError } from '@shoal/common';
+import type { AddEvent, AddOptions } from '@shoal/hosts/add';
 import type { Command } from 'commander';
 import { additionError, progressLine, summary } from '../../tasks/hosts/add-text.js';
 import { type CheckFlags, withCheckOptions } from '../../tasks/hosts/check.js';
@@ -6,20 +7,44 @@ import { checkReport } from '../../tasks/hosts/check-table.js';
 import { withConnections } from '../../tasks/hosts/connect.js';
 import { type HostOptions, targetsOf, withHostOptions } from '../../tasks/hosts/options.js';
 import { action, type CommandContext } from '../../terminal/context.js';
-import { positiveIntegerOf, waitingTime } from '../../terminal/output/arguments.js';
+import { collect, positiveIntegerOf, waitingTime } from '../../terminal/output/arguments.js';
 
 interface Flags extends HostOptions, CheckFlags {
   readonly site?: string;
   readonly parallel?: number;
   readonly timeout?: number;
   readonly quiet?: boolean;
+  readonly proxy?: string;
+  readonly proxyUser?: string;
+  readonly proxyPasswordFile?: string;
+  readonly proxyExcept?: readonly string[];
 }
 
 const note = `
 It is safe to repeat: finished steps are skipped.`;
 
+async function proxyOf(flags: Flags): Promise<AddOptions['proxy']> {
+  const { proxy: url, proxyUser: user, proxyPasswordFile: passwordFile, proxyExcept } = flags;
+  if (url === undefined) {
+    if ((user ?? passwordFile ?? proxyExcept) === undefined) return undefined;
+    throw new ShoalError('argument-invalid', "Expected the proxy's address too: --proxy URL");
+  }
+  if (url.includes('@') || user?.includes(':') || !user !== !passwordFile)
+    throw new ShoalError(
+      'argument-invalid',
+      "Expected the proxy's login as --proxy-user NAME --proxy-password-file FILE",
+    );
+  const except = proxyExcept?.flatMap((list) => list.split(/[,\s]+/)).filter(Boolean);
+  const settings = { url, ...(except && { except }) };
+  checkProxySettings(settings);
+  return user && passwordFile
+    ? { ...settings, user, password: await readSecretLine(passwordFile) }
+    : settings;
+}
+
 async function add(context: CommandContext, names: string[], flags: Flags): Promise<void> {
   const { site = 'default', controllerAddress: controller, ignore, parallel, timeout: timeoutMs } = flags;
+  const proxy = await proxyOf(flags);
   const targets = (await targetsOf(context, names, flags)).map((target) => ({
     ...target,
     site: target.site ?? site,
@@ -36,7 +61,7 @@ async function add(context: CommandContext, names: string[], flags: Flags): Prom
   const results = await context.withClient(async (cluster) => {
     // Missing rights and a wrong location are reported before any question about keys or passwords.
     await cluster.call('host.requirements', { hosts: targets.map(({ name, site }) => ({ name, site })) });
-    const options = { targets, cluster, controller, ignore, parallel, timeoutMs, onEvent };
+    const options = { targets, cluster, controller, ignore, parallel, timeoutMs, proxy, onEvent };
     return await withConnections(context, targets, flags, (connect) =>
       addHosts({ ...options, connect, signal: context.interrupted }),
     );
@@ -60,6 +85,14 @@ export function addHostAddCommand(host: Command): void {
       '--timeout <duration>',
       'Limit each wait for a lock, a reboot, the join or the services (default: 10m)',
       waitingTime,
+    )
+    .option('--proxy <url>', 'Give the hosts this HTTP proxy, also those that are nodes already')
+    .option('--proxy-user <name>', 'Log in at the proxy as this user')
+    .option('--proxy-password-file <file>', "Read that user's password from this file")
+    .option(
+      '--proxy-except <list>',
+      'Reach these domains, addresses and networks directly; separated by commas',
+      collect,
     )
     .option('--quiet', 'Show the steps without their output')
     .addHelpText('after', note)

@@ -1,17 +1,19 @@
 import {
   addressExpected,
   addressPattern,
+  checkProxySettings,
   durationExpected,
   durationPattern,
+  type ProxySettings,
   parseDuration,
   parseSize,
+  proxySchema,
   type SettingsName,
   type SettingValues,
   ShoalError,
   sizeSchema,
 } from '@shoal/common';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './http-settings.js';
-import { checkProxySettings, type ProxySettings, proxySchema } from './proxy-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './store-settings.js';
 
 /** How much is kept. Older data is deleted, and the oldest if the total is too large. */

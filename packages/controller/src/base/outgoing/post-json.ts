@@ -1,5 +1,4 @@
-import { messageOf, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../config/proxy-settings.js';
+import { messageOf, type ProxySettings, ShoalError } from '@shoal/common';
 import { readSecretFile, type SecretSource } from '../config/secret-file.js';
 import { basicLogin } from './basic-login.js';
 import { send } from './send.js';

@@ -9,9 +9,8 @@ import {
 import { request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { Readable } from 'node:stream';
-import { createRedactor, type NamedValue, ShoalError, version } from '@shoal/common';
+import { createRedactor, type NamedValue, type ProxySettings, ShoalError, version } from '@shoal/common';
 import { connectionTo, type Trust } from '@shoal/common/connection';
-import type { ProxySettings } from '../config/proxy-settings.js';
 import { readSecretFile } from '../config/secret-file.js';
 import { chooseProxy, type ProxyVariables } from './choose-proxy.js';
 import { connectionFailure, OutgoingError, proxyRefusal } from './outgoing-error.js';

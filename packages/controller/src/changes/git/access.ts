@@ -1,5 +1,4 @@
-import { hostAuthorities } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import { hostAuthorities, type ProxySettings } from '@shoal/common';
 import { basicLogin } from '../../base/outgoing/basic-login.js';
 import { proxyFor } from '../../base/outgoing/send.js';
 import { hostAlias } from './host-keys.js';

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { type GitSourceView, messageOf, SerialQueue, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import { type GitSourceView, messageOf, type ProxySettings, SerialQueue, ShoalError } from '@shoal/common';
 import { onlyRetries } from '../../fleet/rollout/retrying.js';
 import { accessOf } from './access.js';
 import { errorText, type Head, readHead } from './read-head.js';

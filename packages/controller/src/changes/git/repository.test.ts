@@ -5,11 +5,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
-import type { OperationInput } from '@shoal/common';
+import type { OperationInput, ProxySettings } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { specOf } from '../../controller.test.support.js';
 import { accessOf } from './access.js';
 import { createWork, serveHttps } from './git.test.support.js';

@@ -9,12 +9,12 @@ import {
   type PinnedImage,
   type PinnedImages,
   type Problem,
+  type ProxySettings,
   pointer,
   problemsError,
   type RevisionImages,
   type YamlDocument,
 } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import type { Disclosure } from '../../records/vault/disclosure.js';
 import type { Architectures } from './image-manifest.js';
 import { type Patience, Registries } from './registries.js';

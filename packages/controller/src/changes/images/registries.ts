@@ -1,6 +1,11 @@
-import { type ImageReference, jsonObject, type RegistryAccess, sha256 } from '@shoal/common';
+import {
+  type ImageReference,
+  jsonObject,
+  type ProxySettings,
+  type RegistryAccess,
+  sha256,
+} from '@shoal/common';
 import { isTemporary } from '@shoal/common/export';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import {
   type Architectures,
   architecturesOf,

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf, plainText, type RegistryAccess } from '@shoal/common';
+import { messageOf, type ProxySettings, plainText, type RegistryAccess } from '@shoal/common';
 import { isTemporary, retryAfterMs } from '@shoal/common/export';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { type Answer, send as sendOutgoing } from '../../base/outgoing/send.js';
 import { avoidLocal, isLocal } from './local-addresses.js';

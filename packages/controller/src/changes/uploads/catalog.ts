@@ -1,4 +1,4 @@
-import { runsOn, type Scope, scopeListHas, uploadUses } from '@shoal/common';
+import { runsOn, type Scope, ShoalError, scopeListHas, uploadUses } from '@shoal/common';
 import type { Caller } from '../../base/callers/outside-scope.js';
 import { listJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -11,6 +11,7 @@ import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
+import { type Download, manifestDownloads } from './manifest-downloads.js';
 
 /** An upload as stored, key `uploads/<service>/<sha256>`. Its content is in `UploadFiles`. */
 export interface UploadRecord {
@@ -25,7 +26,7 @@ export interface UploadRecord {
 export interface UploadCatalogComponents {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
-  readonly manifests: Pick<Manifests, 'content'>;
+  readonly manifests: Pick<Manifests, 'content' | 'at'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly nodes: Pick<Nodes, 'place' | 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
@@ -35,6 +36,8 @@ export interface UploadCatalogComponents {
 /** Which uploads exist, whom they belong to, and what uses them. */
 export class UploadCatalog {
   readonly #parts: UploadCatalogComponents;
+  /** By a manifest's content, which equal nodes share. */
+  readonly #downloads = new WeakMap<Buffer, Promise<Download[]>>();
 
   constructor(parts: UploadCatalogComponents) {
     this.#parts = parts;
@@ -72,6 +75,37 @@ export class UploadCatalog {
           history.get(sha256)?.push(number);
         }
     return history;
+  }
+
+  /** `history`, and the downloads of the revisions that nodes still need. */
+  async uses(): Promise<Map<string, number[]>> {
+    const uses = await this.history();
+    for (const { name } of this.#parts.nodes.places())
+      for (const { sha256, revision } of await this.downloads(name)) {
+        const known = uses.get(sha256) ?? [];
+        if (!known.includes(revision))
+          uses.set(
+            sha256,
+            [...known, revision].sort((a, b) => a - b),
+          );
+      }
+    return uses;
+  }
+
+  /** The downloads in the manifests that a node needs, those of the newest revision first. */
+  async downloads(node: string): Promise<(Download & { readonly revision: number })[]> {
+    const { nodes, manifests } = this.#parts;
+    const place = nodes.place(node);
+    const all = [];
+    for (const revision of [...this.neededRevisions([node])].sort((a, b) => b - a)) {
+      const content = await manifests.content(revision).catch(() => undefined);
+      const compiled = place && content && manifests.at(place, revision);
+      if (compiled === undefined || compiled instanceof ShoalError) continue;
+      const found = this.#downloads.get(compiled.content) ?? manifestDownloads(compiled.manifest);
+      this.#downloads.set(compiled.content, found);
+      all.push(...(await found).map((one) => ({ ...one, revision })));
+    }
+    return all;
   }
 
   /** The revisions that these nodes run, should run, or would return to. Default: all nodes. */

@@ -1,6 +1,7 @@
 import type { UploadOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import { DownloadCache, type DownloadCacheComponents } from './download-cache.js';
 import { uploadsSection } from './settings.js';
 import { UploadKeeper, type UploadKeeperComponents } from './upload-keeper.js';
 import { Uploads } from './uploads.js';
@@ -48,11 +49,16 @@ export const uploads = feature({
   name: 'uploads',
   settings: uploadsSection,
   operations,
-  open(needs: UploadKeeperComponents) {
+  open(needs: UploadKeeperComponents & DownloadCacheComponents) {
     const uploadKeeper = new UploadKeeper(needs);
+    const uploads = new Uploads(needs);
+    const downloadCache = new DownloadCache(needs, uploads);
     return {
-      parts: { uploads: new Uploads(needs), uploadKeeper },
-      running: uploadKeeper,
+      parts: { uploads, downloadCache, uploadKeeper },
+      running: {
+        start: () => uploadKeeper.start(),
+        stop: () => downloadCache.stop().then(() => uploadKeeper.stop()),
+      },
       notices: () => uploadKeeper.notices(),
     };
   },

@@ -81,7 +81,7 @@ export class UploadKeeper {
     await queue.run(async () => {
       const records = await uploadCatalog.records();
       if (isPaused() || (records.length === 0 && inventories.every(({ files }) => files.size === 0))) return;
-      const used = await uploadCatalog.history();
+      const used = await uploadCatalog.uses();
       const kept = new Set(used.keys());
       for (const { service, sha256, uploadedAt } of records) {
         if (used.has(sha256) || now() - uploadedAt < keepUnusedMs) {

@@ -29,7 +29,7 @@ export interface UploadsComponents {
   readonly now: () => number;
 }
 
-/** Receives, lists, serves and removes uploads. Each method checks the caller's scope itself. */
+/** Receives, lists, serves and removes uploads. Each operation checks the caller's scope itself. */
 export class Uploads {
   readonly #parts: UploadsComponents;
 
@@ -46,7 +46,7 @@ export class Uploads {
     const transfer = transferOf(input, caller);
     if (offset === 0) {
       if (await this.#has(transfer, caller)) return { offset: transfer.bytes };
-      await this.#checkQuota(transfer);
+      await this.checkQuota(transfer);
     }
     return { offset: await this.#parts.uploadReplicas.local.write({ ...transfer, offset, data }) };
   }
@@ -57,13 +57,23 @@ export class Uploads {
     caller: Caller,
     signal: AbortSignal,
   ): Promise<OperationOutput<'upload.add'>> {
-    const { store, uploadReplicas, queue, now } = this.#parts;
-    const { service, name, sha256, bytes } = input;
+    const { uploadReplicas } = this.#parts;
     const transfer = transferOf(input, caller);
     if (!(await this.#has(transfer, caller))) {
-      await this.#checkQuota(transfer);
+      await this.checkQuota(transfer);
       await uploadReplicas.local.commit(transfer);
     }
+    const reference = await this.record(input, caller);
+    const problems = await uploadReplicas.replicate([input.sha256], signal);
+    return { reference, warnings: problems.map((problem) => `A controller has no copy yet. ${problem}`) };
+  }
+
+  /** Lists a stored file as an upload of a service, and returns its reference. */
+  async record(
+    { service, name, sha256, bytes }: OperationInput<'upload.add'>,
+    caller: Caller,
+  ): Promise<string> {
+    const { store, queue, now } = this.#parts;
     const reference = `${name}@sha256:${sha256}`;
     const record: UploadRecord = {
       reference,
@@ -74,8 +84,7 @@ export class Uploads {
       uploadedBy: caller.name,
     };
     await queue.run(() => store.transact({ writes: [putJson(keys.upload(service, sha256), record)] }));
-    const problems = await uploadReplicas.replicate([sha256], signal);
-    return { reference, warnings: problems.map((problem) => `A controller has no copy yet. ${problem}`) };
+    return reference;
   }
 
   /** Newest first. */
@@ -86,7 +95,7 @@ export class Uploads {
       (one) => (service ?? one.service) === one.service,
     );
     if (records.length === 0) return [];
-    const [history, inventories] = await Promise.all([uploadCatalog.history(), uploadReplicas.inventories()]);
+    const [history, inventories] = await Promise.all([uploadCatalog.uses(), uploadReplicas.inventories()]);
     const needed = uploadCatalog.neededRevisions();
     return records.map((record) => {
       const revisions = history.get(record.sha256) ?? [];
@@ -128,10 +137,14 @@ export class Uploads {
 
   /** The next bytes for a node, and the size of the whole file. @throws ShoalError `upload-missing` */
   async part(node: string, sha256: string, offset: number): Promise<{ data: Buffer; bytes: number }> {
-    const { uploadCatalog, uploadReplicas } = this.#parts;
-    if (!(await uploadCatalog.isFor(node, sha256)))
-      throw new ShoalError('upload-missing', `no service on ${node} has it as its parameter "upload"`);
-    const part = await uploadReplicas.read(sha256, offset);
+    if (!(await this.#parts.uploadCatalog.isFor(node, sha256)))
+      throw new ShoalError('upload-missing', `no service on ${node} names this checksum in the spec`);
+    return await this.read(sha256, offset);
+  }
+
+  /** Like `part`, for a caller that has checked the node's right. */
+  async read(sha256: string, offset: number): Promise<{ data: Buffer; bytes: number }> {
+    const part = await this.#parts.uploadReplicas.read(sha256, offset);
     if (part === null)
       throw new ShoalError(
         'upload-missing',
@@ -150,7 +163,8 @@ export class Uploads {
     );
   }
 
-  async #checkQuota(transfer: Transfer): Promise<void> {
+  /** @throws ShoalError `upload-no-space` */
+  async checkQuota(transfer: Transfer): Promise<void> {
     const { maxBytes } = this.#parts.config.uploads;
     const used = (await this.#parts.uploadReplicas.local.list())
       .filter(({ file }) => file !== partialName(transfer) && file !== transfer.sha256)

@@ -3,11 +3,11 @@ import {
   type AcmeView,
   type Logger,
   type OperationInput,
+  type ProxySettings,
   ShoalError,
   utcTime,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';

@@ -1,7 +1,13 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { clockLead, doubledWait, jsonObject, lengthOfTime, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import {
+  clockLead,
+  doubledWait,
+  jsonObject,
+  lengthOfTime,
+  type ProxySettings,
+  ShoalError,
+} from '@shoal/common';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { send } from '../../base/outgoing/send.js';
 import { answerError, type CaProblem, connectionError, invalidAnswer } from './ca-error.js';

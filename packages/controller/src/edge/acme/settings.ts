@@ -3,11 +3,11 @@ import {
   addressPattern,
   durationSchema,
   type JsonSchema,
+  type ProxySettings,
   parseDuration,
   ShoalError,
 } from '@shoal/common';
 import type { Section } from '../../base/config/base-config.js';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 
 /** How TXT records are added and removed: as lego's providers `exec` and `httpreq` do it. */
 export type DnsHook =

@@ -1,6 +1,5 @@
-import { messageOf } from '@shoal/common';
+import { messageOf, type ProxySettings } from '@shoal/common';
 import { retryAfterMs } from '@shoal/common/export';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { send } from '../../base/outgoing/send.js';

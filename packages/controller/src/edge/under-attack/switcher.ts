@@ -1,5 +1,10 @@
-import { Backoff, type Logger, messageOf, type ProtectionProviderView } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import {
+  Backoff,
+  type Logger,
+  messageOf,
+  type ProtectionProviderView,
+  type ProxySettings,
+} from '@shoal/common';
 import { type Change, type Provider, Refusal } from './provider.js';
 import type { StoredState } from './state.js';
 

@@ -3,10 +3,10 @@ import {
   type Logger,
   lengthOfTime,
   type ProtectionProviderView,
+  type ProxySettings,
   ShoalError,
   type UnderAttackView,
 } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import type { Store } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { Condition } from '../../records/feature/condition.js';

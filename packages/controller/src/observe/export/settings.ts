@@ -1,6 +1,7 @@
 import {
   durationSchema,
   type JsonSchema,
+  type ProxySettings,
   parseDuration,
   parseSize,
   ShoalError,
@@ -8,7 +9,6 @@ import {
 } from '@shoal/common';
 import type { ExportData } from '@shoal/common/export';
 import type { Section } from '../../base/config/base-config.js';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { facilities, syslogTarget, syslogUrlSchema } from '../../base/config/syslog-settings.js';
 import type { TlsFiles } from '../../base/config/tls-files.js';
 import { checkUrl, httpUrlSchema } from '../alerts/settings.js';

@@ -1,5 +1,4 @@
-import type { Logger, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import type { Logger, ProxySettings, ShoalError } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { AuditLog } from '../../records/audit/audit.js';
 import type { Sessions } from '../access/sessions.js';

@@ -1,5 +1,4 @@
-import { jsonObject, messageOf, ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
+import { jsonObject, messageOf, type ProxySettings, ShoalError } from '@shoal/common';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { asResponse, send } from '../../base/outgoing/send.js';
 import { UnclearRefusal } from './provider-error.js';

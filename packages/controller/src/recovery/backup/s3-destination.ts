@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf, plainText, ShoalError } from '@shoal/common';
+import { messageOf, type ProxySettings, plainText, ShoalError } from '@shoal/common';
 import { S3mini } from 's3mini';
-import type { ProxySettings } from '../../base/config/proxy-settings.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { asResponse, collect as collectAnswer, stream } from '../../base/outgoing/send.js';
 import type { Bytes } from './archive.js';

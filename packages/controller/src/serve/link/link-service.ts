@@ -19,7 +19,7 @@ import {
 } from '@shoal/common';
 import { type Permit, unconfirmedError } from '../../base/roster/leadership.js';
 import type { ImageArchives } from '../../changes/images/archives.js';
-import type { Uploads } from '../../changes/uploads/uploads.js';
+import type { DownloadCache } from '../../changes/uploads/download-cache.js';
 import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
 import type { Leases } from '../../fleet/license/leases.js';
 import type { LinkedAgent } from '../../fleet/nodes/copies.js';
@@ -57,7 +57,7 @@ export interface LinkComponents {
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
   readonly packages: Pick<Packages, 'forStep' | 'part'>;
-  readonly uploads: Pick<Uploads, 'part'>;
+  readonly downloadCache: Pick<DownloadCache, 'part'>;
   readonly archives: Pick<ImageArchives, 'part'>;
   readonly certificates: Pick<CertificateDelivery, 'sign'>;
   readonly taskReports: TaskReports;
@@ -108,7 +108,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
       return { data: await readPackagePart(stagedDirectory, sha256, offset) };
     }),
     FetchUpload: unary(async (call) =>
-      parts.uploads.part(callers.node(call).name, call.request.sha256, call.request.offset),
+      parts.downloadCache.part(callers.node(call).name, call.request.sha256, call.request.offset),
     ),
     FindPackages: unary(async (call) => {
       callers.node(call);

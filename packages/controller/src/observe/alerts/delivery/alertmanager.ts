@@ -1,5 +1,4 @@
-import { capitalized, plainText } from '@shoal/common';
-import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import { capitalized, type ProxySettings, plainText } from '@shoal/common';
 import { postJson } from '../../../base/outgoing/post-json.js';
 import type { ReceiverSettings } from '../settings.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';

@@ -1,4 +1,4 @@
-import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import type { ProxySettings } from '@shoal/common';
 import type { ReceiverSettings } from '../settings.js';
 import { createAlertmanager } from './alertmanager.js';
 import { createEmail } from './email.js';

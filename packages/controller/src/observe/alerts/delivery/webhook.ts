@@ -1,5 +1,4 @@
-import { ShoalError } from '@shoal/common';
-import type { ProxySettings } from '../../../base/config/proxy-settings.js';
+import { type ProxySettings, ShoalError } from '@shoal/common';
 import { readSecretFile } from '../../../base/config/secret-file.js';
 import { postJson } from '../../../base/outgoing/post-json.js';
 import type { ReceiverSettings } from '../settings.js';

@@ -88,14 +88,16 @@ export interface LinkClient extends grpc.Client {
   fetchPackage(argument: _shoal_v1_PackageRequest, callback: grpc.requestCallback<_shoal_v1_PackagePart__Output>): grpc.ClientUnaryCall;
   
   /**
-   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   * A part of an upload, or of a download that the node can't reach itself.
+   * NOT_FOUND: no controller has it, or no service of this node uses it.
    */
   FetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   FetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   FetchUpload(argument: _shoal_v1_UploadRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   FetchUpload(argument: _shoal_v1_UploadRequest, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   /**
-   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   * A part of an upload, or of a download that the node can't reach itself.
+   * NOT_FOUND: no controller has it, or no service of this node uses it.
    */
   fetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
   fetchUpload(argument: _shoal_v1_UploadRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_shoal_v1_UploadPart__Output>): grpc.ClientUnaryCall;
@@ -203,7 +205,8 @@ export interface LinkHandlers extends grpc.UntypedServiceImplementation {
   FetchPackage: grpc.handleUnaryCall<_shoal_v1_PackageRequest__Output, _shoal_v1_PackagePart>;
   
   /**
-   * A part of an upload. NOT_FOUND: no controller has it, or no service of this node uses it.
+   * A part of an upload, or of a download that the node can't reach itself.
+   * NOT_FOUND: no controller has it, or no service of this node uses it.
    */
   FetchUpload: grpc.handleUnaryCall<_shoal_v1_UploadRequest__Output, _shoal_v1_UploadPart>;
   

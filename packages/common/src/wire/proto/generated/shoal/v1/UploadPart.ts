@@ -11,6 +11,10 @@ export interface UploadPart {
    * The size of the whole file.
    */
   'bytes'?: (number | string | Long);
+  /**
+   * Only for a download: the controller is still fetching it. Ask again.
+   */
+  'pending'?: (boolean);
 }
 
 export interface UploadPart__Output {
@@ -22,4 +26,8 @@ export interface UploadPart__Output {
    * The size of the whole file.
    */
   'bytes': (number);
+  /**
+   * Only for a download: the controller is still fetching it. Ask again.
+   */
+  'pending': (boolean);
 }

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
-import { type JsonSchema, ShoalError } from '@shoal/common';
+import type { JsonSchema } from '../../base/config/validator.js';
+import { ShoalError } from '../../base/errors/shoal-error.js';
 
-/** `proxy` in `controller.yaml`: the HTTP proxy for all requests to other systems. */
+/** `proxy` in `controller.yaml` and `agent.yaml`: the HTTP proxy for requests to other systems. */
 export interface ProxySettings {
   readonly url: string;
   readonly user?: string;
