@@ -235,6 +235,23 @@ steps:
   #program kit_http.py kit_monitor.py kit_peers.py ldif_text.py main.py monitor.py node.py server.py
   #program kit_probe.py slapd_conf.py tools.py
 
+  # Ubuntu confines slapd to the folders of the packaged server.
+  - id: apparmor-rules
+    type: file
+    path: "{{ config }}/apparmor.rules"
+    content: |
+      include <abstractions/openssl>
+      {{ config }}/*.pem r,
+      {{ home }}/ r,
+      {{ home }}/** rwk,
+      /run/{{ unit }}/ldapi rw,
+  - { id: apparmor-script, type: file, path: "{{ config }}/apparmor.sh", template: apparmor.sh.liquid }
+  - id: apparmor
+    type: exec
+    check: [sh, "{{ config }}/apparmor.sh", check]
+    command: [sh, "{{ config }}/apparmor.sh", load]
+    undo: [rm, -f, "{{ config }}/apparmor.rules.loaded"]
+
   - id: crl
     type: file
     path: "{{ config }}/crl.pem"
