@@ -64,6 +64,10 @@ export async function stageAgent({ directory, version }) {
   unit('shoal-agent.service');
   unit('shoal-trim-logs.service');
   unit('shoal-trim-logs.timer');
+  const restoreHosts = readFileSync(join(root, 'deploy/systemd/shoal-hosts.conf'));
+  // cloud-init 24.3 renamed its unit.
+  for (const name of ['cloud-init', 'cloud-init-network'])
+    put(`usr/lib/systemd/system/${name}.service.d/shoal-hosts.conf`, restoreHosts);
   // Holds a join token, once the operator has put one in.
   put('etc/shoal/agent.yaml', readFileSync(join(root, 'deploy/config/agent.yaml')), 0o600);
   stateDirectory('var/lib/shoal/agent');

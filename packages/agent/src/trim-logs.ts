@@ -1,13 +1,9 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { convergePaths } from './converge/context/paths.js';
-import { StateFile } from './converge/model/state-file.js';
 import { type AgentConfigSources, readAgentConfig } from './host/config.js';
-import { dataFile } from './host/data-files.js';
 import { trimUnattended } from './observe/backlog/trim-unattended.js';
-import { SecretStore } from './trust/secrets/secret-store.js';
+import { readServices } from './read-services.js';
 
 /**
  * Trims the services' log files in place of a stopped agent. Resolves with their paths; none while the agent runs.
@@ -16,13 +12,8 @@ import { SecretStore } from './trust/secrets/secret-store.js';
 export async function trimLogs(options: AgentConfigSources): Promise<string[]> {
   const { dataDir, logFiles } = await readAgentConfig(options);
   if (await isListening(join(dataDir, 'agent.sock'))) return [];
-  const secrets = new SecretStore(dataDir);
-  // Loading would create a missing key.
-  if (existsSync(dataFile(dataDir, 'secretsKey'))) await secrets.loadKey();
-  const state = new StateFile(convergePaths(dataDir).state, secrets);
-  await state.load();
   const trimmed: string[] = [];
-  for (const { file, bounded } of state.current.services.flatMap(({ logs }) => logs)) {
+  for (const { file, bounded } of (await readServices(dataDir)).flatMap(({ logs }) => logs)) {
     if (file !== undefined && bounded === true)
       trimmed.push(...(await trimUnattended(file, logFiles.maxBytes, join(dataDir, 'spool'))));
   }

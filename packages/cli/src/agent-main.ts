@@ -10,7 +10,7 @@ import { exitWith, runProgram } from './run-program.js';
  * it as its agent module.
  */
 
-export { inspectAgent, resetAgent, runAgent, stopServices, trimLogs } from '@shoal/agent';
+export { inspectAgent, resetAgent, restoreHosts, runAgent, stopServices, trimLogs } from '@shoal/agent';
 
 const [, started] = process.argv;
 if (started !== undefined && realpathSync(started) === import.meta.filename) {

@@ -2,6 +2,7 @@ import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
+import { hostsLinesOf } from '../steps/hosts-lines.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptBegin } from './journal.js';
 import { isLater } from './selection.js';
@@ -45,6 +46,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
   const image = service.steps.find((step) => step.type === 'image')?.localName;
   const origins = originsOf(service);
   const own = {
+    ...hostsLinesOf(service),
     ...(origins.length === 0 ? {} : { origins }),
     ...(image === undefined ? {} : { image }),
     ...(confidential ? { confidential } : {}),

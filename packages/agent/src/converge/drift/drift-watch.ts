@@ -6,6 +6,7 @@ import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
+import { backfillHostsLines } from '../steps/hosts-lines.js';
 import type { TrackedDrift } from './drift-ledger.js';
 import type { DriftRecord } from './drift-record.js';
 import { byService, type DriftRepair } from './drift-repair.js';
@@ -73,6 +74,7 @@ export class DriftWatch {
     if (thorough) this.#thoroughAt = now;
     const { suspected } = drift;
     const services = await inForce.services();
+    await backfillHostsLines(host.state, services);
     const found = await drift.find(services, thorough ? 'all' : suspected);
     // An attempt may have caused these differences, or the agent cut off checks while stopping.
     if (loop.quiet !== before || stop.stopping.aborted) return;

@@ -15,6 +15,7 @@ import type {
   Published,
   RenderedDrain,
   RenderedHealth,
+  RenderedHosts,
   RenderedReport,
   RenderedService,
   RenderedTask,
@@ -56,6 +57,8 @@ export interface ServiceInForce {
   readonly image?: string;
   /** Paths that it replaced; absent: unknown. */
   readonly replaces?: readonly string[];
+  /** Its lines in /etc/hosts. Absent: none, or saved by an earlier version. */
+  readonly hostsLines?: readonly RenderedHosts[];
   readonly follows?: Follows;
   readonly supplied?: SuppliedVersions;
   /** `RenderedService.primaries` */

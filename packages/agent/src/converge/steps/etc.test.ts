@@ -12,6 +12,7 @@ import { manifestOf, startHost, toyService } from '../testing/harness.test.suppo
 import { hasOwnEtc, runWithOwnEtc } from '../testing/own-etc.test.support.js';
 import { waitForApt } from './apt-lock.js';
 import { testContext } from './context.test.support.js';
+import { restoreHostsLines } from './hosts-lines.js';
 import { handlerOf } from './index.js';
 
 /** What a step may not change but by its own entry. */
@@ -190,6 +191,20 @@ if (!hasOwnEtc) {
       message:
         '/etc/hosts has a conflicting entry: line 3 maps backend to 10.0.0.1, not 10.9.8.7. Remove it, or change the step',
     });
+  });
+
+  t.test('a lost line is restored, unless the file has another address for its name', async (t) => {
+    const line = '10.9.8.7\tbackend backend.example\t# shoal: web/backend\n';
+    for (const [text, added] of [
+      ['127.0.0.1 localhost\n', line],
+      [line, ''],
+      [line.replace('.7', '.8'), ''],
+      ['10.0.0.1 backend\n', ''],
+    ] as const) {
+      writeFileSync('/etc/hosts', text);
+      await restoreHostsLines([{}, { hostsLines: [hosts] }]);
+      t.equal(readFileSync('/etc/hosts', 'utf8'), text + added);
+    }
   });
 
   t.test('a hosts file that is mounted by itself, as in a container, is written in place', async (t) => {

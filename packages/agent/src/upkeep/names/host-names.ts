@@ -64,10 +64,7 @@ export class HostNames {
     if (this.#saved === undefined) return;
     if (!isEnrolled) return this.clear();
     try {
-      const { digest, addresses } = JSON.parse(this.#saved) as {
-        digest: string;
-        addresses: [string, string][];
-      };
+      const { digest, addresses } = parseSavedNames(this.#saved);
       this.#addresses = new Map(addresses);
       this.#digest = digest;
       this.#saved = JSON.stringify({ digest, addresses });
@@ -151,6 +148,11 @@ export class HostNames {
     await removeMirrored(this.#stateFile);
     this.#saved = undefined;
   }
+}
+
+/** The content of the state file. Throws if it isn't JSON. */
+export function parseSavedNames(text: string): { digest: string; addresses: [string, string][] } {
+  return JSON.parse(text);
 }
 
 /** Updates `addresses`, and returns whether they changed. A node that is only offline keeps its name. */

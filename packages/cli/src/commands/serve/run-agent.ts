@@ -7,7 +7,7 @@ const nextSteps = `Its services keep running. To join the cluster as a new node:
   3. Run: systemctl start shoal-agent
 `;
 
-/** `shoal agent run|reset|stop-services|trim-logs`. Loads the agent only when needed. */
+/** `shoal agent run|reset|stop-services|trim-logs|restore-hosts`. Loads the agent only when needed. */
 export function addAgentCommand(program: Command): void {
   const agent = program.command('agent').description('Run the agent, the process on each host');
   addRunFlags(agent.command('run'), '/etc/shoal/agent.yaml')
@@ -39,5 +39,14 @@ export function addAgentCommand(program: Command): void {
     .action(async (flags: RunFlags) => {
       const { trimLogs } = await import('@shoal/agent');
       for (const path of await trimLogs(runOptions(flags))) process.stdout.write(`trimmed ${path}\n`);
+    });
+  addRunFlags(agent.command('restore-hosts'), '/etc/shoal/agent.yaml')
+    .description("Add Shoal's lines to /etc/hosts again, after another program has rewritten it")
+    .action(async (flags: RunFlags) => {
+      const { restoreHosts } = await import('@shoal/agent');
+      const isChanged = await restoreHosts(runOptions(flags));
+      process.stdout.write(
+        isChanged ? "Restored Shoal's lines in /etc/hosts.\n" : '/etc/hosts is unchanged.\n',
+      );
     });
 }

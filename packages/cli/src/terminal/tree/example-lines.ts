@@ -259,6 +259,7 @@ shoal agent run --config /etc/shoal/agent.yaml
 sudo shoal agent reset
 sudo shoal agent stop-services
 sudo shoal agent trim-logs
+sudo shoal agent restore-hosts
 
 shoal demo
 shoal demo --reset # Start again with an empty state
