@@ -25,3 +25,13 @@ export function taskRunTitle({ task, arguments: args = [] }: TaskRunView, longes
   const text = args.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : JSON.stringify(word))).join(' ');
   return text === '' ? task : `${task} (${text.slice(0, longest)}${text.length > longest ? '…' : ''})`;
 }
+
+/**
+ * A time in a node's record of a run, as ms since the epoch; undefined if it isn't one. With Rust's `date`, agents of
+ * version 0.2 wrote ten digits of seconds, and then the nanoseconds without their leading zeros.
+ */
+export function parseRunTime(text: string): number | undefined {
+  if (/^[1-9]\d{0,12}$/.test(text)) return Number(text);
+  const [, seconds, nanoseconds] = /^([12]\d{9})(\d{4,9})$/.exec(text) ?? [];
+  return seconds === undefined ? undefined : Number(seconds) * 1000 + Math.floor(Number(nanoseconds) / 1e6);
+}

@@ -2,7 +2,7 @@ import type { StepEventView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
-import { clockTime } from '../data/lib/time.js';
+import { clockTime, isoTime } from '../data/lib/time.js';
 import { diffPath, parseUnifiedDiff } from '../data/lib/unified-diff.js';
 import { Scrollable } from './scrollable.js';
 
@@ -41,7 +41,7 @@ export function Steps({ events, label, limit = 300 }: StepsProps): JSX.Element {
         <ol ref={list}>
           {shown.map((event, index) => (
             <li key={events.length - shown.length + index} class={`step step-${event.kind}`}>
-              <time dateTime={new Date(event.at).toISOString()}>{clockTime(event.at)}</time>
+              <time dateTime={isoTime(event.at)}>{clockTime(event.at)}</time>
               <code class="step-name">
                 {event.service === undefined ? event.step : `${event.service}/${event.step}`}
               </code>

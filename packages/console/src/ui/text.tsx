@@ -1,15 +1,15 @@
 import type { JSX } from 'preact';
 import { shortHash } from '../data/lib/format.js';
-import { absoluteTime, hourAndMinute, lasting, relativeTime } from '../data/lib/time.js';
+import { absoluteTime, hourAndMinute, isoTime, lasting, relativeTime } from '../data/lib/time.js';
 import { clock } from '../data/state/clock.js';
 import { useStore } from '../data/state/store.js';
 
 /** A time relative to now, with the exact time on hover. */
 export function Time({ at, none = '–' }: { at: number | null | undefined; none?: string }): JSX.Element {
   const now = useStore(clock);
-  if (at === null || at === undefined || at === 0) return <span class="muted">{none}</span>;
+  if (!at || isoTime(at) === undefined) return <span class="muted">{none}</span>;
   return (
-    <time dateTime={new Date(at).toISOString()} title={absoluteTime(at)}>
+    <time dateTime={isoTime(at)} title={absoluteTime(at)}>
       {relativeTime(at, now)}
     </time>
   );
@@ -28,7 +28,7 @@ export function AsOf({ at }: { at: number | null }): JSX.Element | null {
   return (
     <>
       , as of{' '}
-      <time dateTime={new Date(at).toISOString()} title={absoluteTime(at)}>
+      <time dateTime={isoTime(at)} title={absoluteTime(at)}>
         {hourAndMinute(at, now)}
       </time>
     </>

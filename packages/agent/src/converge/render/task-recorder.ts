@@ -3,8 +3,10 @@ import { liveOutputDirectory, segmentBytes, taskRuntimeDirectory } from '../mode
 
 /** A shell function that stores its input in the directory $1. If that is full, the task must still be able to write. */
 export const writeSegments: string = `write_segments() {
-  n=0
-  while stdbuf -o0 head -c ${segmentBytes} > "$1/$n" && [ -s "$1/$n" ]; do
+  n=0 unbuffered='stdbuf -o0'
+  # Some builds of Rust's coreutils have no stdbuf. Their head doesn't need it.
+  $unbuffered true > /dev/null 2>&1 || unbuffered=
+  while $unbuffered head -c ${segmentBytes} > "$1/$n" && [ -s "$1/$n" ]; do
     rm -f "$1/$((n - 4))"
     n=$((n + 1))
   done
@@ -21,7 +23,9 @@ unit=shoal-task-$key.service runtime=${taskRuntimeDirectory}/$key
 umask 077
 mkdir -p "$directory" ${taskRuntimeDirectory} && cd "$directory" || exit
 note() { printf '%s\\n' "$@" >> "$run.run" && sync "$run.run" .; }
-finish() { note "$@" "ended=$(date +%s%3N)"; exit 0; }
+# Rust's date refuses or ignores a width, as in %3N.
+now() { echo $(($(date +%s%N) / 1000000)); }
+finish() { note "$@" "ended=$(now)"; exit 0; }
 ${writeSegments}
 
 run=$key.$id
@@ -32,7 +36,7 @@ if [ "$id" = schedule ]; then
     chosen=$(cat "$runtime.chosen" 2> /dev/null) && [ $(($(cut -d. -f1 /proc/uptime) - chosen)) -le 6 ] || exit 0
   fi
   run=$key.$(printf %.12s "$INVOCATION_ID") minute=$(($(date +%s) / 60)) last=$(cat "$key.last" 2> /dev/null)
-  note trigger=schedule "started=$(date +%s%3N)"
+  note trigger=schedule "started=$(now)"
   # As in cron, a step back of more than three hours is a correction.
   [ $((last - minute)) -ge 0 ] && [ $((last - minute)) -le 180 ] && finish Result=clock
   echo $minute > "$key.last"

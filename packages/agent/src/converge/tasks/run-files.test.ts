@@ -28,3 +28,15 @@ t.test('output that was cut loses its first line, which may be the rest of a sec
     "(earlier output isn't kept; the limit is 16 KiB)\nlast",
   );
 });
+
+t.test("times that Rust's date wrote are read as milliseconds", async (t) => {
+  for (const [started, ended, startedAtMs, durationMs] of [
+    ['1798721000100952336', '1798721002103515189', 1798721000100, 2003],
+    ['1798721000100', '179872100294933752', 1798721000100, 1994],
+    ['', '', 0, 0],
+    ['9'.repeat(30), '1798721002103', 0, 0],
+  ] as const) {
+    const text = `trigger=schedule\nstarted=${started}\nResult=success\nended=${ended}\n`;
+    t.has(parseRun(name, text), { result: 'succeeded', startedAtMs, durationMs });
+  }
+});

@@ -1,6 +1,12 @@
 import { appendFile, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readIfExists, type TaskRun__Output, taskOutputBytes, writeFileAtomic } from '@shoal/common';
+import {
+  parseRunTime,
+  readIfExists,
+  type TaskRun__Output,
+  taskOutputBytes,
+  writeFileAtomic,
+} from '@shoal/common';
 import { shellWord } from '../model/task-arguments.js';
 import { type TaskName, taskKey } from '../model/task-names.js';
 
@@ -26,7 +32,7 @@ const outcomes: Readonly<Record<string, readonly [result: string, detail: string
 /** Reads lines `name=value`. A line that a power cut left incomplete is ignored. */
 export function parseRun(name: RunName, text: string): RecordedRun {
   const values = new Map([...text.matchAll(/^(\w+)=(.*)\n/gm)].map(([, key, value]) => [key, value]));
-  const [startedAtMs, ended] = [Number(values.get('started')) || 0, values.get('ended')];
+  const [startedAtMs, ended] = [parseRunTime(values.get('started') ?? '') ?? 0, values.get('ended')];
   const run = { ...name, trigger: values.get('trigger') ?? 'schedule', startedAtMs };
   if (ended === undefined) return { ...run, result: 'running', detail: '' };
   const [why = 'lost', status] = [values.get('Result'), values.get('ExecMainStatus')];
@@ -35,7 +41,8 @@ export function parseRun(name: RunName, text: string): RecordedRun {
   ];
   const [result, detail] = outcomes[why] ?? ['failed', other ?? `systemd reports "${why}"`];
   const hasRun = result === 'succeeded' || result === 'failed';
-  return { ...run, result, detail, ...(hasRun && { durationMs: Math.max(0, Number(ended) - startedAtMs) }) };
+  const durationMs = startedAtMs === 0 ? 0 : Math.max(0, (parseRunTime(ended) ?? 0) - startedAtMs);
+  return { ...run, result, detail, ...(hasRun && { durationMs }) };
 }
 
 /** The files that `render/task-recorder.ts` writes. */

@@ -15,7 +15,8 @@ export const patienceMs: number = 10 * 60_000;
 export const outlivingAgent: readonly string[] = [
   'bash',
   '-c',
-  'set -o pipefail; "$@" 2>&1 | tee -p /dev/null',
+  // Not `tee -p`, which hangs in some versions of Rust's coreutils.
+  'set -o pipefail; "$@" 2>&1 | { cat || cat > /dev/null; }',
   'bash',
 ];
 

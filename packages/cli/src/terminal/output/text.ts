@@ -52,10 +52,10 @@ export function ago(at: number | null, now: number = Date.now()): string {
   return `${length(now - at)} ago`;
 }
 
-/** Local date and time to the second: `2026-03-01 14:05:09`. */
+/** Local date and time to the second: `2026-03-01 14:05:09`; `-` for an impossible one. */
 export function localTime(at: number): string {
   const d = new Date(at - new Date(at).getTimezoneOffset() * 60_000);
-  return d.toISOString().slice(0, 19).replace('T', ' ');
+  return Number.isNaN(d.getTime()) ? '-' : d.toISOString().slice(0, 19).replace('T', ' ');
 }
 
 /** The first 12 digits of a hash, enough to tell hashes apart; `-` for none. */

@@ -25,11 +25,16 @@ export function duration(ms: number): string {
   return `${Math.round(ms / day)} d`;
 }
 
+/** A time as in ISO 8601; undefined for an impossible one, which a node may have reported. */
+export function isoTime(at: number): string | undefined {
+  return new Date(at).toJSON() ?? undefined;
+}
+
 const absolute = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'long' });
 
 /** Date, time and time zone, in the format of the browser's language. */
 export function absoluteTime(at: number): string {
-  return absolute.format(at);
+  return isoTime(at) === undefined ? 'an unknown time' : absolute.format(at);
 }
 
 /** `14:03`, or with its date if that isn't today: `Nov 20, 14:03`. Both times in ms since the epoch. */

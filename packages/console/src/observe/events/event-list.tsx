@@ -2,7 +2,7 @@ import type { EventView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { visibleText } from '../../data/lib/names.js';
 import { noticeParts } from '../../data/lib/notices.js';
-import { absoluteTime, hourAndMinute } from '../../data/lib/time.js';
+import { absoluteTime, hourAndMinute, isoTime } from '../../data/lib/time.js';
 import { clock } from '../../data/state/clock.js';
 import { nodePath, servicePath } from '../../data/state/router.js';
 import { useStore } from '../../data/state/store.js';
@@ -57,7 +57,7 @@ function OneEvent({ event }: { event: EventView }): JSX.Element {
   const tone = severity === 'info' ? 'quiet' : eventTone(event);
   return (
     <li class={`event tone-${tone}`}>
-      <time dateTime={new Date(at).toISOString()} title={absoluteTime(at)}>
+      <time dateTime={isoTime(at)} title={absoluteTime(at)}>
         {hourAndMinute(at, now)}
       </time>
       <Icon name={icons[kind] ?? (severity === 'info' ? 'dot' : 'alert')} />

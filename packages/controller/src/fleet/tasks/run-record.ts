@@ -1,4 +1,4 @@
-import type { TaskRunView } from '@shoal/common';
+import { parseRunTime, type TaskRunView } from '@shoal/common';
 
 /** A run as it is stored. The times that it adds are by the controller's clock, in ms since the epoch. */
 export interface RunRecord extends Omit<TaskRunView, 'doubled'> {
@@ -18,6 +18,14 @@ export function begunRun(
 ): RunRecord {
   const times = { startedAt: at, notedAt: at, deadlineAt: at + timeoutMs + 60_000, durationMs: null };
   return { ...run, result: 'running', detail: '', ...times };
+}
+
+/** Replaces impossible times from a node: the start by the time of the report at worst, the duration by none. */
+export function withValidTimes(run: RunRecord): RunRecord {
+  const startedAt = parseRunTime(String(run.startedAt)) ?? run.notedAt;
+  const endedAt = run.startedAt + (run.durationMs ?? 0);
+  const isValid = startedAt === run.startedAt && endedAt === parseRunTime(String(endedAt));
+  return isValid ? run : { ...run, startedAt, durationMs: null };
 }
 
 /** Whether the task may be running somewhere because of this run. */

@@ -9,7 +9,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import { decideClaim } from './decide-claim.js';
-import { begunRun } from './run-record.js';
+import { begunRun, withValidTimes } from './run-record.js';
 import type { TaskRuns } from './task-runs.js';
 
 export interface TaskReportsComponents {
@@ -94,7 +94,7 @@ export class TaskReports {
         detail: run.detail.slice(0, 500),
         notedAt: now(),
       };
-      await taskRuns.put(next, run.output.slice(-2 * taskOutputBytes));
+      await taskRuns.put(withValidTimes(next), run.output.slice(-2 * taskOutputBytes));
     });
   }
 }

@@ -2,7 +2,7 @@ import { SerialQueue } from '@shoal/common';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import type { RunRecord } from './run-record.js';
+import { type RunRecord, withValidTimes } from './run-record.js';
 
 /** The runs of all tasks: stored, and without their output also in memory. */
 export class TaskRuns {
@@ -17,7 +17,8 @@ export class TaskRuns {
   }
 
   async load(): Promise<void> {
-    for (const run of await listJson<RunRecord>(this.#store, keys.taskRuns)) this.#remember(run);
+    for (const run of await listJson<RunRecord>(this.#store, keys.taskRuns))
+      this.#remember(withValidTimes(run));
   }
 
   /** The runs of a task, newest first. */

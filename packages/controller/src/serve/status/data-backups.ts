@@ -2,6 +2,7 @@ import {
   createNotice,
   type DataBackupView,
   isDuration,
+  isValidTime,
   lengthOfTime,
   type NodeView,
   type Notice,
@@ -57,7 +58,11 @@ function newest(service: string, samples: Samples): number | undefined {
   let seconds: number | undefined;
   for (const { values } of samples) {
     for (const [name, value] of Object.entries(values))
-      if (name.startsWith(prefix) && name.endsWith('last_backup_timestamp_seconds'))
+      if (
+        name.startsWith(prefix) &&
+        name.endsWith('last_backup_timestamp_seconds') &&
+        isValidTime(value * 1000)
+      )
         seconds = Math.max(seconds ?? 0, value);
   }
   return seconds && Math.round(seconds * 1000);
