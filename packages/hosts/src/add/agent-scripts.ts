@@ -23,7 +23,7 @@ exit 1`;
 export const startScript = `
 set -e
 systemctl --quiet enable shoal-agent
-date +%s.%6N
+date +%s.%N | cut -c-17
 systemctl start shoal-agent`;
 
 /** Prints the agent's log since the time `$1`. */
