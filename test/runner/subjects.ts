@@ -232,6 +232,10 @@ export const subjects: readonly Subject[] = [
   ),
   subject([docs('guides/hosts.md')], [lab('operate/operate-remove. operate/operate-restore.')]),
   subject([docs('guides/maintenance.md')], [lab('operate/operate-system-update.')]),
+  subject(
+    [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
+    [lab('systems/systems-restarts-')],
+  ),
   subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade.')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],

@@ -9,6 +9,7 @@ import type { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { HostNames } from './upkeep/names/host-names.js';
+import type { RestartWatch } from './upkeep/restarts/restart-watch.js';
 
 /**
  * The parts of an agent. Data travels through them like this:
@@ -31,6 +32,8 @@ export interface AgentParts {
   readonly bans: BanStore;
   /** The nodes' names in /etc/hosts. */
   readonly hostNames: HostNames;
+  /** The restarts that the host's updates require. Undefined if this agent isn't the host's system service. */
+  readonly restarts: RestartWatch | undefined;
   readonly telemetry: Telemetry;
   /** Applies the configuration to the host. */
   readonly damage: DamageReport;

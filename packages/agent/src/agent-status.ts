@@ -7,7 +7,7 @@ import type { NodeIdentity } from './trust/enrol/stored-identity.js';
 
 /** The present state of the agent. */
 export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: number): AgentStatus {
-  const { node, identity, lease, membership, converger, telemetry, source } = parts;
+  const { node, identity, lease, membership, converger, telemetry, source, restarts } = parts;
   // Its state may be a minute old.
   lease.tick();
   return {
@@ -32,6 +32,13 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
     ],
     damagedFiles: parts.damage.sentences,
+    ...(restarts &&
+      source.mode === 'clustered' && {
+        restarts: {
+          pending: [...restarts.pending].map(([service, { reason }]) => ({ service, reason })),
+          hasForeignPolicy: restarts.hasForeignPolicy,
+        },
+      }),
   };
 }
 

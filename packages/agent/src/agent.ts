@@ -158,6 +158,7 @@ export class Agent {
     await running.start(source.mode, source);
     if (source.mode !== 'standalone') membership.pool.poller.start(followMembers(this.#parts, this.config));
     running.add('member poller', () => membership.pool.poller.stop());
+    if (this.#parts.restarts) await running.start('restarts', this.#parts.restarts);
     const works = () => source.mode === 'standalone' || source.connection?.link.state === 'connected';
     running.add('upgrade', confirmSharedUpgrade(works, this.#logger));
     this.#logger.info({ node: node.name, version, mode: source.mode }, 'agent started');

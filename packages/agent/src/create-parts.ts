@@ -9,15 +9,20 @@ import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { ReleaseRouter } from './converge/release/release-router.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
+import { systemClock } from './host/clock.js';
+import { runCommand } from './host/command.js';
 import type { AgentConfig } from './host/config.js';
 import type { DamageReport } from './host/damage-report.js';
 import { writeMirrored } from './host/mirrored-file.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
+import { showActivity } from './supervise/systemctl.js';
 import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
 import { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { SecretStore } from './trust/secrets/secret-store.js';
 import { HostNames } from './upkeep/names/host-names.js';
+import { RestartWatch } from './upkeep/restarts/restart-watch.js';
+import { managesHost } from './upkeep/system-update/systemd-host.js';
 
 /** What the parts are created from. */
 export interface AgentBasis {
@@ -138,6 +143,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     node,
     bans,
     hostNames,
+    restarts: createRestartWatch(basis, () => parts),
     identity,
     lease,
     membership,
@@ -149,6 +155,28 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
   const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
   const parts: AgentParts = { ...workers, source };
   return parts;
+}
+
+function createRestartWatch(
+  { config, logger }: AgentBasis,
+  parts: () => AgentParts,
+): RestartWatch | undefined {
+  if (!managesHost('apt-get') && !managesHost('dnf')) return undefined;
+  return new RestartWatch({
+    root: '/',
+    clock: systemClock,
+    logger,
+    show: (unit) => showActivity(runCommand, unit),
+    changed: () => parts().source.connection?.link.reportChanged(),
+    services() {
+      const { source, converger } = parts();
+      // No controller would do the restarts instead.
+      if (source.mode === 'standalone' || source.mode === 'removed' || config.supervisor !== 'systemd')
+        return [];
+      const { services, isLost } = converger.inForce();
+      return isLost ? undefined : services;
+    },
+  });
 }
 
 function createSource(

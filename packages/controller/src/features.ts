@@ -40,6 +40,7 @@ import { hostChecks } from './upkeep/host-check/feature.js';
 import { maintenance } from './upkeep/maintenance/feature.js';
 import { names } from './upkeep/names/feature.js';
 import { packages } from './upkeep/packages/feature.js';
+import { restarts } from './upkeep/restarts/feature.js';
 import { serviceControl } from './upkeep/service-control/feature.js';
 import { systemUpdates } from './upkeep/system-update/feature.js';
 import { tasks } from './upkeep/tasks/feature.js';
@@ -62,6 +63,7 @@ export const features = new FeatureList<Given>()
   .add(maintenance)
   .add(systemUpdates)
   .add(serviceControl)
+  .add(restarts)
   .add(tasks)
   .add(databases)
   .add(backups)

@@ -30,6 +30,7 @@ services.*.extends:
 services.*.needs:
   description: Services that come before it, on its nodes and in a rollout.
   examples: [[auth]]
+services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this service.
 services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.
   default: report
@@ -104,6 +105,9 @@ rollout.deadline:
     description: "How long the whole rollout may take; time in which it is paused doesn't count. Default: no limit.",
     examples: [2h],
   }
+rollout.restartAfterUpdates:
+  description: When Shoal restarts a service whose host has updated its libraries or its package. With safe, only if its clients can go elsewhere. With never, it only reports the pending restart.
+  default: safe
 rollout.onFailure:
   description: "When a node fails: undo, every node that this rollout changed goes back to what it ran before; stop, it stays as it is."
   default: undo

@@ -200,10 +200,11 @@ export class Connection {
   }
 
   #report(): NodeReport {
-    const { converger, lease, membership } = this.#options;
+    const { converger, lease, membership, restarts } = this.#options;
+    const report = converger.report();
     const keys = membership.keyState();
     return {
-      ...withWarnings(converger.report(), this.#options.telemetry.exportProblems),
+      ...withWarnings(restarts?.addTo(report) ?? report, this.#options.telemetry.exportProblems),
       host: hostState(this.#options),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),

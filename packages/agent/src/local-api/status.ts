@@ -52,4 +52,10 @@ export interface AgentStatus {
   readonly logs?: LogShipping;
   /** The agent's own files that were set aside in the last day, for people. Older agents don't report it. */
   readonly damagedFiles?: readonly string[];
+  /** Restarts after the host's updates. Absent if Shoal leaves them to the host. */
+  readonly restarts?: {
+    readonly pending: readonly { readonly service: string; readonly reason: string }[];
+    /** The host's own policy-rc.d decides whether packages restart services. */
+    readonly hasForeignPolicy: boolean;
+  };
 }

@@ -31,7 +31,12 @@ export interface AttemptBegin {
   /** The steps to repair, by service; only for repairs. */
   readonly drifted?: Readonly<Record<string, readonly string[]>>;
   /** For a repair: what an operator wants of a service's process. */
-  readonly asked?: { readonly service: string; readonly command: 'restart' | 'reload' };
+  readonly asked?: {
+    readonly service: string;
+    readonly command: 'restart' | 'reload';
+    /** Present if an update of the host requires it: the service's other units that need a restart. */
+    readonly helpers?: readonly string[];
+  };
   /**
    * Services that keep their rendering because it isn't their turn to restart for changed members, or because
    * a rollback must leave them alone; absent: none.

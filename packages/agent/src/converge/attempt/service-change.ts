@@ -21,6 +21,7 @@ import { handOver, handOverGuards } from './hand-over.js';
 import { announceChange, holdRequests, releaseRequests } from './hold.js';
 import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
 import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
+import { restartHelpers } from './restart-helpers.js';
 import { seenOf } from './seen.js';
 import { needsSurge, surgeService } from './surge.js';
 
@@ -105,6 +106,13 @@ export class ServiceChange implements BetweenChecks {
     const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
     if (this.purpose === 'manifest') announceChange(name, 'changing', this.attempt);
     await holdRequests({ name, process, files: notifyingFiles(this.service), asked }, this.attempt);
+    if (asked === 'restart' && this.#helpers) await restartHelpers(this.service, this.#helpers, this.attempt);
+  }
+
+  /** Undefined unless it restarts after an update of the host. */
+  get #helpers(): readonly string[] | undefined {
+    const { asked } = this.attempt.journal.begin;
+    return asked?.service === this.service.name ? asked.helpers : undefined;
   }
 
   async #moveClients(step: RenderedStep): Promise<void> {
@@ -157,6 +165,7 @@ export class ServiceChange implements BetweenChecks {
     const { drain } = this.service;
     const isUrgent = this.purpose === 'facts' && hasNewPrimary(this.service, this.attempt.host.state.current);
     if (isUrgent && drain?.handOver === undefined) return undefined;
+    if (this.#helpers) return drain ?? { ...rehearsalDrain, on: 'restart' };
     const isPooled = this.purpose === 'manifest' && rehearsalOf(this.service, this.attempt)?.drains === true;
     return isPooled ? { ...(drain ?? rehearsalDrain), on: 'change' } : drain;
   }

@@ -35,10 +35,13 @@ export class ServiceCommands {
     return isUp ? `${name} is running` : undefined;
   }
 
-  /** Runs after everything that is already waiting. Throws StepError, or ShoalError if it is interrupted. */
-  async run(service: string, command: ServiceCommand): Promise<void> {
+  /**
+   * Runs after everything that is already waiting. `helpers`: see `AttemptBegin.asked`. Throws StepError, or ShoalError if
+   * it is interrupted.
+   */
+  async run(service: string, command: ServiceCommand, helpers?: readonly string[]): Promise<void> {
     const outcome = await this.#options.loop.runJob((superseded) =>
-      this.#attempt(service, command, superseded),
+      this.#attempt(service, command, superseded, helpers),
     );
     if (outcome?.kind === 'done') return;
     if (outcome?.kind !== 'failed')
@@ -47,7 +50,12 @@ export class ServiceCommands {
     throw new StepError(`${step}: ${message}`, output === '' ? [] : output.split('\n'));
   }
 
-  async #attempt(service: string, command: ServiceCommand, superseded: AbortSignal): Promise<Outcome> {
+  async #attempt(
+    service: string,
+    command: ServiceCommand,
+    superseded: AbortSignal,
+    helpers?: readonly string[],
+  ): Promise<Outcome> {
     const { host, attempts, drains, watcher } = this.#options;
     const { manifest, running } = host.state.current;
     if (manifest === null || running === null)
@@ -61,7 +69,10 @@ export class ServiceCommands {
       watcher.changing(service);
     }
     if (command === 'start' || command === 'stop') await this.#mark(service, command === 'stop');
-    const asked = command === 'restart' || command === 'reload' ? { asked: { service, command } } : {};
+    const asked =
+      command === 'restart' || command === 'reload'
+        ? { asked: { service, command, ...(helpers && { helpers }) } }
+        : {};
     const begin = { purpose: 'repair', ...running, manifest, drifted: { [service]: [] }, ...asked } as const;
     const outcome = await attempts.begin(begin, superseded);
     // The next agent finishes an interrupted stop.

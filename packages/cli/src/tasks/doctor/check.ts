@@ -16,6 +16,7 @@ export type Topic =
   | 'status'
   | 'store'
   | 'udp'
+  | 'updates'
   | 'version';
 
 /** The result of one check. Texts have no final full stop. */

@@ -5,6 +5,7 @@ import { askAgent } from '../../client/agent-socket.js';
 import { expiredCertificates, outageForecast } from '../../terminal/output/outage-forecast.js';
 import { type Check, type Examination, failed, ok, problem, skipped, warning } from './check.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
+import { checkHostUpdates } from './host-updates.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
 import { accepts, checkPort } from './ports.js';
 import { checkReach } from './reach.js';
@@ -35,6 +36,7 @@ export async function examineAgent(configFile: string): Promise<Examination> {
   const checks = [
     ok('configuration', `${configFile} is valid`),
     ...processChecks(status),
+    ...(await checkHostUpdates(status?.restarts)),
     ...(await checkDataDirectory(config.dataDir)),
     ...(await checkSecretFiles([...withToken, config.standalone.secrets, ...secretFiles(config)])),
     await checkPort('metrics.listen', config.metrics.listen, status !== undefined),

@@ -23,6 +23,7 @@ const topics: Readonly<Record<string, Topic>> = {
   'clock-wrong': 'clock',
   'disk-full': 'disk',
   'disk-nearly-full': 'disk',
+  'restart-pending': 'updates',
   'udp-blocked': 'udp',
 };
 

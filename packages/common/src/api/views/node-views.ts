@@ -59,6 +59,16 @@ export interface ServiceStatusView {
   readonly stopped?: boolean;
   /** It is the service's primary. Absent: it isn't, or the service has none. */
   readonly primary?: boolean;
+  /** It still runs code from before an update of its host. Absent: it doesn't, or its agent is too old to know. */
+  readonly pendingRestart?: PendingRestartView;
+}
+
+/** A restart that an update of the host requires. */
+export interface PendingRestartView {
+  /** For people: `libssl.so.3 was updated`. */
+  readonly reason: string;
+  /** A reload loads the new code too. */
+  readonly reloadSuffices: boolean;
 }
 
 /** The hash of a manifest's content, and its revision. */

@@ -63,6 +63,7 @@ export const rolloutSchema: JsonSchema = {
     order: { type: 'array', items: { type: 'string', minLength: 1 }, uniqueItems: true },
     nodeDeadline: durationSchema,
     deadline: durationSchema,
+    restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
     onFailure: { type: 'string', enum: ['undo', 'stop'] },
     gate: {
       type: 'object',

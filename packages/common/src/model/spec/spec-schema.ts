@@ -98,6 +98,7 @@ const service: JsonSchema = {
     needs: { type: 'array', items: serviceName, uniqueItems: true },
     reachableFrom: { type: 'string', enum: ['all', 'balancers'] },
     drift: { type: 'string', enum: ['report', 'repair'] },
+    restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
     logs: logPolicySchema,
     params,
     perSite: { type: 'object', additionalProperties: params },

@@ -15,6 +15,9 @@ export type Params = Readonly<Record<string, ParamValue>>;
 /** The nodes that run a service: all, a list of names, or those at a site. */
 export type NodeSelector = 'all' | readonly string[] | { readonly site: string };
 
+/** When Shoal restarts a service after its host has updated its code. `safe`: if its clients can go elsewhere. */
+export type RestartAfterUpdates = 'safe' | 'always' | 'never';
+
 /** How agents react to configuration drift: report it, or repair it. */
 export type DriftPolicy = 'report' | 'repair';
 
@@ -65,6 +68,8 @@ export interface ServiceSpec {
   readonly needs?: readonly string[];
   /** Default `report`. */
   readonly drift?: DriftPolicy;
+  /** Default: as in `rollout`. */
+  readonly restartAfterUpdates?: RestartAfterUpdates;
   /** `balancers`: its nodes refuse connections to its port from all hosts except its load balancers. Default `all`. */
   readonly reachableFrom?: 'all' | 'balancers';
   /** Default: all lines go to the controller. */
@@ -161,6 +166,8 @@ export interface RolloutPolicy {
   readonly rehearsal?: RolloutRehearsal;
   /** How long changed services are watched after the rollout has succeeded; `0s`: not at all. Default: `2m`. */
   readonly watch?: Duration;
+  /** For services that don't set it. Default `safe`. */
+  readonly restartAfterUpdates?: RestartAfterUpdates;
 }
 
 /** How tokens are signed (RFC 7518). */

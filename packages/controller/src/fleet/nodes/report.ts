@@ -169,6 +169,8 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
       warning,
       stopped,
       primarySinceMs,
+      restartReason,
+      reloadSuffices = false,
     }) => ({
       service,
       process,
@@ -178,6 +180,9 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
       restarts,
       ...(exit === undefined || exit === '' ? {} : { exit: exit.slice(0, longestExit) }),
       ...(stopped && { stopped }),
+      ...(restartReason && {
+        pendingRestart: { reason: restartReason.slice(0, longestExit), reloadSuffices },
+      }),
       ...(primarySinceMs === undefined ? {} : { primary: true }),
       ...(outerDrainMs === undefined ? {} : { outerDrainMs }),
       ...(warning === undefined || warning === '' ? {} : { warning: warning.slice(0, longestWarning) }),

@@ -37,7 +37,7 @@ export function hostObstacle(run: Run, { view }: SeenNode, sight: Sight): Obstac
     const definition = definitions.find(({ name }) => name === service);
     const names = definition?.peers ?? nodesOf(service, sight);
     const instanceOn = (node: string): Instance =>
-      changing.has(node) ? { node, state: 'changing' } : instanceOf(service, node, sight);
+      changing.has(node) ? { node, state: 'changing' } : instanceOf(service, node, sight.nodes.get(node));
     const obstacle = disruptionObstacle({
       service,
       own: instanceOn(view.name),
@@ -63,8 +63,13 @@ function hasOtherNode(service: string, seen: SeenNode, { nodes }: Sight): boolea
   return false;
 }
 
-function instanceOf(service: string, node: string, { nodes }: Sight): Instance {
-  const { view, presence } = nodes.get(node) ?? {};
+/** A service on a node, as the disruption policy sees it. */
+export function instanceOf(
+  service: string,
+  node: string,
+  seen: Omit<SeenNode, 'tasks'> | undefined,
+): Instance {
+  const { view, presence } = seen ?? {};
   const status = view?.services.find((one) => one.service === service);
   const isReachable = presence === 'connected' && view?.member !== 'dead' && view?.member !== 'left';
   if (!view || !status || !isReachable || status.stopped || !isHealthy({ services: [status] }))

@@ -10,6 +10,7 @@ import {
   type OperationInput,
   type OperationOutput,
   runsOn,
+  type ServiceCommand,
   ShoalError,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
@@ -18,7 +19,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { unhealthyService } from '../maintenance/conditions.js';
-import type { MaintenanceKind } from '../maintenance/kind.js';
+import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import { chooseNode } from './choose-node.js';
 
@@ -39,6 +40,16 @@ const marginMs = 10_000;
 
 /** An error must fit into the trailers of gRPC, with this many bytes of output as JSON. */
 const failureBytes = 4096;
+
+/** The run that does a command on these nodes. */
+export function controlRequest(
+  service: string,
+  command: ServiceCommand,
+  nodes: readonly string[],
+): MaintenanceRequest {
+  const title = `${titles[command]} of ${service}`;
+  return { kind: kind.name, title, params: { service, command }, nodes, timeoutMs: stageMs };
+}
 
 export interface ServiceControlComponents {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
@@ -66,12 +77,7 @@ export class ServiceControl {
     const { nodes } = await this.#find(name, input.nodes ?? [], reach);
     const chosen = input.nodes ?? nodes.map((node) => node.name);
     for (const node of chosen) reach?.checkChange(node, name);
-    const request = {
-      title: `${titles[command]} of ${name}`,
-      params: { service: name, command },
-      nodes: chosen,
-    };
-    return this.#parts.maintenance.start({ ...request, kind: kind.name, timeoutMs: stageMs }, actor);
+    return this.#parts.maintenance.start(controlRequest(name, command, chosen), actor);
   }
 
   /** @throws ShoalError `action-...`, `not_found`, `permission_denied` */

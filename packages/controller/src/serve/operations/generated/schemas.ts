@@ -1265,8 +1265,23 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: "It is the service's primary. Absent: it isn't, or the service has none.",
       },
+      pendingRestart: {
+        $ref: '#/components/schemas/PendingRestart',
+        description:
+          "It still runs code from before an update of its host. Absent: it doesn't, or its agent is too old to know.",
+      },
     },
     required: ['service', 'process', 'health', 'detail', 'startedAt', 'restarts'],
+    additionalProperties: false,
+  },
+  PendingRestart: {
+    description: 'A restart that an update of the host requires.',
+    type: 'object',
+    properties: {
+      reason: { type: 'string', description: 'For people: `libssl.so.3 was updated`.' },
+      reloadSuffices: { type: 'boolean', description: 'A reload loads the new code too.' },
+    },
+    required: ['reason', 'reloadSuffices'],
     additionalProperties: false,
   },
   GossipKeyState: {

@@ -44,11 +44,21 @@ export interface ServiceStatus {
    * An operator has stopped it.
    */
   'stopped'?: (boolean);
+  /**
+   * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
+   */
+  'restartReason'?: (string);
+  /**
+   * A reload does that too.
+   */
+  'reloadSuffices'?: (boolean);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
+  '_restartReason'?: "restartReason";
+  '_reloadSuffices'?: "reloadSuffices";
 }
 
 export interface ServiceStatus__Output {
@@ -93,9 +103,19 @@ export interface ServiceStatus__Output {
    * An operator has stopped it.
    */
   'stopped'?: (boolean);
+  /**
+   * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
+   */
+  'restartReason'?: (string);
+  /**
+   * A reload does that too.
+   */
+  'reloadSuffices'?: (boolean);
   '_exit'?: "exit";
   '_outerDrainMs'?: "outerDrainMs";
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
+  '_restartReason'?: "restartReason";
+  '_reloadSuffices'?: "reloadSuffices";
 }

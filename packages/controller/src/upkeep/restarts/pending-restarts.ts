@@ -1,0 +1,133 @@
+import {
+  createNotice,
+  isRolloutEnded,
+  type Logger,
+  listed,
+  type NodeView,
+  type Notice,
+  poolsOf,
+} from '@shoal/common';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Maintenance } from '../maintenance/maintenance.js';
+import { controlRequest } from '../service-control/service-control.js';
+import { pauseAfter, planRestarts, type RestartPlan } from './plan-restarts.js';
+
+const lookMs = 2000;
+/** The least time between two runs, in which specs can be applied, ms. */
+const leastGapMs = 3000;
+
+export interface PendingRestartsDeps {
+  readonly maintenance: Pick<Maintenance, 'start' | 'view'>;
+  readonly nodes: Nodes;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly isPaused: () => boolean;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** Reports the restarts that updates of the hosts require, and starts the safe ones: a run for each node and service. */
+export class PendingRestarts {
+  readonly #deps: PendingRestartsDeps;
+  /** The nodes that report any. */
+  readonly #outdated = new Set<string>();
+  #timer: NodeJS.Timeout | undefined;
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(deps: PendingRestartsDeps) {
+    this.#deps = deps;
+  }
+
+  start(): void {
+    const { nodes, logger } = this.#deps;
+    nodes.onChange((name) => {
+      if (nodes.measured(name)?.services.some((one) => one.pendingRestart)) this.#outdated.add(name);
+      else this.#outdated.delete(name);
+    });
+    this.#timer = setTimeout(() => {
+      this.#work = this.startNext()
+        .catch((err: unknown) => logger.warn({ err }, 'pending restart not started'))
+        .then(() => void this.#timer?.refresh());
+    }, lookMs).unref();
+  }
+
+  async stop(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    await this.#work;
+  }
+
+  /** Starts the next restart, if one is due. @throws ShoalError like `Maintenance.start` */
+  async startNext(): Promise<void> {
+    const { maintenance, rollouts, isPaused, now } = this.#deps;
+    if (this.#outdated.size === 0 || isPaused()) return;
+    const { newest } = rollouts;
+    // A run would block the rollback of a change that is still watched.
+    if (newest && (!isRolloutEnded(newest.status) || newest.watch?.status === 'watching')) return;
+    const { endedAt = 0 } = maintenance.view() ?? {};
+    if (endedAt === null) return;
+    const plan = (await this.#plans()).find(({ obstacle }) => obstacle === undefined);
+    if (plan === undefined || now() - endedAt < Math.max(leastGapMs, plan.gapMs)) return;
+    const request = controlRequest(plan.service, plan.command, [plan.next]);
+    await maintenance.start(
+      {
+        ...request,
+        title: `${request.title} after an update`,
+        params: { ...request.params, automatic: 'true' },
+      },
+      { name: 'the controller', door: 'controller' },
+    );
+  }
+
+  async notices(): Promise<Notice[]> {
+    const run = this.#deps.maintenance.view();
+    const changing = run?.endedAt === null ? run.params['service'] : undefined;
+    // Its own restart makes a service drained and unhealthy for a moment.
+    return (await this.#plans()).map((plan) =>
+      noticeOf(plan.service === changing ? { ...plan, obstacle: undefined } : plan),
+    );
+  }
+
+  /** For a caller who only sees these nodes. An obstacle may name others. */
+  async scopedNotices(visible: readonly NodeView[]): Promise<Notice[]> {
+    return (await this.#plans()).flatMap((plan) => {
+      const nodes = visible.flatMap(({ name, connected, services }) =>
+        connected && services.some((one) => one.service === plan.service && one.pendingRestart) ? name : [],
+      );
+      const obstacle = plan.obstacle && "that isn't safe now, or is turned off";
+      return nodes.length === 0 ? [] : noticeOf({ ...plan, nodes, obstacle });
+    });
+  }
+
+  async #plans(): Promise<RestartPlan[]> {
+    const { nodes, rollouts, manifests, maintenance, now } = this.#deps;
+    if (this.#outdated.size === 0 || rollouts.head.active === 0) return [];
+    const { spec, blueprints } = await manifests.content(rollouts.head.active);
+    const pause = pauseAfter(maintenance.view(), now());
+    return planRestarts({
+      nodes: nodes.views(),
+      spec,
+      pools: poolsOf(spec, blueprints),
+      definitions: (node) => nodes.definitions(node),
+    }).map((plan) => ({ ...plan, obstacle: plan.obstacle ?? pause }));
+  }
+}
+
+function noticeOf({ service, nodes, reason, command, obstacle }: RestartPlan): Notice {
+  const outlook = obstacle ? `Shoal doesn't do it, because ${obstacle}` : 'Shoal will do it node by node';
+  const action = {
+    code: `service-${command}`,
+    text: 'Do it when it suits you',
+    command: ['shoal service', command, service, ...(nodes.length > 5 ? [] : nodes)].join(' '),
+    link: `/services/${service}`,
+  };
+  return createNotice({
+    code: 'restart-pending',
+    severity: obstacle ? 'warning' : 'info',
+    subject: { kind: 'service', name: service },
+    text: `Service ${service} needs a ${command} on ${listed(nodes, 5)}: ${reason}. ${outlook}`,
+    actions: obstacle ? [action] : [],
+  });
+}
