@@ -51,13 +51,20 @@ const backoff = [
 ].join('; ');
 
 /**
+ * Sends the signal $2 to the container $1. Under AppArmor, podman may only be allowed the signals that stop a container.
+ * A stopped one has the process id 0.
+ */
+const signalProcess = `p=$(${podman.join(' ')} container inspect --format {{.State.Pid}} "$1") && [ "$p" -gt 0 ] && kill -s "$2" "$p"`;
+
+/**
  * The systemd unit that runs a container. A change of its `essential` text restarts the containers of all users when
- * they upgrade their agents. What only the `whole` text has applies from their next start.
+ * they upgrade their agents. What only the `whole` text has applies from their next start. `former` is the whole text
+ * of version 0.2.0.
  *
  * The container gets copies of its files. A bind mount keeps showing a file that was replaced by renaming, so a
  * reload overwrites the copies in place. Anyone can read them, but only root can enter their directory on the host.
  */
-export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'): string {
+export function containerUnit(plan: ContainerPlan, part: 'whole' | 'former' | 'essential'): string {
   const { service, settings, files, stopTimeoutMs } = plan;
   const [name, identifier] = [containerName(service), containerIdentifier(service)];
   const copies = `/run/${identifier}`;
@@ -65,10 +72,11 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
     files.length === 0 ? [] : [execLine([...command, '-t', copies, ...files.map(({ source }) => source)])];
   const { reloadSignal, reloadCheck = [] } = settings;
   const check = reloadCheck.length === 0 ? [] : [execLine([...podman, 'exec', name, ...reloadCheck])];
-  const reload =
-    reloadSignal === undefined
-      ? []
-      : [...copy('cp'), ...check, execLine([...podman, 'kill', `--signal=${reloadSignal}`, name])];
+  const signal =
+    part === 'whole'
+      ? ['sh', '-c', signalProcess, 'sh', name, reloadSignal?.replace(/^SIG/, '') ?? '']
+      : [...podman, 'kill', `--signal=${reloadSignal}`, name];
+  const reload = reloadSignal === undefined ? [] : [...copy('cp'), ...check, execLine(signal)];
   const stopSeconds = Math.ceil(stopTimeoutMs / 1000);
   return [
     '# Written by Shoal. Changes are overwritten.',
@@ -107,7 +115,7 @@ export function containerUnit(plan: ContainerPlan, part: 'whole' | 'essential'):
     `ExecStartPre=-${execLine(['sh', '-c', backoff, 'sh', `${copies}/delay`, `${identifier}.service`])}`,
     ...copy('install', '-m', '0444').map((line) => `ExecStartPre=${line}`),
     ...permit(plan, copies).map((command) => `ExecStartPre=${execLine(command)}`),
-    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part === 'whole'), ' \\\n  ')}`,
+    `ExecStart=${execLine(runCommand(plan, copies, stopSeconds, part !== 'essential'), ' \\\n  ')}`,
     ...reload.map((line) => `ExecReload=${line}`),
     `ExecStop=-${execLine([...podman, 'stop', '--ignore', name])}`,
     // `--volumes` only removes those without a name.

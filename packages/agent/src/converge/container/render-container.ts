@@ -64,6 +64,7 @@ export function renderContainer(
     id: 'container.unit',
     path,
     ...texts,
+    ...(reloadSignal && { former: containerUnit(plan, 'former') }),
     mode: 0o644,
     mounts,
     notify: 'restart',
