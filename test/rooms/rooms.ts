@@ -26,7 +26,7 @@ export const houses: readonly House[] = [
   }),
   house('packages/cli/src', 'commands tasks terminal client'),
   house('packages/console/src', 'app pages people edge observe nodes changes license ui data'),
-  house('packages/hosts/src', 'add remove check lists ssh'),
+  house('packages/hosts/src', 'add remove check firewall lists ssh'),
   house('packages/gossip/src', 'fuzz sim net core', {
     circles: ['core: . judgment nodes protocol', 'sim: . chaos invariants scale'],
   }),

@@ -86,6 +86,8 @@ export interface Converger {
   /** What runs on this host. */
   inForce(): Pick<ConvergeState, 'manifest' | 'services' | 'stopped' | 'kept'> &
     Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost'>>;
+  /** The highest revision that was offered since the agent started, even if it was rolled back. */
+  readonly newestOffered?: Manifest | undefined;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];

@@ -60,6 +60,7 @@ export interface ConvergerParts extends ReportParts {
  */
 export class HostConverger implements Converger {
   readonly #parts: ConvergerParts;
+  newestOffered: Manifest | undefined;
 
   constructor(parts: ConvergerParts) {
     this.#parts = parts;
@@ -120,6 +121,7 @@ export class HostConverger implements Converger {
     const { retryFailed, attempt = 0, gate } = options;
     secrets.accept(options.secrets ?? []);
     const judged = gate === undefined ? {} : { gate };
+    if (manifest.revision >= (this.newestOffered?.revision ?? 0)) this.newestOffered = manifest;
     loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, ...judged });
   }
 

@@ -94,11 +94,10 @@ t.test('the eleventh host needs a license, and a failed host takes no place', as
 
 t.test("one host's firewall doesn't fail its partners", async (t) => {
   const checks = await worldWith({
-    facts: { h2: 'ufw yes' },
     path: (_, to, protocol) => (to === 'h2' && protocol === 'udp' ? 'silent' : 'answered'),
   }).check(3);
   t.same(lines(checks), ['h2 problem: UDP from h1, h3, the controller, node gets no answer']);
-  t.match(JSON.stringify(checks), 'ufw allow 9896');
+  t.match(JSON.stringify(checks), 'Open port 9896');
 });
 
 t.test("what couldn't be measured never passes", async (t) => {

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { type ClockSample, parseAddress, parseSockets } from '@shoal/common';
+import { type Firewall, firewallScript, parseFirewall } from '../firewall/index.js';
 import type { Remote } from '../ssh/index.js';
 import { type Facts, parseFacts } from './facts.js';
 import { factsScript } from './facts-script.js';
@@ -17,6 +18,7 @@ export interface Examined {
   readonly name: string;
   readonly site: string;
   readonly facts: Facts;
+  readonly firewall: Firewall;
   /** The host's clock between two readings of the controller's. */
   readonly clock: ClockSample;
   readonly controllers: readonly ControllerReach[];
@@ -58,11 +60,15 @@ export async function examine(
       .then(({ stdout }) => ({ facts: parseFacts(stdout), after: clock().latest })),
     ask(remote, questions, signal),
   ]);
+  const rules = await remote
+    .run(firewallScript, { signal, timeoutMs: scriptTimeoutMs })
+    .catch(() => undefined);
   const routes = controllers.map((_, index) => answers.one(`route ${index}`));
   return {
     name: remote.target.name,
     site: remote.target.site ?? 'default',
     facts,
+    firewall: parseFirewall(rules?.stdout ?? ''),
     clock: { before, remote: facts.time, after },
     controllers: controllers.map((addresses, index) => {
       const answer = answers.one(`first ${index}`);

@@ -67,6 +67,5 @@ for file in /var/lib/dnf/rpmdb_lock.pid /var/cache/dnf/*_lock.pid; do
   [ -s $file ] && pid=$(cat $file) && [ -d "/proc/$pid" ] && echo "lock $pid - dnf"
 done
 ls /var/lib/dpkg/updates | grep -q '^[0-9]*$' && echo "interrupted yes"
-grep -q '^ENABLED=yes' /etc/ufw/ufw.conf && echo "ufw yes"
 exit 0
 `;

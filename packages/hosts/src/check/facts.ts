@@ -40,7 +40,6 @@ export interface Facts {
   readonly units: readonly string[];
   /** Configuration files of nginx, HAProxy and KrakenD that were edited or added. */
   readonly configured: readonly string[];
-  readonly firewall: 'firewalld' | 'ufw' | 'other';
   readonly disks: readonly Disk[];
   readonly identity:
     | { readonly clusterId: string; readonly clusterName: string; readonly node: string }
@@ -104,7 +103,6 @@ export function parseFacts(output: string): Facts {
     isTmpNoexec: report.one('tmp').split(',').includes('noexec'),
     units,
     configured: report.all('configured'),
-    firewall: units.includes('firewalld') ? 'firewalld' : is('ufw') ? 'ufw' : 'other',
     disks: disksOf(report),
     identity:
       clusterId === ''

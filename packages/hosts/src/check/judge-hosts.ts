@@ -4,11 +4,13 @@ import {
   type HostFinding,
   type HostRequirementsView,
   type PlannedHostView,
+  parseAddress,
   ShoalError,
 } from '@shoal/common';
 import type { Target } from '../ssh/index.js';
 import type { Examined } from './examine.js';
 import { about } from './finding.js';
+import { judgeFirewall } from './judge-firewall.js';
 import { isMember, judgeIdentity, judgeLicense, judgeTwins } from './judge-identity.js';
 import { judgeControllers, judgeNames, judgePaths, type PathsOf } from './judge-network.js';
 import { adoptablePrograms, judgePorts } from './judge-ports.js';
@@ -26,6 +28,8 @@ export interface Measured {
 interface Surroundings {
   readonly requirements: HostRequirementsView;
   readonly pathsOf: PathsOf;
+  /** Addresses of some members of the gossip, and of some that will be. */
+  readonly members: readonly string[];
   readonly byMachineId: ReadonlyMap<string, readonly Examined[]>;
 }
 
@@ -39,7 +43,7 @@ function unreachable({ message, hint = 'Check that you can log in with ssh' }: S
 function judgeHost(
   host: Examined,
   planned: PlannedHostView,
-  { requirements, pathsOf, byMachineId }: Surroundings,
+  { requirements, pathsOf, byMachineId, members }: Surroundings,
 ): Judged {
   const { facts } = host;
   const member = isMember(host, planned, requirements.clusterId);
@@ -61,6 +65,7 @@ function judgeHost(
       ...judgeDisks(facts),
       judgeClock(host.clock),
       ...judgePorts(facts, isManaged ? [] : planned.services),
+      ...judgeFirewall(host, planned.inbound ?? [], members),
       ...judgeNames(host, pathsOf),
       ...judgeControllers(host),
       ...(member ? paths.map(tolerated) : paths),
@@ -85,7 +90,16 @@ export function judgeHosts(
     if (!ShoalError.is(host))
       byMachineId.set(host.facts.machineId, [...(byMachineId.get(host.facts.machineId) ?? []), host]);
   }
-  const surroundings = { requirements, byMachineId, pathsOf: (name: string) => paths.get(name) ?? [] };
+  const members = [
+    ...requirements.partners.map(({ address }) => parseAddress(address, 0).host),
+    ...measured.flatMap(({ host }) => (ShoalError.is(host) ? [] : (host.address ?? []))).slice(0, 20),
+  ];
+  const surroundings = {
+    members,
+    requirements,
+    byMachineId,
+    pathsOf: (name: string) => paths.get(name) ?? [],
+  };
   return measured.map(({ target: { name, site = 'default' }, host }) => {
     const planned = plans.get(name);
     if (planned === undefined)

@@ -19,15 +19,6 @@ function isBlocked(path: Path, protocol: Protocol): boolean {
   return path[protocol] === 'silent' || path[protocol] === 'refused';
 }
 
-function openPort({ facts }: Examined): string {
-  const command = {
-    firewalld: `: firewall-cmd --permanent --add-port=${probePort}/tcp --add-port=${probePort}/udp && firewall-cmd --reload`,
-    ufw: `: ufw allow ${probePort}`,
-    other: '',
-  }[facts.firewall];
-  return `Open port ${probePort}, TCP and UDP, in the firewalls of the network and of this host${command}`;
-}
-
 /** Whether the host reaches the gRPC port of each controller. One is enough to join. */
 export function judgeControllers({ controllers }: Examined): HostFinding[] {
   const { ok, skipped, warning, problem } = about('tcp');
@@ -37,7 +28,7 @@ export function judgeControllers({ controllers }: Examined): HostFinding[] {
     if (reached !== null) return ok(`It reaches the controller at ${reached}`);
     return (controllers.some((other) => other.reached) ? warning : problem)(
       `It can't reach the controller at ${listed(addresses, 4)}`,
-      'Allow that TCP port in the firewalls. If hosts reach the controller at another address, set grpc.advertise in controller.yaml',
+      "Allow that TCP port in the firewalls; `shoal doctor` on the controller's host checks its own. If hosts reach the controller at another address, set grpc.advertise in controller.yaml",
     );
   });
 }
@@ -68,7 +59,7 @@ export function judgePaths(host: Examined, protocol: Protocol, pathsOf: PathsOf)
       const ports = [...new Set(blocked.map(({ port }) => `${port}/${protocol}`))].join(', ');
       const remedy =
         far === 'from'
-          ? openPort(host)
+          ? `Open port ${probePort}, TCP and UDP, in the firewalls of the network and of this host`
           : `Allow ${ports} and its answers in the firewalls of both hosts and of the network`;
       return problem(`${label} ${far} ${namesOf(blocked, far)} gets no answer`, remedy);
     }

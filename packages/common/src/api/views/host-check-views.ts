@@ -1,4 +1,5 @@
 import type { Base64, Integer, Timestamp } from '../../base/numbers.js';
+import type { InboundPort } from '../../model/ports/inbound-ports.js';
 
 /** What a finding is about. Stable, for programs. */
 export type HostCheckTopic =
@@ -84,6 +85,8 @@ export interface PlannedHostView {
     readonly units: readonly string[];
     readonly ports: readonly NeededPortView[];
   }[];
+  /** What its firewall must let in for the services of the active and the newest revision. Absent before 0.3.0. */
+  readonly inbound?: readonly InboundPort[];
   /** The limit of the license that it would exceed after the hosts before it have joined. */
   readonly exceeds: 'nodes' | 'sites' | null;
 }

@@ -74,30 +74,37 @@ export class SpecPorts {
   }
 
   async #render(node: NodePlace, facts: Readonly<Record<string, unknown>>): Promise<readonly SpecPort[]> {
-    const { ports = [], variables = {} } = this.#blueprint;
     const params = withReferencesAsText(this.#blueprint, resolveParams(this.#blueprint, this.#service, node));
-    const context: Record<string, unknown> = { ...facts, params, service: { name: this.#name } };
-    const needed = await usedNames(ports.flatMap(textsOfPort), variables);
-    for (const name of await orderVariables(variables)) {
-      if (!needed.has(name)) continue;
-      const text = await renderTemplate(variables[name] ?? '', name, context).catch(() => undefined);
-      if (text !== undefined) context[name] = text;
-    }
-    const renderer = {
-      text: (template: string, name: string) => renderTemplate(template, name, context),
-      holds: async (condition: string | undefined) =>
-        condition === undefined || (await evaluateCondition(condition, context)),
-    };
-    const rendered: SpecPort[] = [];
-    for (const definition of ports) {
-      // Conditions treat missing values as false, which would be a guess here.
-      const used = await usedNames(textsOfPort(definition), variables);
-      if ([...used].some((name) => !Object.hasOwn(context, name))) continue;
-      const found = await renderPortEntry(definition, renderer).catch(() => []);
-      rendered.push(...found.map((port) => ({ ...port, definition })));
-    }
-    return rendered;
+    return renderKnownPorts(this.#blueprint, { ...facts, params, service: { name: this.#name } });
   }
+}
+
+/** Renders the ports that depend on nothing but the `known` variables. */
+export async function renderKnownPorts(
+  { ports = [], variables = {} }: Pick<Blueprint, 'ports' | 'variables'>,
+  known: Readonly<Record<string, unknown>>,
+): Promise<readonly SpecPort[]> {
+  const context = { ...known };
+  const needed = await usedNames(ports.flatMap(textsOfPort), variables);
+  for (const name of await orderVariables(variables)) {
+    if (!needed.has(name)) continue;
+    const text = await renderTemplate(variables[name] ?? '', name, context).catch(() => undefined);
+    if (text !== undefined) context[name] = text;
+  }
+  const renderer = {
+    text: (template: string, name: string) => renderTemplate(template, name, context),
+    holds: async (condition: string | undefined) =>
+      condition === undefined || (await evaluateCondition(condition, context)),
+  };
+  const rendered: SpecPort[] = [];
+  for (const definition of ports) {
+    // Conditions treat missing values as false, which would be a guess here.
+    const used = await usedNames(textsOfPort(definition), variables);
+    if ([...used].some((name) => !Object.hasOwn(context, name))) continue;
+    const found = await renderPortEntry(definition, renderer).catch(() => []);
+    rendered.push(...found.map((port) => ({ ...port, definition })));
+  }
+  return rendered;
 }
 
 /** The templates of a port, including its condition. */

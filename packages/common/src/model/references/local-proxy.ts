@@ -22,12 +22,16 @@ export function proxyTarget(spec: Spec, name: string, blueprints: BlueprintSet):
 }
 
 /** Whether the service may run in a container that doesn't share the host's loopback interface. */
-export function isBridged(blueprint: Blueprint, params: Params): boolean {
+export function isBridged(blueprint: Pick<Blueprint, 'process' | 'variables'>, params: Params): boolean {
   return !['', 'host'].includes(substitute(blueprint.process.container?.network ?? '', blueprint, params));
 }
 
 /** Fills in `{{ params.NAME }}`, also within the variables that a template prints. Only a node can render the rest. */
-function substitute(template: string, { variables = {} }: Blueprint, params: Params): string {
+function substitute(
+  template: string,
+  { variables = {} }: Pick<Blueprint, 'variables'>,
+  params: Params,
+): string {
   return template
     .replace(/\{\{ *(\w+) *\}\}/g, (output, name) => variables[name] ?? output)
     .replace(/\{\{ *params\.(\w+) *\}\}/g, (_, name) => String(params[name]));

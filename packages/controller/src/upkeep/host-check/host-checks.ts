@@ -1,6 +1,8 @@
 import {
   type CheckPartnerView,
   type HostRequirementsView,
+  type InboundPort,
+  type NodeWithAddress,
   notProbed,
   type OperationInput,
   type OperationOutput,
@@ -9,6 +11,7 @@ import {
   parseAddress,
   probeHost,
   ShoalError,
+  specInbound,
 } from '@shoal/common';
 import type { GrowthGate } from '../../fleet/license/growth-gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -51,12 +54,14 @@ export class HostChecks {
   /** What these hosts need to join and to run the active revision. Throws `site-name-invalid`. */
   async requirements(input: OperationInput<'host.requirements'>): Promise<HostRequirementsView> {
     const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#parts;
-    const { active } = (await revisions.head()).value;
+    const { active, latest } = (await revisions.head()).value;
     const servicesOn = plannedServices(active === 0 ? undefined : await manifests.content(active));
     const places = input.hosts.map((host) => ({ site: 'default', ...host }));
     for (const { site } of places) checkSiteName(site);
     const { limits } = growth;
     const exceeded = exceededLimits(places, nodes.places(), limits);
+    // A firewall may be why the newest revision was rolled back.
+    const inboundOn = await this.#inbound([active, latest], places);
     const hosts: PlannedHostView[] = [];
     for (const [index, place] of places.entries()) {
       const node = nodes.has(place.name) ? nodes.view(place.name) : null;
@@ -64,6 +69,7 @@ export class HostChecks {
         name: place.name,
         node: node && { site: node.site, address: node.address, connected: node.connected },
         services: await servicesOn(place),
+        inbound: await inboundOn(place),
         exceeds: exceeded[index] ?? null,
       });
     }
@@ -83,6 +89,21 @@ export class HostChecks {
     const run = async (from: string, to: string): Promise<ProbeView> =>
       from === controllerName ? probeHost(to) : this.#parts.nodes.ask(from).probe(to);
     return { results: await Promise.all(probes.map(({ from, to }) => run(from, to).catch(() => notProbed))) };
+  }
+
+  async #inbound(
+    revisions: readonly number[],
+    hosts: readonly NodeWithAddress[],
+  ): Promise<(host: NodeWithAddress) => Promise<InboundPort[]>> {
+    const { nodes, manifests } = this.#parts;
+    const all = new Map(hosts.map((host) => [host.name, host]));
+    for (const { name, site, address } of nodes.views())
+      if (address !== '') all.set(name, { name, site, address: parseAddress(address, 0).host });
+    const numbers = [...new Set(revisions)].filter((revision) => revision > 0);
+    const contents = await Promise.all(numbers.map((revision) => manifests.content(revision)));
+    const finders = contents.map(({ spec, blueprints }) => specInbound(spec, blueprints, [...all.values()]));
+    return async (host) =>
+      (await Promise.all(finders.map((find) => find(all.get(host.name) ?? host)))).flat();
   }
 
   /** The advertised addresses, then the one in the nodes' network, then the others. Loopback only if it is all. */

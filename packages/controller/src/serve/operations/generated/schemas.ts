@@ -2185,6 +2185,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           additionalProperties: false,
         },
       },
+      inbound: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/InboundPort' },
+        description:
+          'What its firewall must let in for the services of the active and the newest revision. Absent before 0.3.0.',
+      },
       exceeds: {
         anyOf: [{ type: 'string', enum: ['nodes', 'sites'] }, { type: 'null' }],
         description: 'The limit of the license that it would exceed after the hosts before it have joined.',
@@ -2202,6 +2208,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       address: { type: 'string' },
     },
     required: ['protocol', 'port', 'address'],
+    additionalProperties: false,
+  },
+  InboundPort: {
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      name: { type: 'string' },
+      protocol: { type: 'string', enum: ['tcp', 'udp', 'vrrp'] },
+      port: { type: 'integer' },
+      from: { type: 'array', items: { type: 'string' } },
+      fromEach: { type: 'boolean' },
+    },
+    required: ['service', 'name', 'protocol', 'port', 'from', 'fromEach'],
     additionalProperties: false,
   },
   Probe: {

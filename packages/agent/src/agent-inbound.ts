@@ -1,0 +1,20 @@
+import { type InboundPort, manifestInbound } from '@shoal/common';
+import type { AgentParts } from './agent-parts.js';
+
+/**
+ * Who must reach which ports of this host's services. The newest manifest counts too, because a firewall may be why it
+ * was rolled back. `address`: this node's.
+ */
+export async function agentInbound(
+  { node, converger, membership }: AgentParts,
+  address: string,
+): Promise<InboundPort[]> {
+  const others = [...(membership.pool.nodeList.nodes ?? [])]
+    .filter(([name]) => name !== node.name)
+    .map(([name, { site, host }]) => ({ name, site, address: host }));
+  const own = { name: node.name, site: node.site, address };
+  const manifests = [...new Set([converger.inForce().manifest, converger.newestOffered])];
+  return (
+    await Promise.all(manifests.flatMap((one) => (one ? manifestInbound(one, own, others) : [])))
+  ).flat();
+}

@@ -1,0 +1,89 @@
+import type { Integer } from '../../base/numbers.js';
+import type { ListeningPort } from './listening-port.js';
+
+/** A port that a host's firewall must let other hosts reach. */
+export interface InboundPort {
+  /** Empty: Shoal itself. */
+  readonly service: string;
+  readonly name: string;
+  readonly protocol: 'tcp' | 'udp' | 'vrrp';
+  /** 0 for VRRP. */
+  readonly port: Integer;
+  /** IP addresses. Empty without `fromEach`: any host. */
+  readonly from: readonly string[];
+  /** Each of them connects. Otherwise the clients are unknown, and the port only has to be open to somebody. */
+  readonly fromEach: boolean;
+}
+
+/** Other nodes that connect to a TCP port of a service. */
+export type PortClients = Pick<InboundPort, 'port' | 'from' | 'fromEach'>;
+
+/** A service on one host. */
+export interface ListeningService {
+  readonly name: string;
+  readonly blueprint: string;
+  readonly ports: readonly ListeningPort[];
+  /** Addresses of its nodes, if its blueprint has `peers`. */
+  readonly peers: readonly string[];
+  /** Empty: no service of the cluster uses it. */
+  readonly clients: readonly PortClients[];
+}
+
+/** The ports between a service's own nodes, besides the one named `peers`. Released blueprints can't declare them. */
+const peerPorts: ReadonlyMap<string, readonly string[]> = new Map([
+  ['files', ['syncthing']],
+  ['keycloak', ['cache', 'health']],
+  ['openldap', ['replication']],
+  ['postgresql', ['postgresql', 'health', 'patroni', 'etcd', 'etcd-peers']],
+  ['redis', ['redis', 'sentinel', 'health']],
+]);
+/** JGroups detects failures on the port this far above that of Keycloak's cache. */
+const failureDetectionOffset = 50_000;
+
+/** Whether other hosts could reach a program that listens on this address. */
+export const isExposed = (address: string): boolean => !/^(127\.|::1$|localhost$)/.test(address);
+
+/** Whether a blueprint is a built-in load balancer. */
+export const isBalancer = (blueprint: string): boolean => blueprint === 'haproxy' || blueprint === 'nginx-lb';
+
+/** The gossip's port, which each of these members connects to. */
+export function gossipInbound(port: number, from: readonly string[]): InboundPort[] {
+  return (['tcp', 'udp'] as const).map((protocol) => ({
+    service: '',
+    name: 'gossip',
+    protocol,
+    port,
+    from,
+    fromEach: true,
+  }));
+}
+
+/** Who must reach which port of a service. Ports that only the host's own agent uses are left out. */
+export function inboundPorts({
+  name: service,
+  blueprint,
+  ports,
+  peers,
+  clients,
+}: ListeningService): InboundPort[] {
+  const named = (name: string) => ports.find((port) => port.name === name);
+  const fromPeers = { from: peers, fromEach: true };
+  // A load balancer also listens for HTTP if it only forwards TCP.
+  const isPublic = (name: string) =>
+    (clients.length === 0 || isBalancer(blueprint)) &&
+    (name === 'http' ? !named('tcp') || !!named('https') : ['https', 'tcp', 'udp'].includes(name));
+  const found: InboundPort[] = [];
+  for (const { name, protocol, port } of ports.filter(({ address }) => isExposed(address))) {
+    const own = { service, name, protocol, port };
+    if (name === 'peers' || peerPorts.get(blueprint)?.includes(name)) found.push({ ...own, ...fromPeers });
+    if (blueprint === 'keycloak' && name === 'cache')
+      found.push({ ...own, ...fromPeers, port: port + failureDetectionOffset });
+    const usedAs = name === 'surge' ? named('http')?.port : port;
+    const users = clients.filter((client) => protocol === 'tcp' && client.port === usedAs);
+    found.push(...users.map((client) => ({ ...client, ...own })));
+    if (users.length === 0 && isPublic(name)) found.push({ ...own, from: [], fromEach: false });
+  }
+  if (blueprint === 'keepalived')
+    found.push({ service, name: 'vrrp', protocol: 'vrrp', port: 0, ...fromPeers });
+  return found;
+}

@@ -1,0 +1,88 @@
+import { isMapping } from '../../base/config/is-mapping.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import { resolveEachLayer, resolveParams, runsOn } from '../manifest/resolve-params.js';
+import { addressReferences } from '../references/address-references.js';
+import { isBridged, proxyTarget } from '../references/local-proxy.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { type InboundPort, inboundPorts, isBalancer } from './inbound-ports.js';
+import { type NodeWithAddress, SpecPorts } from './spec-ports.js';
+
+/** A port of another service. */
+interface Target {
+  readonly service: unknown;
+  readonly port: unknown;
+}
+
+/** The parameters beside `service` that are ports of that service, by blueprint. */
+const clientPortKeys: ReadonlyMap<string, readonly string[]> = new Map([
+  ['openldap-client', ['tlsPort']],
+  ['redis-client', ['redisPort', 'sentinelPort', 'redisHealthPort']],
+]);
+const balancerPortKeys = ['port', 'backendPort', 'checkPort'];
+
+function targetsIn(value: unknown, keys: readonly string[]): Target[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const own =
+    isMapping(value) && 'service' in value
+      ? keys.map((key) => ({ service: value['service'], port: value[key] }))
+      : [];
+  return [...own, ...Object.values(value).flatMap((inner) => targetsIn(inner, keys))];
+}
+
+function targetsOf(client: ServiceSpec, spec: Spec, blueprints: BlueprintSet): Target[] {
+  const blueprint = blueprints.get(client.blueprint);
+  if (blueprint === undefined) return [];
+  const keys = isBalancer(blueprint.name)
+    ? balancerPortKeys
+    : (clientPortKeys.get(blueprint.name) ?? ['backendPort']);
+  const layers = resolveEachLayer(blueprint, withBackendPort(client, spec, blueprints));
+  return [
+    ...layers.flatMap(({ params }) => targetsIn(params, keys)),
+    // `{ host: NAME }` alone doesn't say which port is used.
+    ...addressReferences(client, blueprints).flatMap(({ name, key, via }) => [
+      { service: name, port: key === 'address' || via ? mainPort(spec, name, blueprints) : 0 },
+      { service: name, port: via && proxyTarget(spec, name, blueprints)?.checkPort },
+    ]),
+  ];
+}
+
+/** Returns a function that finds who must reach which ports on a host. `nodes`: all of the cluster. */
+export function specInbound(
+  spec: Spec,
+  blueprints: BlueprintSet,
+  nodes: readonly NodeWithAddress[],
+): (host: NodeWithAddress) => Promise<InboundPort[]> {
+  const services = Object.entries(spec.services).flatMap(([name, service]) => {
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined) return [];
+    const addresses = nodes.flatMap((node) => (runsOn(service, node) && node.address) || []);
+    const [ports, targets] = [new SpecPorts(name, service, blueprint), targetsOf(service, spec, blueprints)];
+    return { name, service, blueprint, addresses, ports, targets };
+  });
+  const clientsOf = (name: string) =>
+    services.flatMap(({ targets, addresses }) => {
+      const ports = targets.flatMap(({ service, port }) =>
+        service === name && typeof port === 'number' ? port : [],
+      );
+      return [...new Set(ports)].map((port) => ({ port, from: addresses, fromEach: true }));
+    });
+  return async (host) => {
+    const found: InboundPort[] = [];
+    for (const { name, service, blueprint, addresses, ports } of services) {
+      // A container's published ports are forwarded, so the rules for input don't apply.
+      if (!runsOn(service, host) || isBridged(blueprint, resolveParams(blueprint, service, host))) continue;
+      const peers = blueprint.peers === undefined ? [] : addresses;
+      found.push(
+        ...inboundPorts({
+          name,
+          blueprint: blueprint.name,
+          ports: await ports.on(host, 'systemd'),
+          peers,
+          clients: clientsOf(name),
+        }),
+      );
+    }
+    return found;
+  };
+}
