@@ -186,6 +186,11 @@ upgrade() {
   [ "$from" != "$to" ] || finish refused "version $to is installed, but isn't running: restart Shoal on this host"
   rm -rf "$work/previous"
   [ "$directory" = "$work/download" ] || rm -rf "$work/download"
+  # A new dependency may be missing in empty or outdated package lists, or be listed in a version that is gone.
+  if ! planned=$(apt-get --simulate --no-install-recommends install "$@" 2>&1) ||
+    printf '%s\n' "$planned" | grep '^Inst ' | grep -qv '^Inst shoal'; then
+    timeout 120 apt-get --quiet update </dev/null 9>&-
+  fi
   # For the packed old files, the unpacked new ones, and the reserve.
   require_space "$work" $((size * 3))
   require_space "$library" $((size * 3))

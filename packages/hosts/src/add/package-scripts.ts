@@ -54,7 +54,7 @@ const installDeb = `
 /** The host's sources are only used for a missing dependency. dnf waits for its lock, and reports that. */
 const installRpm = `
   if rpm --upgrade --test "$@" > /dev/null 2>&1; then set -- --disablerepo='*' "$@"; fi
-  dnf --assumeyes --setopt=localpkg_gpgcheck=0 install "$@"`;
+  dnf --assumeyes --refresh --setopt=localpkg_gpgcheck=0 install "$@"`;
 
 /** Installs the copied files in its arguments (`./NAME`). It finishes even if the connection is lost. */
 export function installScript(format: 'deb' | 'rpm'): string {

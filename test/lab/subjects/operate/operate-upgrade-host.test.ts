@@ -61,6 +61,11 @@ t.before(async () => {
   builds = await makeBuilds({
     slow: { name: 'shoal-agent', file: 'DEBIAN/preinst', edit: (text) => text.replace('set -e', hold) },
     crashing: { name: 'shoal-controller', file: 'usr/lib/shoal/controller.cjs', edit: migrateAndCrash },
+    dependent: {
+      name: 'shoal-agent',
+      file: 'DEBIAN/control',
+      edit: (text) => text.replace('Depends: ', '$&socat, '),
+    },
     // The packages of version 0.1.0 depend on exactly their own version.
     released: {
       name: 'shoal-agent',
@@ -172,7 +177,9 @@ t.test(
   'after all those rollbacks, both programs are upgraded together and keep their settings',
   async (t) => {
     const config = await host.read('/etc/shoal/agent.yaml');
-    const { code, stdout, stderr } = await upgrade('good', '--json');
+    // The new version needs a package that the host's empty lists don't have.
+    await host.exec('dpkg --purge socat && rm -r /var/lib/apt/lists/*');
+    const { code, stdout, stderr } = await upgrade('dependent', '--json');
     t.equal(code, 0, stderr);
     t.match(JSON.parse(stdout), { controller: nextVersion, agents: { [nextVersion]: 1 }, available: null });
     t.equal(await host.read('/etc/shoal/agent.yaml'), config);
