@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: blocklist
-version: 1.1.0
+version: 1.2.0
 description: Enforces the cluster's bans with nftables, and bans clients that flood or scan a load balancer
 checks: checks.liquid
 
@@ -95,7 +95,6 @@ variables:
 
 steps:
   #include shared/python/supported-step.yaml name="blocklist"
-  - { id: python, type: package, name: python3 }
   - { id: user, type: user, name: shoal-blocklist, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }

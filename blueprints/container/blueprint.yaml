@@ -266,7 +266,7 @@ checks: checks.liquid
 steps:
   # Before podman, which would bring crun. That refuses hosts with both versions of cgroups.
   - { id: runc, type: package, name: runc, when: facts.cgroups == 'v1' }
-  - { id: podman, type: package, name: podman }
+  - { id: podman, type: package, name: podman, minVersion: "4.3" }
   # podman forwards ports with iptables in Debian 12 and with nftables in Debian 13, but depends on neither.
   - {
       id: iptables,

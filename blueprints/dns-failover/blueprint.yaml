@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: dns-failover
-version: 1.1.0
+version: 1.2.0
 description: Moves the A and AAAA records of names away from locations that fail or are drained
 checks: checks.liquid
 
@@ -159,7 +159,7 @@ variables:
 
 steps:
   #include shared/python/supported-step.yaml name="dns-failover"
-  - { id: dnspython, type: package, name: python3-dnspython }
+  - { id: dnspython, type: package, name: python3-dnspython, minVersion: "2.0" }
   - { id: user, type: user, name: dns-failover, system: true }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }

@@ -166,8 +166,7 @@ variables:
 steps:
   #include shared/python/supported-step.yaml name="files"
   - { id: user, type: user, name: shoal-files, system: true, home: /var/lib/shoal-files }
-  - { id: python, type: package, name: python3 }
-  - { id: syncthing, type: package, name: syncthing }
+  - { id: syncthing, type: package, name: syncthing, minVersion: "1.15" }
 
   - { id: home, type: directory, path: "{{ home }}" }
   - {

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keepalived
-version: 1.1.0
+version: 1.2.0
 description: Floating IP addresses for two or more load balancers, which move when one fails, is drained or restarts
 checks: checks.liquid
 
@@ -74,11 +74,10 @@ variables:
 
 steps:
   #include shared/python/supported-step.yaml name="keepalived"
-  - { id: python, type: package, name: python3 }
   - { id: iproute, type: package, name: iproute2 }
   - { id: nftables, type: package, name: nftables }
   # Debian's own unit doesn't start without /etc/keepalived/keepalived.conf.
-  - { id: keepalived, type: package, name: keepalived }
+  - { id: keepalived, type: package, name: keepalived, minVersion: "2.1" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
   #program kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py judge.py main.py monitor.py

@@ -168,7 +168,7 @@ parameters:
     pattern: *path
     expected: an absolute path
     default: ""
-    description: Java 17 or newer. If empty, the system's default package is installed
+    description: Java 17 or newer. If empty, the system's default Java is installed, or OpenJDK 21 or 17 if that is too old
   javaOptions:
     type: array
     items: { type: string, pattern: "^-[^\\s'\"\\\\]+$", expected: one option without spaces and quotes }
@@ -248,7 +248,14 @@ steps:
     command: *memory
   # Minimal systems lack it, and Java's package fails without it.
   - { id: manuals, type: directory, path: /usr/share/man/man1, when: params.javaHome == '' }
-  - { id: java-package, type: package, name: default-jre-headless, when: params.javaHome == '' }
+  - id: java-package
+    type: package
+    name: default-jre-headless
+    # This package counts Java 17 as 1.17.
+    minVersion: "1.17"
+    alternatives: [openjdk-21-jre-headless, openjdk-17-jre-headless]
+    hint: Install Java 17 or newer, and set javaHome
+    when: params.javaHome == ''
   - id: java
     type: exec
     check: &java
@@ -261,7 +268,7 @@ steps:
         [ "${found:-0}" -ge 17 ] || { echo "$0 is Java ${found:-of an unknown version}. $advice"; exit 1; }
       - "{{ java }}"
     command: *java
-  - { id: python, type: package, name: python3-psycopg2 }
+  - { id: psycopg, type: package, name: python3-psycopg2 }
   - {
       id: ldap-client,
       type: package,

@@ -383,6 +383,7 @@ steps:
     type: package
     name: krakend
     version: "{{ params.version }}"
+    hint: Add KrakenD's repository to the host, or add its .deb file with "shoal package add"
     when: supervisor == 'systemd'
   - id: directory
     type: directory

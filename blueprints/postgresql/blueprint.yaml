@@ -221,14 +221,19 @@ steps:
     content: |
       create_main_cluster = false
   - { id: postgresql, type: package, name: postgresql, when: params.majorVersion == 0 }
-  - { id: postgresql-15, type: package, name: postgresql-15, when: params.majorVersion == 15 }
-  - { id: postgresql-16, type: package, name: postgresql-16, when: params.majorVersion == 16 }
-  - { id: postgresql-17, type: package, name: postgresql-17, when: params.majorVersion == 17 }
-  - { id: postgresql-18, type: package, name: postgresql-18, when: params.majorVersion == 18 }
+  - id: postgresql-15
+    type: package
+    name: postgresql-15
+    hint: &pgdg Add PostgreSQL's repository (https://wiki.postgresql.org/wiki/Apt), or choose another majorVersion
+    when: params.majorVersion == 15
+  - { id: postgresql-16, type: package, name: postgresql-16, hint: *pgdg, when: params.majorVersion == 16 }
+  - { id: postgresql-17, type: package, name: postgresql-17, hint: *pgdg, when: params.majorVersion == 17 }
+  - { id: postgresql-18, type: package, name: postgresql-18, hint: *pgdg, when: params.majorVersion == 18 }
   - { id: etcd, type: package, name: etcd-server }
   - { id: etcd-library, type: package, name: python3-etcd }
   - { id: stunnel, type: package, name: stunnel4 }
-  - { id: patroni, type: package, name: patroni }
+  # Older versions ignore failsafe_mode.
+  - { id: patroni, type: package, name: patroni, minVersion: "3.0" }
   - { id: pgbackrest, type: package, name: pgbackrest }
   - { id: packages, type: package, name: "{{ params.packages }}" }
 

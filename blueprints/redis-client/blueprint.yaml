@@ -59,7 +59,6 @@ variables:
 
 steps:
   #include shared/python/supported-step.yaml name="redis-client"
-  - { id: python, type: package, name: python3 }
   - { id: stunnel, type: package, name: stunnel4 }
   - { id: user, type: user, name: redis-client, system: true }
   - { id: config, type: directory, path: "{{ config }}" }

@@ -37,10 +37,11 @@ version: 1.0.0
 description: installs a package, and may fail afterwards
 parameters:
   version: { type: string, description: Version of the package }
+  minVersion: { type: string, default: "", description: Its oldest version }
   after: { type: string, default: "true", description: A command }
   successor: { type: boolean, default: false, description: Also install what replaces another package }
 steps:
-  - { id: package, type: package, name: tool, version: "{{ params.version }}" }
+  - { id: package, type: package, name: tool, version: "{{ params.version }}", minVersion: "{{ params.minVersion }}" }
   - { id: successor, type: package, name: successor, when: params.successor }
   - { id: then, type: exec, command: [sh, -c, "{{ params.after }}"] }
 process: { unit: tool.service }
@@ -121,6 +122,19 @@ t.test('an unknown version, and a package that would remove another, are refused
     text: `version 3.0 of package "tool" isn't in this host's dnf repositories, which have 1:2.0`,
   });
   t.match(await tool({ version: '1.0', successor: true }), { text: 'would remove retired' });
+});
+
+t.test("a plan names the remedy for an old package, and leaves dnf's files as they are", async (t) => {
+  const remedy = '1.0 is installed. Version 2.0 is available.';
+  t.match(await tool({ version: '', minVersion: '2' }), { text: remedy });
+  const files = () => sh('find /var/cache/dnf /var/lib/dnf /var/log/dnf* -type f | sort | xargs md5sum');
+  for (const prepare of ['dnf makecache', 'dnf clean all']) {
+    await sh(prepare);
+    const before = await files();
+    const plan = await cluster.shoal(['plan', '/root/cluster.yaml', '--on-nodes'], { ...slow, check: false });
+    t.match(plan, { code: 7, stdout: /refused: .*dnf install tool-1:2.0-1.el9/ });
+    t.equal(await files(), before, `after ${prepare}`);
+  }
 });
 
 t.test('system updates install security fixes, and leave pinned versions alone', async (t) => {

@@ -29,7 +29,7 @@ import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
-import { checkRequirements } from './requirements.js';
+import { checkRequirements, type PackageFinding } from './requirements.js';
 import { retireTasks } from './retire-tasks.js';
 import { retireUnits } from './retire-units.js';
 import { runBeforeRollout } from './run-task.js';
@@ -66,13 +66,17 @@ export async function runAttempt(
       for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
     }
     for (const service of services) await checkPorts(service, services, attempt);
-    if (journal.begun().length === 0) await checkPackages(services, attempt);
   }
+  const unmet = await findUnmet(services, attempt);
+  // An old program would reject its files with a less helpful message. But a validation may explain a missing package.
+  const outdated = unmet.find(({ installed }) => installed !== null);
+  refuse(outdated, attempt);
   for (const service of services) {
     await followers.within(service.name, 'locked', () =>
       runPreflight(stepsToApply(held.latest(service), begin, host.state.current), attempt, judgments),
     );
   }
+  refuse(unmet[0], attempt);
   if (begin.purpose === 'manifest' && journal.begun().length === 0) {
     for (const service of services) await reportReplaced(service, attempt);
   }
@@ -197,12 +201,19 @@ async function checkPorts(
   }
 }
 
-async function checkPackages(services: readonly RenderedService[], attempt: AttemptContext): Promise<void> {
-  const { host, signals } = attempt;
+/** A resumed attempt has already passed this check. */
+async function findUnmet(
+  services: readonly RenderedService[],
+  { journal, host, signals }: AttemptContext,
+): Promise<PackageFinding[]> {
+  if (journal.begin.purpose !== 'manifest' || journal.begun().length > 0) return [];
   const signal = AbortSignal.any([signals.ending, signals.superseded]);
   const findings = await checkRequirements(services, host, { signal, isDryRun: false });
-  const refusal = findings.find(({ isCertain }) => isCertain);
-  if (refusal) throw failed(refusal.service, refusal.step.id, new StepError(refusal.message), attempt);
+  return findings.filter(({ isCertain }) => isCertain);
+}
+
+function refuse(finding: PackageFinding | undefined, attempt: AttemptContext): void {
+  if (finding) throw failed(finding.service, finding.step.id, new StepError(finding.message), attempt);
 }
 
 /** Reports the configuration that the service replaces, and backs up files that would be overwritten. */

@@ -1,5 +1,5 @@
 import type { HostAccess } from '../context/host-access.js';
-import type { RenderedPackage, RenderedService, RenderedStep } from '../model/rendered.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';
 import { checkContext } from '../steps/check-context.js';
 import { lookUp, unmetRequirement } from '../steps/package-lookup.js';
@@ -7,9 +7,8 @@ import type { Requirement } from '../steps/package-verdict.js';
 import { checkStep } from '../steps/run-step.js';
 
 /** A package that the host can't install, or perhaps can't. */
-export interface PackageFinding {
+export interface PackageFinding extends Requirement {
   readonly service: RenderedService;
-  readonly step: RenderedPackage;
   readonly message: string;
   /** False: it is only a warning, and the step itself decides. */
   readonly isCertain: boolean;
@@ -34,14 +33,14 @@ export async function checkRequirements(
   for (const manager of new Set(unmet.map(({ step }) => step.manager))) {
     const group = unmet.filter(({ step }) => step.manager === manager);
     const verdicts = await lookUp(group, context, isDryRun);
-    for (const { service, step } of group) {
+    for (const { service, step, installed } of group) {
       const verdict = verdicts.get(step);
       if (verdict === undefined || verdict.kind === 'installable') continue;
       const earlier = verdict.kind === 'refused' && (await sourceChangeBefore(step, services, host, signal));
       const message = earlier
         ? `unless step ${earlier} adds a repository: ${verdict.message}`
         : verdict.message;
-      findings.push({ service, step, message, isCertain: verdict.kind === 'refused' && !earlier });
+      findings.push({ service, step, installed, message, isCertain: verdict.kind === 'refused' && !earlier });
     }
   }
   return findings;
