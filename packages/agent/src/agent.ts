@@ -7,6 +7,7 @@ import {
   Parts,
   version,
 } from '@shoal/common';
+import { agentInbound } from './agent-inbound.js';
 import type { AgentParts } from './agent-parts.js';
 import { agentStatus } from './agent-status.js';
 import { type AgentSeams, createParts } from './create-parts.js';
@@ -56,6 +57,7 @@ export class Agent {
       routes: {
         'GET /status': () => this.status(),
         'GET /members': () => ({ members: parts.membership.members() }),
+        'GET /inbound': ({ query }) => agentInbound(parts, query.get('address') ?? ''),
         ...banRoutes(parts.bans, surroundings, () => parts.node.name),
       },
     });

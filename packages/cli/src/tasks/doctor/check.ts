@@ -9,6 +9,7 @@ export type Topic =
   | 'connection'
   | 'disk'
   | 'enrollment'
+  | 'firewall'
   | 'outage'
   | 'permissions'
   | 'port'

@@ -1,10 +1,18 @@
 import { X509Certificate } from 'node:crypto';
 import type { AgentStatus, InspectedAgent } from '@shoal/agent';
-import { certificateFingerprint, listed, type MemberView, version } from '@shoal/common';
+import {
+  certificateFingerprint,
+  type InboundPort,
+  listed,
+  type MemberView,
+  parseAddress,
+  version,
+} from '@shoal/common';
 import { askAgent } from '../../client/agent-socket.js';
 import { expiredCertificates, outageForecast } from '../../terminal/output/outage-forecast.js';
 import { type Check, type Examination, failed, ok, problem, skipped, warning } from './check.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
+import { checkFirewall, ownInbound } from './firewall.js';
 import { checkHostUpdates } from './host-updates.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
 import { accepts, checkPort } from './ports.js';
@@ -44,8 +52,29 @@ export async function examineAgent(configFile: string): Promise<Examination> {
       ? []
       : [await checkPort('health.listen', config.health.listen, status !== undefined)]),
     ...(await clusterChecks(agent, status, members)),
+    ...(await firewallChecks(agent, members)),
   ];
   return { scope: 'agent', checks, details: { config, status, members } };
+}
+
+async function firewallChecks(
+  { config, address, controller }: InspectedAgent,
+  members: readonly MemberView[],
+): Promise<Check[]> {
+  const { host } = parseAddress(address, 0);
+  const services = await askAgent<InboundPort[]>(config.dataDir, `/inbound?address=${host}`).catch(
+    () => undefined,
+  );
+  const others = members
+    .filter((one) => one.state !== 'left' && one.address !== address)
+    .map((one) => one.address);
+  const needs = [
+    ...(controller ? ownInbound('gossip', config.gossip.listen, others.length > 0 ? others : undefined) : []),
+    ...ownInbound('health', config.health.listen),
+    ...(services ?? []),
+  ];
+  const unknown = skipped('firewall', "Only a running agent of 0.3.0 or newer knows its services' ports");
+  return [...(await checkFirewall(needs, host)), ...(services ? [] : [unknown])];
 }
 
 function processChecks(status: AgentStatus | undefined): Check[] {

@@ -5,6 +5,7 @@ import type { ControllerConfig, EtcdReport } from '@shoal/controller';
 import { type Check, type Examination, failed, ok, problem, warning } from './check.js';
 import { noticeCheck } from './examine-cluster.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
+import { checkFirewall, ownInbound } from './firewall.js';
 import { accepts, checkPort } from './ports.js';
 import { secretFiles } from './secrets.js';
 
@@ -39,6 +40,10 @@ export async function examineController(configFile: string): Promise<ExaminedCon
     storeChecks,
     ...ports.map((key) => checkPort(`${key}.listen`, config[key].listen, runs)),
     ...(runs ? grpc.advertise : []).map((address) => checkAdvertised(address, grpc.listen)),
+    checkFirewall(
+      [...ownInbound('grpc', grpc.listen), ...ownInbound('gossip', config.gossip.listen)],
+      parseAddress(grpc.advertise[0] ?? grpc.listen, 0).host,
+    ),
   ]);
   return {
     scope: 'controller',
