@@ -220,7 +220,7 @@ steps:
       [Unit]
       ConditionPathExists=!/etc/ldap/noslapd
     notify: nothing
-  - { id: slapd, type: package, name: slapd }
+  - { id: slapd, type: package, name: slapd, minVersion: "2.5" }
   - { id: clients, type: package, name: ldap-utils }
   - { id: library, type: package, name: python3-ldap }
 
