@@ -189,11 +189,13 @@ steps:
       - |
         touch "$0"
         cp "$0" "$0.before"
-        setpriv --reuid=dns-failover --regid=dns-failover --init-groups --reset-env "$1" verify
+        setpriv --reuid=dns-failover --regid=dns-failover --init-groups --reset-env \
+          sh -ac 'eval "$(cat)"; exec "$0" verify' "$1" < "$3"
         echo "$2" > "$0"
       - *verified
       - "{{ command }}"
       - "{{ files.settings.digest }}"
+      - "{{ facts.proxyFile | default: '/dev/null' }}"
     undo: [sh, -c, 'test ! -f "$0.before" || mv "$0.before" "$0"; test -s "$0" || rm -f "$0"', *verified]
     directory: /
     timeout: 3m
@@ -210,6 +212,7 @@ steps:
 
       [Service]
       User=dns-failover
+      #include shared/systemd/proxy.liquid
       RuntimeDirectory={{ unit }}
       StateDirectory={{ unit }}
       ExecStart={{ python }} run

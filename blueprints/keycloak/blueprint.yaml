@@ -370,6 +370,7 @@ steps:
 
       [Service]
       User=keycloak
+      #include shared/systemd/proxy.liquid
       ExecStart={{ command }} run-server
       SyslogIdentifier={{ unit }}
       SuccessExitStatus=143

@@ -7,10 +7,11 @@ import signal
 import subprocess
 from abc import ABC, abstractmethod
 from contextlib import suppress
-from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from http.client import HTTPException
 from ipaddress import IPv4Address, IPv6Address
 from ssl import SSLCertVerificationError
 from urllib.parse import urlsplit
+from urllib.request import HTTPHandler, HTTPSHandler, OpenerDirector, ProxyHandler, Request
 
 from kit_host import Refused
 from provider import Conflict, Records, Unavailable
@@ -83,23 +84,26 @@ class CommandHook(Hook):
 class Webhook(Hook):
     def __init__(self, url: str, user: str, secret: str) -> None:
         self._url = urlsplit(url)
+        # Unlike urlopen, it follows no redirect, and returns any status.
+        self._opener = OpenerDirector()
+        for handler in (ProxyHandler(), HTTPHandler(), HTTPSHandler()):
+            self._opener.add_handler(handler)
+        self._opener.addheaders = []
         self._headers = {"Content-Type": "application/json"}
         if secret:
             self._headers["Authorization"] = f"Basic {base64.b64encode(f'{user}:{secret}'.encode()).decode()}"
 
     def call(self, action: str, request: dict) -> bytes:
         who = f"The webhook at {self._url.netloc}"
-        connection = (HTTPSConnection if self._url.scheme == "https" else HTTPConnection)(self._url.netloc, timeout=TIMEOUT)
+        post = Request(f"{self._url.geturl().rstrip('/')}/{action}", json.dumps(request).encode(), self._headers)
         try:
-            connection.request("POST", f"{self._url.path.rstrip('/')}/{action}", json.dumps(request).encode(), self._headers)
-            response = connection.getresponse()
-            status, body = response.status, response.read(MAX_ANSWER_BYTES)
-        except SSLCertVerificationError as error:
-            raise Refused(f"{who} has an invalid certificate: {error.verify_message}.") from None
-        except (OSError, HTTPException):
-            raise Unavailable(f"{who} doesn't answer.") from None
-        finally:
-            connection.close()
+            with self._opener.open(post, timeout=TIMEOUT) as response:
+                status, body = response.status, response.read(MAX_ANSWER_BYTES)
+        except (OSError, HTTPException) as error:
+            if isinstance(reason := getattr(error, "reason", None), SSLCertVerificationError):
+                raise Refused(f"{who} has an invalid certificate: {reason.verify_message}.") from None
+            through = "" if post.host == self._url.netloc else f" through the proxy {post.host}"
+            raise Unavailable(f"{who} doesn't answer{through}.") from None
         if 200 <= status < 300:
             return body
         if status == 409 and action == "set":

@@ -9,6 +9,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import host
 from judge import Refused, digest
@@ -64,6 +65,13 @@ def environment(settings: Settings, values: dict[str, str]) -> dict[str, str]:
         "JAVA_OPTS_KC_HEAP": f"-Xms128m -Xmx{settings['heapMegabytes']}m",
         "JAVA_OPTS_APPEND": " ".join(java),
     } | {f"KC{'RAW' if '$' in value else ''}_{name.upper().replace('-', '_')}": value for name, value in values.items()}
+
+
+def proxy_variables(public_url: str) -> dict[str, str]:
+    """The node's proxy, for identity brokers. A realm can be the broker of another, so Keycloak reaches itself directly."""
+    if "https_proxy" not in os.environ:
+        return {}
+    return {"https_proxy": os.environ["https_proxy"], "no_proxy": f"{os.environ.get('no_proxy', '')},{urlsplit(public_url).hostname}"}
 
 
 def run(command: list[Any], allowed: int = 0, **more: Any) -> subprocess.CompletedProcess[str]:
@@ -186,4 +194,4 @@ def start(settings: Settings, wanted: dict[str, Any]) -> None:
     first = {"username": "admin", "password": wanted["adminPassword"], "client-id": "shoal", "client-secret": wanted["secret"]}
     values = options(settings) | {f"bootstrap-admin-{name}": value for name, value in first.items()}
     os.chdir(build)
-    os.execve(build / "bin/kc.sh", ["kc.sh", "start", "--optimized"], environment(settings, values))
+    os.execve(build / "bin/kc.sh", ["kc.sh", "start", "--optimized"], environment(settings, values) | proxy_variables(values["hostname"]))

@@ -144,3 +144,15 @@ t.test('a node without a target, or one that retries, does not serve yet', async
     { reason: 'host-service-failed', message: 'Step package of service web failed: no network' },
   ]);
 });
+
+t.test('a node gets a proxy once, unless its agent is too old for the setting', async (t) => {
+  const { world, host } = oneHost();
+  const proxy = { url: 'http://proxy.example:3128', user: 'shoal', password: 'hidden' };
+  await world.add();
+  t.match(await world.add({ proxy }), [{ outcome: 'added' }]);
+  t.match(await world.add({ proxy }), [{ outcome: 'unchanged' }]);
+  world.nodes.set('a', { ...world.nodes.get('a'), agentVersion: '0.2.0' });
+  t.match(await world.add({ proxy: { url: 'http://other.example' } }), [{ hint: 'shoal upgrade' }]);
+  t.match(host.config, proxy.url);
+  t.notMatch(host.config + JSON.stringify(world.events), proxy.password);
+});

@@ -13,9 +13,12 @@ import { withProgressLine } from '../../terminal/progress-line.js';
 const timeoutMs = 300_000;
 
 /** Adds the arguments and options of a command that uploads. */
-export function withUploadArguments(command: Command): Command {
+export function withUploadArguments(
+  command: Command,
+  service = 'A service with the blueprint app or nginx',
+): Command {
   return command
-    .argument('<service>', 'A service with the blueprint app or nginx')
+    .argument('<service>', service)
     .argument('<path>', 'A folder, an archive (.tar.gz, .tgz, .tar, .zip), or a single file such as a jar')
     .option(
       '--exclude <glob>',
@@ -57,7 +60,10 @@ function add(context: CommandContext, service: string, path: string, flags: Sele
   return withRelease(context, { ...flags, service, path }, async (release) => {
     const { sha256, bytes, skipped } = release;
     const sent = await upload(context, release);
-    context.progress(() => `To roll it out, set services.${service}.params.upload to:\n`);
+    context.progress(
+      () => `If ${service} downloads this file, its nodes can now get it from the controller.\n`,
+    );
+    context.progress(() => `To roll it out as a release, set services.${service}.params.upload to:\n`);
     context.show({ ...sent, service, sha256, bytes, skipped }, ({ reference }) => `${reference}\n`);
   });
 }
@@ -118,8 +124,8 @@ async function remove(
 /** `shoal upload`. */
 export function addUploadCommands(program: Command): void {
   const command = program.command('upload').description('Store releases without rolling them out');
-  withUploadArguments(command.command('add'))
-    .description("Upload a release, and print the reference for the service's parameter upload")
+  withUploadArguments(command.command('add'), 'The service that uses it')
+    .description("Upload a release for the parameter upload, or a file that nodes can't download")
     .action(action(add));
   command
     .command('ls')
