@@ -32,6 +32,7 @@ import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
 import { buildReport, type ReportParts } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
+import { restoreHostsLines } from './steps/hosts-lines.js';
 import type { NodeTasks } from './tasks/node-tasks.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
@@ -73,6 +74,8 @@ export class HostConverger implements Converger {
     for (const path of [paths.dryRun, paths.ahead]) await rm(path, { recursive: true, force: true });
     await secrets.load();
     await state.load();
+    // If this fails, the lines are reported as drift.
+    await restoreHostsLines(state.current.services).catch(() => {});
     await this.#parts.supply.start();
     await drift.open();
     const left = await loop.open();
