@@ -12,8 +12,9 @@ if dpkg --version > /dev/null; then
 else
   sum=sha256sum packaged=$(rpm --query --dump nginx nginx-core haproxy krakend)
 fi
-$sum /etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/* \
-  /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d/*.cfg /etc/krakend/krakend.json |
+# Rust's md5sum stops at a missing file.
+for file in /etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/* \
+  /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d/*.cfg /etc/krakend/krakend.json; do $sum "$file"; done |
   while read -r checksum file; do
     case $packaged in *"$checksum"*) ;; *) echo "configured $file" ;; esac
   done
