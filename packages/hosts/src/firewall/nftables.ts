@@ -122,7 +122,7 @@ export function parseNftables({ nftables = [] }: Ruleset): InputChain[] {
   const tables = new Map<string, Map<string, Rule[]>>();
   const inputs: InputChain[] = [];
   for (const { table, chain, rule } of nftables) {
-    // nft 1.0.6 prints an arbitrary text for the single flag `dormant`.
+    // Not a test for `dormant`, which nft 1.0.6 fails to print.
     const isActive = [table?.flags ?? []].flat().every((flag) => flag === 'owner' || flag === 'persist');
     if (table && isActive && /^(ip|ip6|inet)$/.test(table.family))
       tables.set(`${table.family} ${table.name}`, new Map());

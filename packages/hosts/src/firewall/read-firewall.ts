@@ -31,7 +31,7 @@ function nftablesInputs(json: string): InputChain[] {
   try {
     return parseNftables(JSON.parse(json) as Ruleset);
   } catch {
-    // nft is missing, or was built without JSON.
+    // nft is missing, or its output is incomplete.
     return [];
   }
 }

@@ -1,3 +1,5 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   builtinBlueprintsDir,
   type ContainerDefinition,
@@ -11,10 +13,13 @@ import type { SupervisorKind } from '../../host/config.js';
 import { fixedLimits } from '../../host/host-facts.js';
 import { freeGrant } from '../../trust/lease/lease-machine.js';
 import { withValues } from '../../trust/secrets/with-values.js';
+import { forgetIfDrifted } from '../attempt/forget-if-drifted.js';
 import { suppliedWith } from '../certificates/supplied.js';
-import type { RenderedService } from '../model/rendered.js';
+import type { RenderedFile, RenderedService } from '../model/rendered.js';
+import { setApplied } from '../model/state.js';
+import { StateFile } from '../model/state-file.js';
 import { renderService } from '../render/render-service.js';
-import { notifyingFiles } from '../steps/service-action.js';
+import { notifyingFiles, wantedOf } from '../steps/service-action.js';
 import { templateContext } from '../template/context.js';
 import { oneService } from '../testing/one-service.test.support.js';
 
@@ -201,6 +206,30 @@ t.test("the blueprint's checks find mistakes before any node does", async (t) =>
     const failed = blueprint && (await failedChecks(blueprint, { ...defaults, ...params }, []));
     t.match(failed?.map(({ path, message }) => `${path.join('.')} ${message}`).join('\n'), expected);
   }
+});
+
+t.test('the reload signal bypasses podman, which restarts no container of an earlier release', async (t) => {
+  const service = await render({ network: 'bridge', reloadSignal: 'SIGHUP', reloadCheck: ['true'] });
+  const direct = /^ExecReload=sh .*kill -s .* shoal-web HUP$/m;
+  t.match(unitOf(service), direct);
+  const earlier = unitOf(service).replace(
+    direct,
+    'ExecReload=podman --events-backend=none kill --signal=SIGHUP shoal-web',
+  );
+  const directory = t.testdir({ unit: earlier });
+  const step = {
+    ...service.steps.find(({ id }) => id === 'container.unit'),
+    path: join(directory, 'unit'),
+  } as RenderedFile;
+  t.equal(step.essential, earlier.replace(/ +--hostname=.*\n/, ''));
+  const files = notifyingFiles({ ...service, steps: [step] });
+  const state = new StateFile(join(directory, 'state.json'));
+  await state.update(setApplied('web', wantedOf(service.process, files, 'systemd')));
+  await forgetIfDrifted(step, 'web', state);
+  t.strictSame(state.current.applied['web']?.files, files);
+  await writeFile(step.path, 'edited');
+  await forgetIfDrifted(step, 'web', state);
+  t.strictSame(state.current.applied['web']?.files, {});
 });
 
 t.test(

@@ -67,6 +67,7 @@ async function firewallChecks(
   );
   const others = members
     .filter((one) => one.state !== 'left' && one.address !== address)
+    .slice(0, mostPeers)
     .map((one) => one.address);
   const needs = [
     ...(controller ? ownInbound('gossip', config.gossip.listen, others.length > 0 ? others : undefined) : []),

@@ -20,6 +20,8 @@ const clientPortKeys: ReadonlyMap<string, readonly string[]> = new Map([
   ['redis-client', ['redisPort', 'sentinelPort', 'redisHealthPort']],
 ]);
 const balancerPortKeys = ['port', 'backendPort', 'checkPort'];
+/** Nodes that are listed for each service. All of them for each host would be quadratic. */
+const mostNodes = 32;
 
 function targetsIn(value: unknown, keys: readonly string[]): Target[] {
   if (typeof value !== 'object' || value === null) return [];
@@ -56,7 +58,9 @@ export function specInbound(
   const services = Object.entries(spec.services).flatMap(([name, service]) => {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) return [];
-    const addresses = nodes.flatMap((node) => (runsOn(service, node) && node.address) || []);
+    const addresses = nodes
+      .flatMap((node) => (runsOn(service, node) && node.address) || [])
+      .slice(0, mostNodes);
     const [ports, targets] = [new SpecPorts(name, service, blueprint), targetsOf(service, spec, blueprints)];
     return { name, service, blueprint, addresses, ports, targets };
   });
