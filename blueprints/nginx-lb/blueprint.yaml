@@ -201,6 +201,17 @@ steps:
     name: nginx-mod-stream
     manager: dnf
     when: supervisor == 'systemd' and params.tcp.size > 0 and facts.osFamily == 'redhat'
+  # nginx knows this directive since 1.21.4. Its version is unknown until the package is installed.
+  - id: half-close
+    type: exec
+    check: [sh, -c, 'sh -c "$PRINT" | cmp -s - "$FILE"']
+    command: [sh, -c, 'sh -c "$PRINT" > "$FILE"']
+    environment:
+      FILE: "{{ service.directory }}/half-close.conf"
+      PRINT: |
+        version=$(nginx -v 2>&1 | sed -n 's|^nginx version: [^/]*/||p')
+        if printf '1.21.4\n%s\n' "$version" | sort -CV; then echo 'proxy_half_close on;'; fi
+    when: params.tcp.size > 0
   - id: selinux-tools
     type: package
     name: policycoreutils-python-utils

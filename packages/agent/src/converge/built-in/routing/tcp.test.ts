@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
@@ -75,6 +76,11 @@ for (const [index, balancer] of balancers.entries()) {
         await exchange(edge.connect(5001), ''),
         /^(one|two): $/,
         'a server can speak first; idle ones are closed',
+      );
+      t.match(
+        await text(edge.connect(5000).end('hi')),
+        /: hi$/,
+        'a client that has finished sending gets its answer',
       );
 
       t.equal(await secure(5002, 'own.db.example'), 'backend/secure one: hi\n', 'TLS passes through');
