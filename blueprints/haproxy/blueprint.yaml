@@ -138,6 +138,7 @@ variables:
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   directory: "{% if supervisor == 'systemd' %}/etc/haproxy{% else %}{{ service.directory }}{% endif %}"
   socket: "{% if supervisor == 'systemd' %}/run/haproxy-master.sock{% else %}{{ service.directory }}/master.sock{% endif %}"
+  reloadSocket: "{{ socket | replace_last: 'master', 'reload' }}"
   # SELinux doesn't let haproxy read the agent's directory.
   ownCertificate: "{% if facts.osFamily == 'redhat' %}{{ directory }}/shoal-tls.pem{% else %}{{ service.directory }}/tls.pem{% endif %}"
   certificatePath: "{% if params.tlsCertificate contains '-----BEGIN' %}{{ ownCertificate }}{% else %}{{ params.tlsCertificate }}{% endif %}"
@@ -282,6 +283,7 @@ steps:
   - id: package
     type: package
     name: haproxy
+    minVersion: "2.4"
     when: supervisor == 'systemd'
   - id: socat
     type: package

@@ -169,6 +169,8 @@ variables:
   tcpPorts: |-
     {% for entry in params.tcp %}{{ entry.listenPort }}
     {% endfor %}
+  # Proxies that may send a PROXY header to a TCP service. Debian's nginx 1.18 lacks the module that checks them.
+  tcpProxies: "{% assign uses = params.tcp | map: 'proxyProtocol' %}{% if uses contains true %}{{ params.trustedProxies | join: ' ' }}{% endif %}"
   # The certificates of sites and TCP services, a path on each line.
   certificateFiles: |-
     {% assign all = params.sites | concat: params.tcp | map: "tls" | compact | uniq -%}
@@ -195,6 +197,8 @@ steps:
   - id: stream-module
     type: package
     name: libnginx-mod-stream
+    minVersion: "{% if tcpProxies != '' %}1.22{% endif %}"
+    hint: "{% if tcpProxies != '' %}Only proxyProtocol in tcp needs this version. Use the blueprint haproxy, or a newer system{% else %}Add a repository that has it{% endif %}"
     when: supervisor == 'systemd' and params.tcp.size > 0 and facts.osFamily != 'redhat'
   - id: stream-module-rpm
     type: package

@@ -143,7 +143,12 @@ steps:
     path: /etc/systemd/system-preset/10-shoal-redis.preset
     content: |
       disable redis-server.service
-  - { id: redis, type: package, name: redis-server }
+  # In 6.0, applications could reconfigure Sentinel, which has no users. Restores need the append-only files of 7.0.
+  - id: redis
+    type: package
+    name: redis-server
+    minVersion: "7.0"
+    hint: Add Redis's own apt repository, or use Debian 12, Ubuntu 24.04 or later
   - { id: library, type: package, name: python3-redis }
   - { id: stunnel, type: package, name: stunnel4 }
 

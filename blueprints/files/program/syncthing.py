@@ -34,7 +34,8 @@ def url_of(address: str) -> str:
 
 
 def stored_config() -> ElementTree.Element:
-    return ElementTree.parse(CONFIG).getroot() if CONFIG.exists() else ElementTree.Element("configuration", version="36")
+    # The format of Syncthing 1.18, which refuses newer ones. Later versions convert it.
+    return ElementTree.parse(CONFIG).getroot() if CONFIG.exists() else ElementTree.Element("configuration", version="35")
 
 
 def outdated(config: ElementTree.Element) -> list[ElementTree.Element]:

@@ -16,4 +16,5 @@
 - id: package
   type: package
   name: nginx
+  minVersion: "1.18"
   when: supervisor == 'systemd'

@@ -164,6 +164,7 @@ const edge: Group = {
         params: {
           service: 'nginx',
           listenPort: 80 + round,
+          trustedProxies: ['192.0.2.1'],
           backends: { web: { service: 'nginx', port: 8080 } },
           tcp: [{ listenPort: 90 + round, backend: 'web' }],
         },

@@ -16,14 +16,16 @@ import {
 export interface HostKind extends Pick<ClusterOptions, 'prepare'> {
   /** A node's layers. `undefined`: those of plain Debian. */
   layers?(node: HostName): Promise<string | undefined>;
-  /** By blueprint, why a plan must refuse it. If another blueprint needs it, it still runs: leave its node plain. */
+  /** By blueprint, why a plan must refuse it. If another blueprint needs it, it must still run on its own node. */
   readonly refused?: Readonly<Record<string, RegExp>>;
+  /** By refused blueprint, the parameters with which it runs after all. */
+  readonly remedies?: Readonly<Record<string, object>>;
 }
 
 type Services = Record<string, Omit<Case, 'client'>>;
 
 const programs =
-  'python3 python3-dnspython nginx haproxy keepalived nftables crowdsec slapd redis-server stunnel4 syncthing postgresql patroni etcd-server podman openjdk-*-jre-headless';
+  'python3 python3-dnspython python3-redis nginx haproxy keepalived nftables crowdsec slapd redis-server stunnel4 syncthing postgresql patroni etcd-server podman openjdk-*-jre-headless';
 const krakend = {
   hosts: ['http://127.0.0.1:8000'],
   endpoints: [{ path: '/', backends: [{ urlPattern: '/' }] }],
@@ -63,16 +65,18 @@ export async function testBlueprints(
     const params = name === 'krakend' ? krakend : cases(1)[name]?.params;
     if (params === undefined) continue;
     refused.push(name);
+    const others = Object.entries(cases(1)).filter(([other]) => cases(1)[name]?.needs?.includes(other));
     t.test(`a plan refuses ${name}`, { timeout: 300_000 }, (t) =>
-      assertRefused(t, cluster, { [name]: { node, params } }, reason),
+      assertRefused(t, cluster, { ...Object.fromEntries(others), [name]: { node, params } }, reason),
     );
   }
 
   for (const [index, title] of ['the blueprints run', 'each is changed'].entries()) {
     step(title, async (t) => {
       const running = Object.entries(cases(index + 1)).filter(
-        ([name]) => !refused.includes(name) || needed.includes(name),
+        ([name]) => !refused.includes(name) || needed.includes(name) || kind.remedies?.[name],
       );
+      for (const [name, { params }] of running) Object.assign(params, kind.remedies?.[name]);
       await cluster.apply(specOf(Object.fromEntries(running)), title, { timeoutMs: 1_200_000 });
       for (const [name, { client }] of running) clients[name] = client;
       await assertAnswers(t, cluster, clients);
