@@ -152,7 +152,12 @@ steps:
     path: /etc/systemd/system-preset/10-shoal-blocklist.preset
     content: |
       disable crowdsec.service
-  - { id: crowdsec, type: package, name: crowdsec, when: params.crowdsec }
+  - id: crowdsec
+    type: package
+    name: crowdsec
+    minVersion: "1.4"
+    hint: 'Set "crowdsec: false", which still bans floods but not scans, or use Debian 12, Ubuntu 24.04 or later'
+    when: params.crowdsec
   - { id: check-scenarios, type: exec, command: ["{{ command }}", check-scenarios], when: params.crowdsec }
 
   # Always written, so that turning CrowdSec off ends its process.

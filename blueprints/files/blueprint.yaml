@@ -166,7 +166,7 @@ variables:
 steps:
   #include shared/python/supported-step.yaml name="files"
   - { id: user, type: user, name: shoal-files, system: true, home: /var/lib/shoal-files }
-  - { id: syncthing, type: package, name: syncthing, minVersion: "1.15" }
+  - { id: syncthing, type: package, name: syncthing, minVersion: "1.18" }
 
   - { id: home, type: directory, path: "{{ home }}" }
   - {

@@ -229,7 +229,12 @@ steps:
   - { id: postgresql-16, type: package, name: postgresql-16, hint: *pgdg, when: params.majorVersion == 16 }
   - { id: postgresql-17, type: package, name: postgresql-17, hint: *pgdg, when: params.majorVersion == 17 }
   - { id: postgresql-18, type: package, name: postgresql-18, hint: *pgdg, when: params.majorVersion == 18 }
-  - { id: etcd, type: package, name: etcd-server }
+  # 3.3 can't check the host name in a peer's certificate, and has no learners.
+  - id: etcd
+    type: package
+    name: etcd-server
+    minVersion: "3.4"
+    hint: Run this service on Debian 12, Ubuntu 24.04 or later. Its clients can stay on this host
   - { id: etcd-library, type: package, name: python3-etcd }
   - { id: stunnel, type: package, name: stunnel4 }
   # Older versions ignore failsafe_mode.
