@@ -69,6 +69,11 @@ const slowParts = {
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
+  'systems-oldest-': async () => (await lab('subjects/systems/oldest-host.js')).ensureOldestLayers(),
+  'systems-.*-data[.]': async () =>
+    (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
+  'systems-(oldest|cloud)-edge': () => script('programs/oauth2-proxy.mjs', '--install'),
+  'systems-.*-identity': () => script('programs/keycloak.mjs', '--install'),
   'git-|guards-upgrade': async () => {
     script('programs/sops.mjs', '--install');
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();

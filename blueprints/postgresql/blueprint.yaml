@@ -220,7 +220,7 @@ steps:
     path: /etc/postgresql-common/createcluster.d/shoal.conf
     content: |
       create_main_cluster = false
-  - { id: postgresql, type: package, name: postgresql, when: params.majorVersion == 0 }
+  - { id: postgresql, type: package, name: postgresql, minVersion: "15", when: params.majorVersion == 0 }
   - id: postgresql-15
     type: package
     name: postgresql-15

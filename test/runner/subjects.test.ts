@@ -33,6 +33,9 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
     'outside-debian',
     'outside-redis',
     'safety-redis',
+    'systems-oldest-data',
+    'systems-oldest-edge',
+    'systems-oldest-identity',
   ]);
   t.strictSame(labFor('docs/internals/decisions/README.md'), []);
   const rollout = labFor('packages/controller/src/fleet/rollout/machine.ts');

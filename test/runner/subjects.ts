@@ -507,7 +507,7 @@ export const subjects: readonly Subject[] = [
   subject([integration('released/')], [integration('released'), lab('controllers/controllers-migrate.')]),
   subject(
     [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
-    [lab('outside/outside-debian.'), integration('outside-python.')],
+    [lab('outside/outside-debian. systems/systems-oldest-'), integration('outside-python.')],
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
   subject([below('test/lab/machine/')('base.ts host.ts machine.ts fabric.ts')], [['test/lab/machine/lab.']]),
