@@ -193,6 +193,8 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
       trigger: 'rollout',
       detail: 'the node lost power or restarted during the run',
     }),
+    // An impossible time must not break the page.
+    run('ee', 'clean', 'succeeded', { startedAt: 1.8e18 }),
   ];
   const task = { service: 'auth', timeZone: 'Europe/Berlin', nodes: 'one' } as const;
   const tasks: TaskView[] = [
@@ -221,6 +223,7 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
   const { page, problems } = await visit(t, answers, '/services/auth');
   const dialog = page.getByRole('dialog');
   await table(page, 'Runs of the tasks of auth').getByText('it exited with <b>4</b>').waitFor();
+  await page.getByText('an unknown time').waitFor();
   await checkLooks(t, page, 'service-tasks');
   await page.getByRole('button', { name: 'Run clean' }).click();
   await dialog.getByLabel('Arguments').fill('--older-than\n30 days\n');
