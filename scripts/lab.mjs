@@ -69,6 +69,10 @@ const slowParts = {
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     process.env.SHOAL_LAB_SUITE = before;
   },
+  'systems-cloud-': async () => {
+    const { casePackages } = await lab('subjects/systems/blueprint-cases.js');
+    await (await lab('machine/cloud-layer.js')).ensureCloudLayers(casePackages);
+  },
   'systems-oldest-': async () => (await lab('subjects/systems/oldest-host.js')).ensureOldestLayers(),
   'systems-.*-data[.]': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),

@@ -74,7 +74,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject(
-    [agent('observe/backlog/ trim-logs.'), ['deploy/systemd/shoal-trim-logs.']],
+    [agent('observe/backlog/ trim-logs. read-services.'), ['deploy/systemd/shoal-trim-logs.']],
     [lab('busy/alone/busy-disk.')],
   ),
   subject(
@@ -236,6 +236,14 @@ export const subjects: readonly Subject[] = [
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
   ),
+  subject(
+    [
+      agent('restore-hosts. read-services. converge/steps/hosts-lines.'),
+      ['deploy/systemd/shoal-hosts.', 'test/lab/machine/cloud-layer.'],
+    ],
+    [lab('systems/systems-cloud-')],
+  ),
+  subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
   subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade.')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
@@ -507,7 +515,10 @@ export const subjects: readonly Subject[] = [
   subject([integration('released/')], [integration('released'), lab('controllers/controllers-migrate.')]),
   subject(
     [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
-    [lab('outside/outside-debian. systems/systems-oldest-'), integration('outside-python.')],
+    [
+      lab('outside/outside-debian. systems/systems-oldest- systems/systems-cloud-'),
+      integration('outside-python.'),
+    ],
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
   subject([below('test/lab/machine/')('base.ts host.ts machine.ts fabric.ts')], [['test/lab/machine/lab.']]),
