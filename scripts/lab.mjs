@@ -46,6 +46,10 @@ const slowParts = {
   'deploy-django': () => framework('django', ['python3-venv']),
   'deploy-node': () => framework('node', []),
   'deploy-spring': () => framework('spring', ['maven', 'default-jdk-headless']),
+  'systems-firewall-rules': async () =>
+    (await lab('subjects/systems/security-layers.js')).ensureFirewallLayers(),
+  'systems-firewall\\.': async () => (await lab('machine/cloud-layer.js')).ensureCloudLayers(),
+  'systems-apparmor': async () => (await lab('subjects/systems/security-layers.js')).ensureAppArmorLayers(),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>

@@ -233,6 +233,11 @@ export const subjects: readonly Subject[] = [
   subject([docs('guides/hosts.md')], [lab('operate/operate-remove. operate/operate-restore.')]),
   subject([docs('guides/maintenance.md')], [lab('operate/operate-system-update.')]),
   subject(
+    [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
+    [lab('systems/systems-firewall')],
+  ),
+  subject([blueprints('openldap/')], [lab('systems/systems-apparmor.')]),
+  subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
   ),
