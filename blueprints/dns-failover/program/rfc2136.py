@@ -110,7 +110,10 @@ class Rfc2136:
         raise error(" ".join(map(str, failures)))
 
     def _get(self, server: str, name: str, kind: str) -> Records:
-        answer = self._ask(server, dns.message.make_query(name, kind, flags=0), f"a query for {name}")
+        query = dns.message.make_query(name, kind)
+        # No recursion. In dnspython 2.1, make_query takes no flags.
+        query.flags = 0
+        answer = self._ask(server, query, f"a query for {name}")
         if not answer.flags & dns.flags.AA:
             raise Refused(f"DNS server {server} isn't authoritative for {name} Check the parameters servers and zone.")
         own = {rrset.rdtype: rrset for rrset in answer.answer if rrset.name == dns.name.from_text(name)}
@@ -124,7 +127,7 @@ class Rfc2136:
 
     def _ask(self, server: str, message: dns.message.Message, what: str) -> dns.message.Message:
         who, key = f"DNS server {server}", f"the key {self._key_name}"
-        message.use_tsig(self._key)
+        message.use_tsig(self._key, self._key.name, algorithm=self._key.algorithm)
         host, port = endpoint(server)
         try:
             answer = dns.query.tcp(message, host, TIMEOUT, port)
@@ -142,7 +145,7 @@ class Rfc2136:
         if code == dns.rcode.REFUSED:
             raise Refused(f"{who} refused {what} (REFUSED). Check that it has the zone {self._zone}, and allows this for {key}.")
         if code in (dns.rcode.NOTAUTH, dns.rcode.NOTZONE):
-            raise Refused(f"{who} doesn't accept updates of the zone {self._zone} ({code.name}). Check the parameters servers and zone.")
+            raise Refused(f"{who} doesn't accept updates of the zone {self._zone} ({dns.rcode.to_text(code)}). Check the parameters servers and zone.")
         if code in (dns.rcode.NXRRSET, dns.rcode.YXRRSET, dns.rcode.YXDOMAIN):
             raise Conflict
         if code not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):

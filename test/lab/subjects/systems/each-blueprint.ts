@@ -61,7 +61,10 @@ export async function testBlueprints(
   const refused: string[] = [];
 
   const node = groups[0]?.nodes[0] ?? 'gateway';
-  for (const [name, reason] of Object.entries({ krakend: /krakend/, ...kind.refused })) {
+  for (const [name, reason] of Object.entries({
+    krakend: /"krakend" isn't in this host's apt sources/,
+    ...kind.refused,
+  })) {
     const params = name === 'krakend' ? krakend : cases(1)[name]?.params;
     if (params === undefined) continue;
     refused.push(name);
