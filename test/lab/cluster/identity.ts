@@ -32,7 +32,7 @@ export const user: object = {
 const example = join(import.meta.dirname, '../../../../examples/identity-cluster/cluster.yaml');
 const program = join(import.meta.dirname, '../../load/logins/program.js');
 const mirrorServer = `require('http').createServer(({ url }, answer) => {
-  require('fs').createReadStream(process.argv[1] + url).on('error', () => answer.writeHead(404).end()).pipe(answer);
+  require('fs').createReadStream(process.argv[1] + decodeURIComponent(url)).on('error', () => answer.writeHead(404).end()).pipe(answer);
 }).listen(process.argv[2])`;
 
 /** Serves a folder of a host by HTTP. Returns its URL. */
