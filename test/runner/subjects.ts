@@ -417,7 +417,11 @@ export const subjects: readonly Subject[] = [
       ),
       ['scripts/programs/oauth2-proxy.mjs'],
     ],
-    [lab('identity/alone/routes-login.'), controller('changes/logins.'), common('model/manifest/logins.')],
+    [
+      lab('identity/alone/routes-login.'),
+      controller('changes/logins. changes/login-providers.'),
+      common('model/manifest/logins.'),
+    ],
   ),
   subject(
     [blueprints('postgresql/ shared/python/')],

@@ -15,3 +15,15 @@ t.test('an older controller has no packages, and an absent one may have some lat
     await t.rejects(linkPackages(() => client).find('nginx'), { message: /^the controller/, passing: true });
   }
 });
+
+t.test('a download that the controller is still fetching is asked for again', async (t) => {
+  const whole = { data: Buffer.from('abc'), bytes: 3 };
+  const answers = [{ data: Buffer.alloc(0), bytes: 0, pending: true }, whole];
+  const FetchUpload = (_request: object, _options: object, done: (error: null, part?: object) => void) =>
+    done(null, answers.shift());
+  const packages = linkPackages(() => ({ FetchUpload }) as unknown as LinkClient);
+  t.same(
+    await packages.readUpload({ name: 'it', sha256: '', offset: 0 }, new AbortController().signal),
+    whole,
+  );
+});
