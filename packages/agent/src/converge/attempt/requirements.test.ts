@@ -131,7 +131,9 @@ t.test("the controller's packages count, and without its answer nothing is refus
   });
   t.same(await problems(wants('web', { minVersion: '2' })), []);
   t.equal(apt.updates, 0);
-  t.match(await problems(wants('web', { minVersion: '3' })), ['shoal package fetch web']);
+  t.match(await problems(wants('web', { minVersion: '3' })), [
+    /3 or later isn't in .*shoal package fetch web/,
+  ]);
   t.match(await plan(wants('away')), [{ difference: /unknown .*: no controller/, problem: undefined }]);
 });
 

@@ -12,6 +12,7 @@ import {
   type Requirement,
   refusalOf,
   satisfies,
+  wantedWords,
 } from './package-verdict.js';
 
 /** `unknown`: a source couldn't be read. `isOutdated`: the others only have a version that is too old. */
@@ -76,11 +77,10 @@ export async function lookUp(
     if (failure === undefined || !dependsOnSources(requirement)) {
       verdicts.set(step, { kind: 'refused', message: refusal });
     } else {
-      const wanted = `package "${step.name}"${step.minVersion ? ` ${step.minVersion} or later` : ''}`;
       const candidate = offers.get(step.name)?.candidate;
       const isOutdated = candidate !== undefined && !isNewEnough(candidate, step);
       const listed = isOutdated ? ` (its lists have ${candidate})` : '';
-      const message = `it is unknown whether this host can install ${wanted}${listed}: ${failure.message}`;
+      const message = `it is unknown whether this host can install ${wantedWords(step)}${listed}: ${failure.message}`;
       verdicts.set(step, { kind: 'unknown', message, isOutdated, passing: failure.passing });
     }
   }

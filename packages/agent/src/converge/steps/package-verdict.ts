@@ -56,6 +56,12 @@ export function installable({ step, installed }: Requirement, offers: Offers): s
   });
 }
 
+/** What a step asks for, as the subject of a sentence. */
+export function wantedWords({ name, version, minVersion }: RenderedPackage): string {
+  if (version !== undefined) return `version ${version} of package "${name}"`;
+  return minVersion === undefined ? `package "${name}"` : `package "${name}" ${minVersion} or later`;
+}
+
 /** Why a requirement isn't met, and the remedy. `hasController`: a controller could serve the package. */
 export function refusalOf(requirement: Requirement, offers: Offers, hasController: boolean): string {
   const { step, installed } = requirement;
@@ -70,11 +76,10 @@ export function refusalOf(requirement: Requirement, offers: Offers, hasControlle
   const noOthers = others ? `. ${others} can't be installed instead` : '';
   const modules = manager === 'dnf' ? `. A module stream may have it: dnf module list ${name}` : '';
   if (found === undefined) {
-    const subject = version === undefined ? `package "${name}"` : `version ${version} of package "${name}"`;
     const instead = candidate === undefined ? '' : `, which have ${candidate}`;
     const fetch = `. To serve it from the controller, run there: shoal package fetch ${wordOf(step)}`;
     const remedy = `${hint ?? 'Add a repository that has it'}${modules || (hasController ? fetch : '')}`;
-    return `${subject} isn't in ${sources}${instead}${noOthers}. ${remedy}`;
+    return `${wantedWords(step)} isn't in ${sources}${instead}${noOthers}. ${remedy}`;
   }
   const old = upstreamVersion(found);
   const problem = `${needs}, but ${installed === null ? `${sources} offer ${old}` : `${old} is installed`}`;
