@@ -74,6 +74,8 @@ class Tunnel:
         )
         lines = [
             "foreground = yes",
+            # Older builds of Debian would write one to /var/run.
+            "pid =",
             "syslog = no",
             "debug = warning",
             "[redis]",

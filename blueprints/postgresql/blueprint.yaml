@@ -307,6 +307,7 @@ steps:
     notify: restart
     content: |
       foreground = yes
+      pid =
       syslog = no
       debug = warning
 
