@@ -283,6 +283,7 @@ function blueprintSchema(converter) {
     propertyNames: { type: 'object' },
     minProperties: count,
     maxProperties: count,
+    dependentRequired: { type: 'object' },
   };
   const { properties, ...rest } = common.blueprintSchema;
   const { additionalProperties: one, ...parameters } = properties.parameters;

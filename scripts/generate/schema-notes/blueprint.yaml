@@ -43,6 +43,7 @@ parameters.*.additionalProperties: "Schema of a mapping's other keys; false: the
 parameters.*.propertyNames: Schema of a mapping's keys themselves.
 parameters.*.minProperties: Least number of keys.
 parameters.*.maxProperties: Greatest number of keys.
+parameters.*.dependentRequired: For a key of a mapping, the other keys that it needs.
 checks:
   description: "A file in templates/ that finds mistakes in a spec's parameters. Each line of its output is an error: `PATH: MESSAGE`."
   examples: [checks.liquid]
