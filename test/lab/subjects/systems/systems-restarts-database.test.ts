@@ -1,19 +1,23 @@
 import t from 'tap';
 import type { NodeStatus } from '../../cluster/database.js';
+import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
+import { ensureLayer } from '../../machine/repository-layer.js';
 import { updatingCluster } from './unattended-upgrades.js';
 
 // An unattended upgrade of OpenSSL on all nodes of a database, while a client writes through its local proxy.
 
 t.setTimeout(1_200_000);
 const writer = `while sleep 0.2; do psql "$DATABASE_URL" -qAtc "create table if not exists rows (id serial); insert into rows default values returning 'confirmed'" || echo refused; done`;
+const below = await ensurePostgresqlLayers('bookworm');
 const cluster = await updatingCluster(
   t,
   ['n1', 'n2', 'n3'],
+  `${await ensureLayer('needrestart', 'needrestart-layer.sh', below, [])}:${below}`,
   () => `create: { secrets: [db], certificates: { db: { hosts: [postgresql.internal] } } }
 services:
   db:
     blueprint: postgresql
-    nodes: all
+    nodes: [n1, n2, n3]
     params: { certificate: { certificate: db }, databases: { shop: { password: { secret: db } } } }
   shop:
     blueprint: app
@@ -50,8 +54,10 @@ t.test(
     const first = await primary();
     await lab.waitFor(() => writes('confirmed'), { what: 'a write' });
     const refusedBefore = await writes('refused');
-    await cluster.upgrade('libssl3t64');
-    const runs = await cluster.untilCurrent(/^(postgresql-db|shoal-)/);
+    const upgrade = await cluster.publishFix('libssl3');
+    await Promise.all(cluster.nodes.filter(({ name }) => name !== first).map(upgrade));
+    await upgrade(lab.host(first));
+    const runs = await cluster.untilCurrent(t, /^(postgresql-db|shoal-)/);
     t.same(
       runs.map(({ status }) => status),
       Array(4).fill('succeeded'),

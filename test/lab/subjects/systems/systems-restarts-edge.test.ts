@@ -1,7 +1,10 @@
-import t from 'tap';
+import t, { type Test } from 'tap';
 import type { Cluster } from '../../cluster/cluster.js';
 import { describeLoad, startLabLoad } from '../../cluster/load.js';
 import { noticeAppears, noticeEnds } from '../../cluster/notices.js';
+import { ensureCloudLayers } from '../../machine/cloud-layer.js';
+import { ensurePreinstalledLayers } from '../../machine/repository-layer.js';
+import { casePackages } from './blueprint-cases.js';
 import { unitsWithOldCode, updatingCluster } from './unattended-upgrades.js';
 
 // The real unattended-upgrades and needrestart on all hosts at once, under load through a floating address.
@@ -11,12 +14,16 @@ const floating = ({ controller }: Cluster): string => controller.address.replace
 const cluster = await updatingCluster(
   t,
   ['n1', 'n2'],
+  await ensurePreinstalledLayers('cloud-edge', await ensureCloudLayers(casePackages), {
+    packages: ['nginx', 'haproxy', 'socat', 'keepalived', 'nftables'],
+    units: ['nginx', 'haproxy', 'keepalived'],
+  }),
   (cluster) => `services:
   web: { blueprint: nginx, nodes: all, params: { listenPort: 8080, body: ok } }
   edge: { blueprint: haproxy, nodes: all, needs: [web], params: { service: web, maxConnections: 400 } }
   address:
     blueprint: keepalived
-    nodes: all
+    nodes: [n1, n2]
     needs: [edge]
     params: { service: edge, addresses: [${floating(cluster)}] }
   single:
@@ -28,22 +35,31 @@ const cluster = await updatingCluster(
 const { lab } = cluster;
 const [n1, n2] = [lab.host('n1'), lab.host('n2')];
 const managed = /^(nginx|haproxy|keepalived)/;
+const target = `http://${floating(cluster)}`;
 
-t.test('an unattended upgrade of libraries and of a package of nginx fails no request', async (t) => {
-  const target = `http://${floating(cluster)}`;
+async function underLoad(t: Test, act: () => Promise<void>): Promise<void> {
+  const load = startLabLoad(lab, { targets: [target], requestsPerSecond: 100, timeoutMs: 30_000 });
+  try {
+    await act();
+  } finally {
+    const report = await load.stop();
+    t.comment(describeLoad(report));
+    t.equal(report.strictFailures, 0);
+  }
+}
+
+t.test('an unattended upgrade of libraries fails no request', async (t) => {
   await n1.exec('systemd-run --unit=unmanaged python3 -m http.server --bind 127.0.0.1 8091');
   await lab.waitFor(() => n1.exec(`curl -fs 127.0.0.1:8091 && curl -fs ${target}`), { what: 'answers' });
   const units = ['unmanaged', 'shoal-agent', 'nginx', 'haproxy', 'keepalived-address', 'shoal-app-single'];
   const pids = () => Promise.all(units.map((unit) => n1.mainPid(unit)));
   const before = await pids();
-  const load = startLabLoad(lab, { targets: [target], requestsPerSecond: 100, timeoutMs: 30_000 });
-  try {
-    await cluster.upgrade('libssl3t64', 'libstdc++6', 'nginx-common');
-    const after = await pids();
+  const upgrade = await cluster.publishFix('libssl3t64', 'libstdc++6');
+  await underLoad(t, async () => {
+    const [after] = await Promise.all([upgrade(n1).then(pids), upgrade(n2)]);
     const restarted = units.filter((_, index) => after[index] !== before[index]);
     t.same(restarted, ['unmanaged', 'shoal-agent'], 'the host restarts no service of Shoal');
-    t.equal(await n1.read('/run/shoal-restarts/nginx.service'), `${before[2]}\n`, 'although a package tried');
-    const runs = await cluster.untilCurrent(managed);
+    const runs = await cluster.untilCurrent(t, managed);
     t.same(
       runs
         .map(
@@ -56,11 +72,19 @@ t.test('an unattended upgrade of libraries and of a package of nginx fails no re
         `${what} n2 succeeded`,
       ]),
     );
-  } finally {
-    const report = await load.stop();
-    t.comment(describeLoad(report));
-    t.equal(report.strictFailures, 0);
-  }
+  });
+});
+
+t.test("nginx's own packages can't restart it, but it gets their new binary", async (t) => {
+  const upgrade = await cluster.publishFix('nginx', 'nginx-common');
+  const started = async () => (await n1.exec('systemctl show --property InvocationID nginx')).stdout;
+  const [before, pid] = [await started(), await n1.mainPid('nginx')];
+  await underLoad(t, async () => {
+    await upgrade(n1);
+    t.equal(await started(), before);
+    t.equal(await n1.read('/run/shoal-restarts/nginx.service'), `${pid}\n`, 'a script has tried');
+    await cluster.untilCurrent(t, managed);
+  });
 });
 
 t.test('a single instance is reported until an operator restarts it', async (t) => {

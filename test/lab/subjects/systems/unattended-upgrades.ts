@@ -3,31 +3,28 @@ import { join } from 'node:path';
 import type { MaintenanceRunView } from '@shoal/common';
 import type { Test } from 'tap';
 import { type Cluster, createCluster } from '../../cluster/cluster.js';
-import { ensureCloudLayers } from '../../machine/cloud-layer.js';
 import type { Host } from '../../machine/host.js';
-import { ensurePreinstalledLayers } from '../../machine/repository-layer.js';
 import { publish, repositoryMount, repositorySources } from '../../machine/security-repository.js';
-import { casePackages } from './blueprint-cases.js';
 
-const packages =
-  'nginx libnginx-mod-stream haproxy socat keepalived nftables postgresql etcd-server python3-etcd stunnel4 patroni pgbackrest';
-const units = ['nginx', 'haproxy', 'keepalived', 'etcd', 'patroni'];
 const patient = { timeoutMs: 300_000 };
 
 /** Packs installed packages again, with their files and scripts, as a higher version. */
 const repack = `set -e; cd /root; for name; do
   sh /usr/lib/shoal/keep-package.sh $name /root/old.deb gzip unedited
   rm -rf tree; dpkg-deb --raw-extract old.deb tree
+  for file in $(dpkg-query --control-list $name | grep -E '^(pre|post|config|templates|triggers)'); do
+    cp $(dpkg-query --control-path $name $file) tree/DEBIAN/$file
+  done
   sed -Ei 's/^Version: .*/&+fix/; /^Depends:/s/ \\([=<][^)]*\\)//g' tree/DEBIAN/control
   dpkg-deb -Zgzip -z1 --build tree ${repositoryMount}/pool/lab-security
 done`;
 
-/** Cloud hosts with a repository of security updates. */
+/** Hosts with a repository of security updates. */
 export interface UpdatingCluster extends Cluster {
-  /** Publishes a fix for these packages, and runs unattended-upgrade on all nodes at once. */
-  upgrade(...names: string[]): Promise<void>;
+  /** Publishes a fix for these packages. The result runs unattended-upgrade on a host. */
+  publishFix(...names: string[]): Promise<(host: Host) => Promise<void>>;
   /** Waits until no unit of that pattern maps a deleted library or program, and returns all runs so far. */
-  untilCurrent(pattern: RegExp): Promise<MaintenanceRunView[]>;
+  untilCurrent(t: Test, pattern: RegExp): Promise<MaintenanceRunView[]>;
 }
 
 /** The units whose processes map code that was deleted, according to the kernel. */
@@ -40,15 +37,12 @@ export async function unitsWithOldCode(host: Host): Promise<string[]> {
 export async function updatingCluster(
   t: Test,
   nodes: readonly string[],
+  layer: string,
   services: (cluster: Cluster) => string,
 ): Promise<UpdatingCluster> {
   const repository = t.testdir();
   mkdirSync(join(repository, 'pool/lab-security'), { recursive: true });
   await publish(repository, 'lab', []);
-  const layer = await ensurePreinstalledLayers('cloud-services', await ensureCloudLayers(casePackages), {
-    packages: packages.split(' '),
-    units,
-  });
   const cluster = await createCluster({
     nodes,
     layers: Object.fromEntries(nodes.map((name) => [name, layer])),
@@ -67,25 +61,20 @@ export async function updatingCluster(
   const run = (...id: string[]) => cluster.ask<MaintenanceRunView>('maintenance', 'show', ...id);
   return {
     ...cluster,
-    async upgrade(...names) {
+    async publishFix(...names) {
       await cluster.nodes[0]?.exec(['sh', '-c', repack, 'sh', ...names], patient);
       await publish(repository, 'lab-security', []);
-      const upgrade = async (host: Host) => {
+      return async (host: Host) => {
         await host.write('/etc/apt/sources.list.d/updates.list', repositorySources);
         await host.write(
           '/etc/apt/apt.conf.d/99updates',
           'Unattended-Upgrade::Origins-Pattern { "a=lab-security"; };\n',
         );
-        const { stdout, stderr } = await host.exec(
-          'apt-get -qq update && unattended-upgrade --verbose',
-          patient,
-        );
-        t.comment(`${host.name}: ${stdout}${stderr}`);
+        await host.exec('apt-get -qq update && unattended-upgrade --verbose', patient);
         for (const name of names) await host.exec(`dpkg-query -W ${name} | grep +fix`);
       };
-      await Promise.all(cluster.nodes.map(upgrade));
     },
-    async untilCurrent(pattern) {
+    async untilCurrent(t, pattern) {
       const last = await cluster.lab.waitFor(
         async () => {
           const old = (await Promise.all(cluster.nodes.map(unitsWithOldCode))).flat();
@@ -96,7 +85,7 @@ export async function updatingCluster(
         { what: 'the restarts', timeoutMs: 480_000, intervalMs: 4000 },
       );
       const runs: MaintenanceRunView[] = [];
-      for (let id = 1; id <= last.id; id++) runs.push(await run(String(id)));
+      for (let id = 1; id <= last.id; id++) runs.push(await run('--run', String(id)));
       for (const { title, nodes, startedAt, endedAt } of runs)
         t.comment(
           `${title}, ${(endedAt ?? 0) - startedAt} ms: ${nodes.map(({ node, message }) => `${node}: ${message}`)}`,

@@ -28,8 +28,8 @@ import { needsSurge, surgeService } from './surge.js';
 /** After a reload, old workers may accept connections for this long, milliseconds. */
 const oldWorkersMs = 200;
 /**
- * For a rehearsal of a service whose blueprint has no drain. Clients that don't use the load balancers keep coming, so
- * the wait is short.
+ * For a rehearsal, or a restart after an update, if the blueprint has no drain. Clients that don't use the load balancers
+ * keep coming, so the wait is short.
  */
 const rehearsalDrain: RenderedDrain = { on: 'change', quietMs: 1000, settleMs: 4000, timeoutMs: 8000 };
 

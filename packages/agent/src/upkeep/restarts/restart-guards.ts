@@ -43,8 +43,8 @@ exit 101
 }
 
 /**
- * Keeps needrestart and the scripts of Debian's packages from restarting exactly these units. Returns false if the host has
- * a policy-rc.d of its own, which stays as it is.
+ * Keeps needrestart and the scripts of Debian's packages from restarting exactly these units. Returns false if the host's
+ * own policy-rc.d is in the way, which stays as it is.
  */
 export async function guardUnits(all: readonly string[], root: string): Promise<boolean> {
   // systemd allows no other characters, and these are safe in both files.
@@ -57,7 +57,7 @@ export async function guardUnits(all: readonly string[], root: string): Promise<
   if (existsSync(dirname(config))) await put(config, needrestartConfig(units), 0o644);
   if (!existsSync(join(root, 'usr/sbin/invoke-rc.d'))) return true;
   const exists = await lstat(policy).catch(() => undefined);
-  if (exists && !(await readIfExists(policy))?.includes(mark)) return false;
+  if (exists && !(await readIfExists(policy))?.includes(mark)) return units.length === 0;
   await put(policy, policyScript(units), 0o755);
   return true;
 }

@@ -14,7 +14,9 @@ import type { Maintenance } from '../maintenance/maintenance.js';
 import { controlRequest } from '../service-control/service-control.js';
 import { pauseAfter, planRestarts, type RestartPlan } from './plan-restarts.js';
 
+/** Time between two looks, ms. A restart can stay pending for weeks, and each look reads all nodes. */
 const lookMs = 2000;
+const lookMsPerNode = 3;
 /** The least time between two runs, in which specs can be applied, ms. */
 const leastGapMs = 3000;
 
@@ -41,16 +43,22 @@ export class PendingRestarts {
   }
 
   start(): void {
-    const { nodes, logger } = this.#deps;
+    const { nodes } = this.#deps;
     nodes.onChange((name) => {
       if (nodes.measured(name)?.services.some((one) => one.pendingRestart)) this.#outdated.add(name);
       else this.#outdated.delete(name);
     });
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const { nodes, logger } = this.#deps;
+    const waitMs = Math.max(lookMs, lookMsPerNode * nodes.sessions().length);
     this.#timer = setTimeout(() => {
       this.#work = this.startNext()
         .catch((err: unknown) => logger.warn({ err }, 'pending restart not started'))
-        .then(() => void this.#timer?.refresh());
-    }, lookMs).unref();
+        .then(() => this.#timer && this.#schedule());
+    }, waitMs).unref();
   }
 
   async stop(): Promise<void> {
@@ -83,7 +91,7 @@ export class PendingRestarts {
 
   async notices(): Promise<Notice[]> {
     const run = this.#deps.maintenance.view();
-    const changing = run?.endedAt === null ? run.params['service'] : undefined;
+    const changing = run?.endedAt === null && run.params['automatic'] && run.params['service'];
     // Its own restart makes a service drained and unhealthy for a moment.
     return (await this.#plans()).map((plan) =>
       noticeOf(plan.service === changing ? { ...plan, obstacle: undefined } : plan),
