@@ -17,6 +17,7 @@ t.teardown(async () => {
 });
 const { lab, controller } = cluster;
 const [lb, web] = [lab.host('lb'), lab.host('web')];
+await web.exec('apt-get update');
 await enableSsh([web], { publicKey: await createOperator(controller) });
 await trustHosts(controller, [web]);
 await web.exec('ufw allow 22/tcp; ufw --force enable');
