@@ -39,7 +39,6 @@ const apply = (params: object, more = {}) => {
 
 await t.test("a new host can be added after the check's commands", async (t) => {
   const { stdout, code } = await host('check');
-  t.comment(stdout);
   t.not(code, 0);
   t.match(stdout, 'ufw blocks 9896/tcp (gossip), 9896/udp (gossip) of Shoal');
   for (const command of commandsIn(stdout)) await web.exec(command);
@@ -53,17 +52,17 @@ await t.test("both commands open a backend's port for its load balancer only", a
   await web.exec('ufw delete allow 8080/tcp');
   t.notOk(await reaches());
   const output = await doctor();
-  t.comment(output);
   const commands = commandsIn(output);
   t.strictSame(commands, [`ufw allow proto tcp from ${lb.address} to any port 8080`]);
   t.strictSame(commandsIn((await host('check')).stdout), commands);
   for (const command of commands) await web.exec(command);
   t.strictSame([await reaches(), await reaches(controller)], [true, false]);
-  t.strictSame(commandsIn((await doctor()) + (await host('check')).stdout), []);
+  t.match(await doctor(), /ok +firewall/);
+  t.notMatch((await host('check')).stdout, /warn|FAIL/);
 });
 
 await t.test('the ports of a revision that was rolled back count too', async (t) => {
-  const params = { package: 'socat', command: ['false'], port: 7000, startTimeout: '5s' };
+  const params = { package: 'curl', command: ['false'], port: 7000, startTimeout: '5s' };
   const { stdout, stderr } = await apply(
     { listenPort: 8080 },
     { shop: { blueprint: 'app', nodes: ['web'], params } },
