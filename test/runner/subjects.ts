@@ -236,7 +236,7 @@ export const subjects: readonly Subject[] = [
     [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
     [lab('systems/systems-firewall')],
   ),
-  subject([blueprints('openldap/')], [lab('systems/systems-apparmor.')]),
+  subject([blueprints('openldap/ shared/python/')], [lab('systems/systems-apparmor.')]),
   subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
