@@ -335,7 +335,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('blocklist/ keepalived/ dns-failover/ shared/python/'),
+      blueprints('blocklist/ keepalived/ dns-failover/ shared/python/ shared/systemd/'),
       controller('edge/bans/ edge/under-attack/'),
       ['blueprint-kit/'],
     ],
@@ -399,7 +399,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('keycloak/ jwks/ shared/python/'),
+      blueprints('keycloak/ jwks/ shared/python/ shared/systemd/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
       ['test/lab/cluster/keycloak-realms.py'],
