@@ -34,7 +34,8 @@ tcp() {
 udp() {
   if exec 3<>"/dev/udp/$2/$3"; then
     for _ in {1..${seconds}}; do
-      echo "$4" | base64 -d >&3
+      # Each write is a packet. Rust's coreutils write line by line, and sed all at once.
+      echo "$4" | base64 -d | sed '' >&3
       read -r -t 1 -n 1 -d '' <&3 && echo "udp $1 answered" && return
     done
   fi
@@ -69,7 +70,7 @@ first() {
   echo "first $id none"
 }
 set -f
-type timeout base64 >/dev/null || exit
+type timeout base64 sed >/dev/null || exit
 for question; do $question & done
 wait
 `;
