@@ -249,6 +249,15 @@ export const subjects: readonly Subject[] = [
     [lab('systems/systems-cloud-')],
   ),
   subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
+  subject(
+    [
+      blueprints('oauth2-proxy/ app/ files/ dns-failover/ shared/systemd/ shared/python/ shared/uploads/'),
+      controller('changes/uploads/'),
+      docs('guides/networks.md'),
+      ['packages/hosts/', 'blueprint-kit/'],
+    ],
+    [lab('systems/systems-proxy.')],
+  ),
   subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade.')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
@@ -388,7 +397,10 @@ export const subjects: readonly Subject[] = [
     [lab('together/together-policy.')],
   ),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
-  subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
+  subject(
+    [blueprints('redis openldap keycloak/ shared/systemd/'), ['blueprint-kit/']],
+    [lab('outage/outage-new-clients.')],
+  ),
   subject(
     [
       agent('converge/certificates/ trust/'),
