@@ -210,6 +210,7 @@ steps:
     type: exec
     check: [sh, -c, 'sh -c "$PRINT" | cmp -s - "$FILE"']
     command: [sh, -c, 'sh -c "$PRINT" > "$FILE"']
+    undo: [rm, -f, "{{ service.directory }}/half-close.conf"]
     environment:
       FILE: "{{ service.directory }}/half-close.conf"
       PRINT: |
