@@ -82,7 +82,7 @@ export class DownloadCache {
       try {
         const isIntact =
           isStored && ((await uploadReplicas.local.verify(sha256)) || (await uploadReplicas.read(sha256, 0)));
-        if (!isIntact) await this.#fetch(download, key);
+        if (!isIntact) await this.#download(download, key);
         this.#jobs.delete(key);
       } catch (thrown) {
         // For any other error than `upload-missing`, the node asks the next leader.
@@ -100,7 +100,7 @@ export class DownloadCache {
     return job;
   }
 
-  async #fetch({ service, sha256, url }: Download, sender: string): Promise<void> {
+  async #download({ service, sha256, url }: Download, sender: string): Promise<void> {
     if (url === undefined)
       throw new Error("it doesn't fetch URLs that need secrets, headers or a node's facts");
     const {
