@@ -42,7 +42,8 @@ await t.test("a new host can be added after the check's commands", async (t) => 
   t.not(code, 0);
   t.match(stdout, 'ufw blocks 9896/tcp (gossip), 9896/udp (gossip) of Shoal');
   for (const command of commandsIn(stdout)) await web.exec(command);
-  t.match(await host('add'), { code: 0 });
+  const added = await host('add');
+  t.equal(added.code, 0, 'it is added', { output: added.stdout + added.stderr });
   t.match(await doctor(), /ok +firewall/);
 });
 
