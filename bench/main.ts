@@ -15,6 +15,7 @@ import { compareLogs, logSizes } from './logs/logs.js';
 import { operations } from './operations/operations.js';
 import { propagation, sizesOf } from './propagation/propagation.js';
 import { reconnect } from './propagation/reconnect.js';
+import { largePlans } from './routing/large-plans.js';
 import { streamModule } from './routing/nginx-by-hand.js';
 import { compareRouting } from './routing/routing.js';
 import { oauth2Proxy } from './routing/rule-servers.js';
@@ -137,6 +138,12 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     options: ['trials'],
     needs: () => [],
     run: operations,
+  },
+  plans: {
+    summary: 'shoal plan for a load balancer with 500 routes (2 minutes; --trials N)',
+    options: ['trials'],
+    needs: () => balancerNeeds,
+    run: largePlans,
   },
   propagation: {
     summary:

@@ -129,7 +129,7 @@ parameters:
   #include shared/balancers/routing-parameters.yaml
   #include shared/web/protection-parameters.yaml slowBody="take to send a body, or its first 30 KiB"
 
-checks: checks.liquid
+adapter: haproxy
 
 variables:
   # Proxies whose word about the client counts.
@@ -147,7 +147,6 @@ variables:
     {% for entry in params.tcp %}{{ entry.listenPort }}
     {% endfor %}
   #include shared/balancers/backend-variables.yaml
-  #include shared/balancers/release-variables.yaml
   # haproxy knows each of the cluster's certificates by a link, so that a new version needs no reload. A line each: "shop.pem /path/of/the/version.pem".
   links: "{{ directory }}/shoal-certificates"
   linked: |-
@@ -155,94 +154,42 @@ variables:
     {% endfor %}{% endif %}
   defaultCertificate: "{% if certificates[certificatePath] %}{{ links }}/{{ certificates[certificatePath].name }}.pem{% else %}{{ certificatePath }}{% endif %}"
   # Its own names would win over those of a virtual host that asks for clients' certificates. The list can't name a directory.
-  listsDefault: "{% assign file = defaultCertificate | split: '/' | last %}{% if ruleKinds contains 'clientCertificates' and file contains '.' %}yes{% endif %}"
+  listsDefault: "{% assign file = defaultCertificate | split: '/' | last %}{% if params.compiled.uses contains 'clientCertificates' and file contains '.' %}yes{% endif %}"
   ownClientCa: "{{ directory }}/shoal-client-ca.pem"
   routeMap: "{{ directory }}/shoal-routes.map"
   privateMap: "{{ directory }}/shoal-private.map"
   checkScript: "{{ directory }}/shoal-check.lua"
   firstChecksScript: "{{ directory }}/shoal-first-checks.lua"
   releaseScript: "{{ directory }}/shoal-release.lua"
-  # How clients reach the backends that have a checkPath: "shop/shop.example/https". The first entry of a backend counts.
-  checkedSites: >-
-    {%- capture all %}
-    {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
-    {%- capture client %}/{{ site.hosts | reject_exp: "name", "name contains '*'" | first | default: site.hosts.first | replace: "*", "www" }}/http{% if site.tls or params.tlsCertificate != "" %}s{% endif %}{% endcapture %}
-    {%- for route in routes %}{% if route.backend %}{% if params.backends[route.backend].checkPath %} {{ route.backend }}{{ client }}{% endif %}{% endif %}
-    {%- if route.split %}{% for share in route.split %}{% if params.backends[share[0]].checkPath %} {{ share[0] }}{{ client }}{% endif %}{% endfor %}{% endif %}
-    {%- endfor %}{% endfor %}
-    {%- endcapture %}
-    {{- all | strip | split: " " | uniq | join: " " }}
-  # The backends of logins and forward authentication.
-  checkers: >-
-    {%- capture all %}
-    {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
-    {%- assign logins = routes | map: "login" %} {{ routes | map: "forwardAuth" | concat: logins | compact | map: "backend" | join: " " }}
-    {%- endfor %}
-    {%- endcapture %}
-    {{- all | normalize_whitespace | strip | split: " " | uniq | join: " " }}
-  # The key of each site in that map: ":0 :1s". No host name has a colon.
-  siteKeys: >-
-    {%- for site in params.sites %}{% unless forloop.first %} {% endunless %}:{{ forloop.index0 }}
-    {%- assign redirects = site.tlsRedirect | default: params.tlsRedirect, allow_false: true %}
-    {%- if site.tls or params.tlsCertificate != "" %}{% if redirects %}s{% endif %}{% endif %}
-    {%- endfor %}
-  # Each pair of service and port in `service` and `paths` once: "gateway 8080,auth 9000".
-  targets: >-
-    {%- if params.service != "" %}
-    {%- assign all = params.service | append: " " | append: params.backendPort %}
-    {%- for rule in params.paths %}{% assign all = all | append: "," | append: rule.service | append: " " | append: rule.port %}{% endfor %}
-    {{- all | split: "," | uniq | join: "," }}
-    {%- endif %}
-  # The pools made of `backends`, as pool/backend/index in `tcp`: "shop_pool/shop db_tcp5432/db/0".
-  # The prefix "primary." lets the agent know that servers which fail their check aren't down. With "gzip.", it compresses.
-  groups: >-
-    {%- capture all %}
-    {%- for site in params.sites %}{% assign routes = site.routes | default: nil | push: site %}
-    {%- for route in routes %}{% assign kind = "" %}{% if site.compress and route.compress != false %}{% assign kind = "gzip." %}{% elsif route.compress %}{% assign kind = "gzip." %}{% endif %}
-    {%- if route.backend %} {{ kind }}{{ route.backend }}_pool/{{ route.backend }}{% endif %}
-    {%- if route.split %}{% for share in route.split %} {{ kind }}{{ share[0] }}_pool/{{ share[0] }}{% endfor %}{% endif %}
-    {%- endfor %}{% endfor %}
-    {%- assign names = checkers | split: " " %}{% for name in names %} {{ name }}_pool/{{ name }}{% endfor %}
-    {%- for entry in params.tcp %}{% assign index = forloop.index0 %}{% assign routes = entry.routes | default: nil | push: entry %}
-    {%- for route in routes %}{% if route.backend %} {% if params.backends[route.backend].primaryOnly %}primary.{% endif %}{{ route.backend }}_tcp{{ entry.listenPort }}/{{ route.backend }}/{{ index }}{% endif %}{% endfor %}
-    {%- endfor %}
-    {%- endcapture %}
-    {{- all | strip | split: " " | uniq | join: " " }}
-  hasStandbys: "{% assign all = groups | prepend: ' ' %}{% if all contains ' primary.' %}yes{% endif %}"
   # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
   pool: |-
     {% assign all = releasedServices | split: " " -%}
     {% for name in all -%}
     shoal.releases {{ name }}_ 127.0.0.1 1 {{ service.releases.asks[name] | default: 0 | plus: 1 }}
     {% endfor -%}
-    {% assign all = targets | split: "," -%}
-    {% for target in all -%}
-    {% assign parts = target | split: " " -%}
-    {% assign serving = members | serving: parts[0], parts[1] -%}
+    {% for target in params.compiled.targets -%}
+    {% assign serving = members | serving: target.service, target.port -%}
     {% for member in serving -%}
-    {{ parts[0] }}_{{ parts[1] }} s {{ member.host }} {{ member.port | default: parts[1] }} 1
+    {{ target.pool }} s {{ member.host }} {{ member.port | default: target.port }} 1
     {% endfor -%}
     {% endfor -%}
-    {% assign all = groups | split: " " -%}
-    {% for group in all -%}
-    {% assign parts = group | split: "/" -%}
-    {% assign backend = params.backends[parts[1]] -%}
+    {% for group in params.compiled.pools -%}
+    {% assign backend = params.backends[group.backend] -%}
     {% unless backend.service %}{% continue %}{% endunless -%}
     {% assign serving = members | serving: backend.service, backend.port -%}
     {% for member in serving -%}
-    {{ parts[0] }} {{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
+    {{ group.name }} {{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
     {% endfor -%}
     {% endfor -%}
-  # Places for each of `groups`, by the nodes that run its service.
+  # Places for each pool of `backends`, by the nodes that run its service.
   groupPlaces: >-
-    {%- assign all = groups | split: " " %}
-    {%- if all.size > 0 %}{% assign running = members | map: "services" %}{% endif %}
-    {%- for group in all %}{% assign parts = group | split: "/" %}{% assign backend = params.backends[parts[1]] %}
+    {%- if params.compiled.pools.size > 0 %}{% assign running = members | map: "services" %}{% endif %}
+    {%- for group in params.compiled.pools %}{% assign backend = params.backends[group.backend] %}
     {%- if backend.service %}{% assign serving = members | serving: backend.service, backend.port %}
     {{- running | map: backend.service | compact | size | at_least: serving.size | divided_by: 16 | floor | plus: 1 | times: 16 }},
     {%- else %}0,{% endif %}
     {%- endfor %}
-  # Places for members in each pool of `targets`. More of them need a reload, so they are counted in steps.
+  # Places for members in each pool of `service` and `paths`. More of them need a reload, so they are counted in steps.
   places: "{{ members.size | divided_by: 16 | floor | plus: 1 | times: 16 }}"
   # Limits in extraConfig can't work together with these.
   protectionMode: >-
@@ -331,14 +278,14 @@ steps:
       path: "{{ checkScript }}",
       template: check.lua,
       notify: reload,
-      when: checkers != '',
+      when: params.compiled.checkers.size > 0,
     }
   - id: first-checks
     type: file
     path: "{{ firstChecksScript }}"
     template: first-checks.lua
     notify: reload
-    when: hasStandbys != ''
+    when: params.compiled.hasStandbys
   - id: release-script
     type: file
     path: "{{ releaseScript }}"
@@ -524,7 +471,7 @@ metrics:
     # The agent reads 1 MiB at most, so many servers or pools are left out.
     url: >-
       http://{{ host }}:{{ params.adminPort }}/metrics?
-      {%- assign count = groups | split: " " | size %}
+      {%- assign count = params.compiled.pools.size %}
       {%- if count > 40 %}scope=global&scope=frontend
       {%- elsif count > 0 or members.size > 32 %}scope=global&scope=frontend&scope=backend
       {%- else %}no-maint{% endif %}

@@ -154,7 +154,7 @@ parameters:
   #include shared/balancers/routing-parameters.yaml
   #include shared/web/protection-parameters.yaml slowBody="be silent while it sends a body"
 
-checks: checks.liquid
+adapter: nginx-lb
 
 variables:
   # Proxies whose word about the client counts.
@@ -179,7 +179,6 @@ variables:
   ownClientCa: "{{ service.directory }}/client-ca.pem"
   privateMap: "{{ service.directory }}/private.conf"
   #include shared/balancers/backend-variables.yaml
-  #include shared/balancers/release-variables.yaml
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName.
   protectionMode: >-
     {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off

@@ -98,6 +98,7 @@ parameters:
     description: Directives for the server block, passed on as they are; nginx itself judges them before anything is touched
   #include shared/web/protection-parameters.yaml slowBody="be silent while it sends a body"
 
+adapter: nginx
 checks: checks.liquid
 
 variables:

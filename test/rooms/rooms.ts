@@ -21,7 +21,7 @@ export const houses: readonly House[] = [
   house('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
   house('packages/common/src', 'testing bans words logs api license model artifacts wire base', {
     circles: [
-      'model: blueprint certificates containers manifest references routing secrets signing-keys spec template',
+      'model: adapters blueprint certificates containers manifest references routing secrets signing-keys spec template',
     ],
   }),
   house('packages/cli/src', 'commands tasks terminal client'),

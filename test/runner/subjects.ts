@@ -312,7 +312,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/'),
-      ['bench/routing'],
+      ['bench/routing', 'packages/common/src/model/adapters/'],
     ],
     [
       lab('edge/ rollouts/alone/rolling-change. protection/alone/'),
@@ -322,7 +322,11 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [controller('changes/routes/'), ['packages/common/src/model/routing/', 'packages/cli/src/tasks/routes/']],
+    [
+      controller('changes/routes/'),
+      common('model/adapters/ model/routing/'),
+      ['packages/cli/src/tasks/routes/'],
+    ],
     [lab('edge/routes-'), integration('api-rights.')],
   ),
   subject(
@@ -353,7 +357,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
-      common('model/manifest/reachability. model/routing/ api/recipe'),
+      common('model/manifest/reachability. model/adapters/ model/routing/ api/recipe'),
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],

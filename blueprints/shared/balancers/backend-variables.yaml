@@ -6,19 +6,10 @@ backendFiles: |-
 backendHosts: |-
   {% for pair in params.backends %}{% if pair[1].servers %}{% for server in pair[1].servers %}{{ server.address | split: ":" | first }}
   {% endfor %}{% endif %}{% endfor %}
-ruleKinds: |-
-  #include shared/balancers/rule-kinds.liquid of="params.sites" into="kinds"
-  {{- kinds }}
 clientCaPath: "{% if params.clientCa contains '-----BEGIN' %}{{ ownClientCa }}{% else %}{{ params.clientCa }}{% endif %}"
 clientCaFiles: |-
   {{ params.sites | map: "clientCa" | compact | push: clientCaPath | uniq | join: "\n" | strip }}
 systemCa: "{% if facts.osFamily == 'redhat' %}/etc/pki/tls/certs/ca-bundle.crt{% else %}/etc/ssl/certs/ca-certificates.crt{% endif %}"
-# The headers that only checkers may set, in lower case. Left out: those with a client's own credentials, and those
-# that the load balancer sets or removes anyway.
-copiedHeaders: >-
-  {%- if ruleKinds contains "forwardAuth" %}
-  {%- assign checks = params.sites | map: "forwardAuth" %}
-  {%- for site in params.sites %}{% assign own = site.routes | default: nil | map: "forwardAuth" %}{% assign checks = checks | concat: own %}{% endfor %}
-  {%- assign others = "authorization cookie forwarded x-real-ip x-request-id x-forwarded-for x-forwarded-proto x-forwarded-host x-forwarded-port x-forwarded-prefix x-forwarded-user x-forwarded-email x-forwarded-groups x-forwarded-method x-forwarded-uri x-original-url x-rewrite-url" | split: " " %}
-  {{- checks | compact | map: "copyHeaders" | compact | join: "," | downcase | split: "," | uniq | reject_exp: "name", "others contains name" | join: " " }}
-  {%- endif %}
+compressedTypes: text/plain text/css text/csv text/javascript text/xml application/javascript application/json application/xml application/rss+xml application/atom+xml image/svg+xml
+# Empty if the agent can't be asked about releases, for example an older one.
+releasedServices: "{% if service.releases %}{{ params.compiled.services | join: ' ' }}{% endif %}"

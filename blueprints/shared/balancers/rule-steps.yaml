@@ -11,4 +11,4 @@
   mode: "0600"
   template: <<template>>
   notify: reload
-  when: ruleKinds contains 'passwords' or ruleKinds contains 'requestHeaders'
+  when: params.compiled.private.size > 0

@@ -109,6 +109,7 @@ export * from './logs/traffic/judge.js';
 export * from './logs/traffic/rehearsal.js';
 export * from './logs/traffic/static-files.js';
 export * from './logs/traffic/window.js';
+export { withCompiled } from './model/adapters/adapters.js';
 export * from './model/adoption/found-program.js';
 export * from './model/blueprint/action.js';
 export type * from './model/blueprint/blueprint.js';

@@ -44,6 +44,7 @@ parameters.*.propertyNames: Schema of a mapping's keys themselves.
 parameters.*.minProperties: Least number of keys.
 parameters.*.maxProperties: Greatest number of keys.
 parameters.*.dependentRequired: For a key of a mapping, the other keys that it needs.
+adapter: Built-in code that checks the parameters of a copy of this built-in blueprint, and compiles them to `params.compiled`.
 checks:
   description: "A file in templates/ that finds mistakes in a spec's parameters. Each line of its output is an error: `PATH: MESSAGE`."
   examples: [checks.liquid]

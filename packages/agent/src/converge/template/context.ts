@@ -1,6 +1,13 @@
 import { userInfo } from 'node:os';
 import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
-import { drainingOfTags, parseAddress, poolMemory, servicesOfTags, sha256 } from '@shoal/common';
+import {
+  drainingOfTags,
+  parseAddress,
+  poolMemory,
+  servicesOfTags,
+  sha256,
+  withCompiled,
+} from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
@@ -65,7 +72,7 @@ export function templateContext(
   let asks: AskLevels | undefined;
   const used: Record<string, number> = {};
   return {
-    params: service.params,
+    params: withCompiled(service.adapter, service.params),
     node: facts.node,
     facts: facts.facts,
     members,

@@ -1,5 +1,6 @@
 import { durationSchema } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
+import { adapters } from '../adapters/adapters.js';
 import { containerSchema } from '../containers/container-schema.js';
 import { durationOrParameter } from './parameter-reference.js';
 import { command, environment, identifier, stepSchema } from './step-schema.js';
@@ -245,6 +246,7 @@ export const blueprintSchema: JsonSchema = {
       expected: "a licensed feature's name of a-z, 0-9, '.' and '-'",
     },
     parameters: { type: 'object', propertyNames: variableName, additionalProperties: parameter },
+    adapter: { enum: Object.keys(adapters) },
     checks: text,
     variables: { type: 'object', propertyNames: variableName, additionalProperties: { type: 'string' } },
     steps: { type: 'array', items: stepSchema },

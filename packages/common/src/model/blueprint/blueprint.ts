@@ -1,3 +1,4 @@
+import type { AdapterName } from '../adapters/adapters.js';
 import type { Duration } from '../spec/spec.js';
 import type { ActionDefinition } from './action.js';
 import type { Step, TemplateSource } from './step.js';
@@ -300,6 +301,8 @@ export interface Blueprint {
   /** The licensed feature that a spec needs to start using this blueprint. Default: none. */
   readonly feature?: string;
   readonly parameters: Readonly<Record<string, ParameterSchema>>;
+  /** Built-in code that checks the parameters, and compiles them to `params.compiled`. Default: none. */
+  readonly adapter?: AdapterName;
   /**
    * A file in `templates/` that finds mistakes which the schemas can't express. It is rendered when a spec is
    * checked, and each line of its output is an error: `PATH: MESSAGE`.

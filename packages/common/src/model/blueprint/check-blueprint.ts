@@ -2,6 +2,7 @@ import { formatPath } from '../../base/config/describe-mistake.js';
 import { pointer } from '../../base/config/validate.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
+import { templateParameters } from '../adapters/adapters.js';
 import { checkCondition } from '../template/condition.js';
 import { variableCycle } from '../template/order-variables.js';
 import { checkTemplate } from '../template/render-template.js';
@@ -160,7 +161,7 @@ async function checkText(path: DocumentPath, text: string, blueprint: Blueprint)
     return problem === undefined ? [] : [problem.message];
   }
   if (!/\{[{%]/.test(text)) return [];
-  const problems = await checkTemplate(text, 'template', blueprint.parameters);
+  const problems = await checkTemplate(text, 'template', templateParameters(blueprint));
   return problems.map((problem) => `${formatPath(path)}: template: ${problem.message}`);
 }
 

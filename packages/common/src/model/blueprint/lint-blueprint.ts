@@ -1,6 +1,7 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
 import type { Problem, SourcePosition } from '../../base/errors/shoal-error.js';
+import { templateParameters } from '../adapters/adapters.js';
 import { secretExposures } from '../secrets/secret-uses.js';
 import { unknownName } from '../template/template-names.js';
 import { type UsedVariable, usedInCondition, usedVariables } from '../template/used-variables.js';
@@ -97,7 +98,7 @@ function namesAt(path: DocumentPath): string[] {
 
 function unknownNames(uses: readonly Use[], blueprint: LoadedBlueprint): Finding[] {
   const own = {
-    parameters: Object.keys(blueprint.parameters),
+    parameters: Object.keys(templateParameters(blueprint)),
     variables: Object.keys(blueprint.variables ?? {}),
     files: blueprint.steps.map(({ id }) => id),
   };

@@ -6,6 +6,7 @@ import { problemsError } from '../../base/errors/problems.js';
 import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { sha256 } from '../../base/files/sha256.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
+import { templateParameters } from '../adapters/adapters.js';
 import { checkTemplate } from '../template/render-template.js';
 import type { Blueprint } from './blueprint.js';
 import { type BlueprintFiles, blueprintFile, templatesFolder } from './blueprint-files.js';
@@ -97,7 +98,7 @@ async function inline(
   const path = `${files.place}/${templatesFolder}/${name}`;
   const text = files.texts.get(`${templatesFolder}/${name}`);
   if (text !== undefined) {
-    problems.push(...(await checkTemplate(text, path, written.parameters)));
+    problems.push(...(await checkTemplate(text, path, templateParameters(written))));
     return { name, text };
   }
   const present = [...files.texts.keys()].map((file) => file.slice(templatesFolder.length + 1));

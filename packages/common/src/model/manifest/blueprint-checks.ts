@@ -5,6 +5,7 @@ import { pointer } from '../../base/config/validate.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
 import { messageOf } from '../../base/errors/message-of.js';
 import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js';
+import { adapters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withReferencesAsText } from '../blueprint/parameters.js';
@@ -21,7 +22,8 @@ export interface FailedCheck {
 }
 
 /**
- * Renders a blueprint's `checks` for resolved parameters that fit its schemas. `services`: the names in the
+ * Runs a blueprint's `checks`, and those of its adapter, for
+ * resolved parameters that fit its schemas. `services`: the names in the
  * spec. Throws `invalid_input` if the template can't be rendered.
  */
 export async function failedChecks(
@@ -29,10 +31,13 @@ export async function failedChecks(
   params: Params,
   services: readonly string[],
 ): Promise<FailedCheck[]> {
-  const { checks } = blueprint;
-  if (typeof checks !== 'object') return [];
+  const { checks, adapter } = blueprint;
   const context = { params: withReferencesAsText(blueprint, params), services };
-  const lines = (await renderTemplate(checks.text, checks.name, context)).split('\n');
+  const rendered = typeof checks === 'object' ? await renderTemplate(checks.text, checks.name, context) : '';
+  const lines = [
+    ...((adapter && adapters[adapter].mistakes?.(context.params, services)) ?? []),
+    ...rendered.split('\n'),
+  ];
   return lines
     .map((line) => line.trim())
     .filter((line) => line !== '')
@@ -69,7 +74,7 @@ export async function runBlueprintChecks(
   const names = Object.keys(spec.services);
   for (const [name, service] of Object.entries(spec.services)) {
     const blueprint = blueprints.get(service.blueprint);
-    if (blueprint?.checks === undefined) continue;
+    if (blueprint === undefined || (blueprint.checks ?? blueprint.adapter) === undefined) continue;
     // Rendering never waits, so hundreds of services would hold up everything else.
     await setImmediate();
     const complete = withBackendPort(service, spec, blueprints);

@@ -1,6 +1,7 @@
 import type { RevisionImages } from '../../artifacts/images/image.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
+import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
@@ -85,7 +86,19 @@ export function compileManifest(sources: ManifestSources): Manifest {
     });
   }
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
-  return { format: 1, clusterId, node: node.name, revision, services };
+  return { format: 1, clusterId, node: node.name, revision, services: services.map(withModel) };
+}
+
+/**
+ * Older agents have no adapters, so the manifest brings the model along. But if it depends on a secret, an address or a
+ * certificate, only the node can compile it.
+ */
+function withModel(service: ManifestService): ManifestService {
+  const { adapter, ...rest } = service;
+  const { params, secrets = [], addresses = [], certificates = [], signingKeys = [], joins = [] } = service;
+  const references = [...secrets, ...addresses, ...certificates, ...signingKeys, ...joins];
+  if (adapter === undefined || references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
+  return { ...rest, params: withCompiled(adapter, params) };
 }
 
 /** Returns the same text for nodes whose manifests have the same content. */
@@ -160,6 +173,7 @@ function compileService(
     blueprint: blueprint.name,
     blueprintVersion: blueprint.version,
     params,
+    ...(blueprint.adapter && { adapter: blueprint.adapter }),
     // Omitted if empty, so that manifests without secrets keep their content hash.
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(certificates.length === 0 ? {} : { certificates }),

@@ -1,4 +1,5 @@
 import type { PinnedImages } from '../../artifacts/images/image.js';
+import type { AdapterName } from '../adapters/adapters.js';
 import type { ActionDefinition } from '../blueprint/action.js';
 import type {
   DrainDefinition,
@@ -102,6 +103,8 @@ export interface ManifestService {
   readonly blueprintVersion: string;
   /** All parameters of the blueprint, including defaults. */
   readonly params: Params;
+  /** Present if the node must compile `params.compiled`, after it has filled in the references. */
+  readonly adapter?: AdapterName;
   /**
    * The secrets in `params` (`{ secret: NAME }`); absent if there are none. Their values are sent encrypted,
    * separately from the manifest.

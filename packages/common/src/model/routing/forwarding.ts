@@ -1,12 +1,6 @@
 import { hasReference } from './read-params.js';
-import {
-  type BalancerParams,
-  coversPath,
-  type Destination,
-  hostName,
-  type SiteRoute,
-  type VirtualHost,
-} from './sites.js';
+import { applicationRoutes } from './routes.js';
+import { type BalancerParams, coversPath, hostName, type SiteRoute, type VirtualHost } from './sites.js';
 import { rewritten } from './spellings.js';
 import { hasSharedCertificate } from './trace-request.js';
 
@@ -49,12 +43,10 @@ export function proxiedSites(service: string, balancers: readonly BalancerParams
 }
 
 function namedSite(service: string, site: VirtualHost, params: BalancerParams): ProxiedSite {
-  const backendOf = ({ backend, split = {} }: Destination) =>
-    (backend === undefined ? Object.keys(split) : [backend])
-      .map((name) => params.backends?.[name])
+  const routes = applicationRoutes(site).flatMap((route) => {
+    const backend = route.shares
+      .map(([name]) => params.backends?.[name])
       .find((one) => one?.service === service);
-  const routes = [...(site.routes ?? []), site].flatMap((route: SiteRoute) => {
-    const backend = backendOf(route);
     // Ordinary requests pass a route that needs certain headers.
     if (backend === undefined && route.headers !== undefined) return [];
     return proxiedRoute(route, backend !== undefined, backend?.hostHeader);

@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodePlace } from '../manifest/resolve-params.js';
 import { balancersOf, type SpecContent } from './balancers.js';
 import type { IntendedChange } from './route-views.js';
+import { applicationRoutes } from './routes.js';
 import {
   accessRules,
   type BalancerParams,
   coversPath,
   routeFor,
-  rulesInForce,
   siteFor,
   type VirtualHost,
 } from './sites.js';
@@ -154,7 +154,7 @@ function guardsAt(
   path: string,
   headers: ReadonlyMap<string, string>,
 ): Readonly<Record<string, unknown>> {
-  const rules = rulesInForce(site, routeFor(site.routes ?? [], path, headers));
+  const rules = routeFor(applicationRoutes(site), path, headers)?.inForce ?? {};
   const { maintenance, clientCertificates } = rules;
   return {
     ...rules,

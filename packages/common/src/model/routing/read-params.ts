@@ -50,6 +50,7 @@ const parameters = {
   tlsPort: number,
   tlsCertificate: {},
   tlsCertificates: list({}),
+  ...{ adminPort: {}, healthPort: {}, serverName: {}, proxyProtocol: {}, trustedProxies: {}, protection: {} },
   tlsRedirect: flag,
   clientCa: {},
   healthPath: text,

@@ -24,11 +24,20 @@ export interface Rules {
   readonly passwords?: Names<unknown>;
   readonly clientCertificates?: readonly string[];
   readonly login?: { readonly backend: string; readonly groups?: readonly string[] };
-  readonly forwardAuth?: { readonly backend: string; readonly path?: string };
+  readonly forwardAuth?: {
+    readonly backend: string;
+    readonly path?: string;
+    readonly copyHeaders?: readonly string[];
+  };
   readonly requestHeaders?: Names<unknown>;
   readonly responseHeaders?: Names<unknown>;
-  readonly hsts?: { readonly days: number };
-  readonly cors?: { readonly origins: readonly string[] };
+  readonly hsts?: { readonly days: number; readonly subdomains?: boolean; readonly preload?: boolean };
+  readonly cors?: {
+    readonly origins: readonly string[];
+    readonly methods?: readonly string[];
+    readonly exposeHeaders?: readonly string[];
+    readonly credentials?: boolean;
+  };
   readonly compress?: boolean;
   readonly maxBodySize?: string;
   readonly readTimeout?: string;
@@ -46,11 +55,12 @@ export interface RouteMatch {
 
 /** Where requests go. */
 export interface Destination {
-  readonly backend?: string;
-  readonly split?: Names<number>;
-  readonly redirect?: string;
-  readonly redirectStatus?: number;
-  readonly keepPath?: boolean;
+  readonly backend?: string | undefined;
+  readonly split?: Names<number> | undefined;
+  readonly splitBy?: unknown;
+  readonly redirect?: string | undefined;
+  readonly redirectStatus?: number | undefined;
+  readonly keepPath?: boolean | undefined;
 }
 
 /** A route of a virtual host. */
@@ -69,11 +79,24 @@ export interface VirtualHost extends Destination, Rules {
 }
 
 /** An entry of the parameter `backends`. */
-export interface Backend {
+export interface Backend
+  extends Partial<
+    Record<'weights' | 'sticky' | 'primaryOnly' | `check${'Host' | 'Path' | 'Port'}`, unknown>
+  > {
   readonly service?: string;
   readonly port?: number;
   readonly servers?: readonly { readonly address: string }[];
   readonly hostHeader?: string;
+  readonly tls?: { readonly ca?: unknown; readonly clientCertificate?: unknown };
+  readonly mirror?: { readonly backend: string };
+}
+
+/** An entry of the parameter `tcp`. */
+export interface TcpListener {
+  readonly listenPort: number;
+  readonly backend?: string;
+  readonly proxyProtocol?: unknown;
+  readonly routes?: readonly { readonly hosts?: readonly string[]; readonly backend?: string }[];
 }
 
 /** Older versions of the blueprints lack some of these. */
@@ -81,7 +104,13 @@ export type BalancerParams = Partial<{
   readonly listenPort: number;
   readonly tlsPort: number;
   readonly tlsCertificate: unknown;
-  readonly tlsCertificates: readonly unknown[];
+  readonly tlsCertificates: readonly { readonly serverName?: unknown }[];
+  readonly adminPort: number;
+  readonly healthPort: number;
+  readonly serverName: unknown;
+  readonly proxyProtocol: unknown;
+  readonly trustedProxies: readonly unknown[];
+  readonly protection: { readonly mode?: unknown };
   readonly tlsRedirect: boolean;
   readonly clientCa: unknown;
   readonly healthPath: string;
@@ -94,7 +123,7 @@ export type BalancerParams = Partial<{
   readonly paths: readonly { path: string; service: string; port: number; rewrite?: string }[];
   readonly backends: Names<Backend>;
   readonly sites: readonly VirtualHost[];
-  readonly tcp: readonly { listenPort: number; backend?: string; routes?: readonly { backend?: string }[] }[];
+  readonly tcp: readonly TcpListener[];
 }>;
 
 /** The rules that decide who gets in, in the order in which they are checked. */
@@ -106,6 +135,33 @@ export const accessRules = [
   'login',
   'forwardAuth',
 ] as const;
+
+/** All rules. */
+export const ruleNames: readonly (keyof Rules)[] = [
+  ...accessRules,
+  ...(['requestHeaders', 'responseHeaders', 'hsts', 'cors', 'compress'] as const),
+  ...(['maxBodySize', 'readTimeout', 'stream', 'maintenance'] as const),
+];
+
+/** The routes of a virtual host or a TCP listener, and then that one itself. */
+export function levelsOf<Own, Route>(owner: Own & { readonly routes?: readonly Route[] }): (Own | Route)[] {
+  return [...(owner.routes ?? []), owner];
+}
+
+/** Whether it or one of its routes has an access rule. */
+export function isGuarded(site: VirtualHost): boolean {
+  return levelsOf(site).some(hasAccessRule);
+}
+
+/** For a size such as `512k`. */
+export function bytesOf(size: string): number {
+  return Number.parseInt(size, 10) * 1024 ** ('kmg'.indexOf(size.slice(-1).toLowerCase()) + 1);
+}
+
+/** How all paths below this one begin. */
+export function withSlash(path: string): string {
+  return path.endsWith('/') ? path : `${path}/`;
+}
 
 /** Whether it sets an access rule itself. */
 export function hasAccessRule(rules: Rules): boolean {
@@ -137,44 +193,18 @@ export function siteFor<Site extends Pick<VirtualHost, 'hosts'>>(
 /** Whether a route is for this decoded and normalized path. */
 export function coversPath({ path = '/', exact }: RouteMatch, read: string): boolean {
   if (exact === true) return read === path;
-  return path === '/' || read === path || read.startsWith(path.endsWith('/') ? path : `${path}/`);
+  return path === '/' || read === path || read.startsWith(withSlash(path));
 }
 
 /** The first route that matches. `headers`: by names in lower case. */
-export function routeFor(
-  routes: readonly SiteRoute[],
+export function routeFor<Route extends RouteMatch>(
+  routes: readonly Route[],
   read: string,
   headers: ReadonlyMap<string, string>,
-): SiteRoute | undefined {
+): Route | undefined {
   return routes.find(
     (route) =>
       coversPath(route, read) &&
       Object.entries(route.headers ?? {}).every(([name, value]) => headers.get(name.toLowerCase()) === value),
   );
-}
-
-/** The rules in force on a route, or without one on the rest of the virtual host. */
-export function rulesInForce(site: Rules, route: SiteRoute = {}): Rules {
-  const { allow, passwords, clientCertificates, login, forwardAuth, ...others } = site;
-  const asksOthers = route.login !== undefined || route.forwardAuth !== undefined;
-  const inherited = {
-    ...(allow && { allow }),
-    ...(passwords && { passwords }),
-    ...(clientCertificates && { clientCertificates }),
-    ...(login && !asksOthers && { login }),
-    ...(forwardAuth && !asksOthers && { forwardAuth }),
-  };
-  const merged = (key: 'requestHeaders' | 'responseHeaders'): Rules => {
-    const all = [...Object.entries(site[key] ?? {}), ...Object.entries(route[key] ?? {})];
-    const byName = new Map(all.map((header) => [header[0].toLowerCase(), header]));
-    return all.length === 0 ? {} : { [key]: Object.fromEntries(byName.values()) };
-  };
-  return {
-    ...others,
-    ...(route.public !== true && inherited),
-    ...route,
-    ...(site.deny && route.deny && { deny: [...site.deny, ...route.deny] }),
-    ...merged('requestHeaders'),
-    ...merged('responseHeaders'),
-  };
 }

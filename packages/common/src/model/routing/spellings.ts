@@ -1,11 +1,13 @@
 import type { SiteRoute } from './sites.js';
 
-const separator = String.raw`(?:[/\\]|%(?:25)?(?:2f|5c))`;
+/** A pattern for what a backend may read as a slash. */
+export const separator: string = String.raw`(?:[/\x5c]|%(?:25)?(?:2f|5c))`;
 const dotSegment = new RegExp(
   String.raw`${separator}(?:\.|%(?:25)?2e){1,2}(?:$|${separator}|;|%(?:25)?(?:3b|3f|23|20))`,
   'i',
 );
-const blank = String.raw`(?:\.|%(?:25)?(?:2[0e]|0[9a-d]))`;
+/** A pattern for what a backend may drop at the end of a name. */
+export const blank = '(?:[.]|%(?:25)?(?:2[0e]|0[9a-d]))';
 /** Nothing is left of it for backends that drop parameters, and dots and white space at the end of a name. */
 const blankDirectory = new RegExp(`${separator}(?:${blank}*(?:;|%(?:25)?3b).*?|${blank}+)${separator}`, 'i');
 /** In a path that was decoded once. */

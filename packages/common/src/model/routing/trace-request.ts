@@ -1,14 +1,14 @@
 import { listed } from '../../base/text/listed.js';
 import type { RouteTrace, TracedBackend, TracedRule } from './route-views.js';
+import { type CompiledRoute, compileRoutes } from './routes.js';
 import {
   type BalancerParams,
   coversPath,
-  type Destination,
   hasAccessRule,
   hostName,
+  isGuarded,
   type Rules,
   routeFor,
-  rulesInForce,
   type SiteRoute,
   siteFor,
   type VirtualHost,
@@ -42,8 +42,8 @@ const refusals: Readonly<Record<string, string>> = {
 };
 
 /**
- * What `haproxy` and `nginx-lb` do with a request. It repeats their templates, and routes-differential.test.ts in the lab
- * keeps the three equal.
+ * What `haproxy` and `nginx-lb` do with a request. It reads the same routes as their adapters, and
+ * routes-differential.test.ts in the lab compares it with the real programs.
  */
 export function traceRequest(params: BalancerParams, request: TracedRequest): RouteTrace {
   const { sites = [], healthPath, readyPath } = params;
@@ -77,10 +77,6 @@ export function hasSharedCertificate({ tlsCertificate, tlsCertificates = [] }: B
 function isSameAuthority(one: string, other: string, isSecure: boolean): boolean {
   const plain = (text: string): string => text.toLowerCase().replace(isSecure ? /:(443)?$/ : /:(80)?$/, '');
   return plain(one) === plain(other);
-}
-
-function isGuarded(site: VirtualHost): boolean {
-  return [site, ...(site.routes ?? [])].some(hasAccessRule);
 }
 
 function answer(status: number, reason: string, location?: string): RouteTrace {
@@ -117,15 +113,13 @@ function traceSite(params: BalancerParams, site: VirtualHost, request: Parsed): 
     ? (ambiguityOf(request.sent) ?? otherSpelling(routes, request.sent))
     : undefined;
   if (doubt !== undefined) return answer(400, doubt);
-  const at = `sites.${params.sites?.indexOf(site)}`;
-  const login = loginRoute(site);
-  const route = routeFor([...(login ? [login] : []), ...routes], request.read, request.headers);
-  const rules = route !== undefined && route === login ? loginRules(site) : rulesInForce(site, route);
-  const place = route && (route === login ? `${at}.login` : `${at}.routes.${routes.indexOf(route)}`);
-  const end = endOf(params, route ?? site, rules, route, request);
+  // The fallback matches every request.
+  const route = routeFor(compileRoutes(site), request.read, request.headers) as CompiledRoute;
+  const place = `sites.${params.sites?.indexOf(site)}.${route.origin === 'login' ? 'login' : `routes.${route.position}`}`;
+  const rules = entryRules(route.inForce, request, params.maxBodySize);
   return {
-    ...(route && place && { route: viewOf(route, place) }),
-    ...(refusedRewrite(route, request) ?? after(entryRules(rules, request, params.maxBodySize), end)),
+    ...(route.origin !== 'fallback' && { route: viewOf(route, place) }),
+    ...(refusedRewrite(route, request) ?? after(rules, endOf(params, route, request))),
   };
 }
 
@@ -134,22 +128,6 @@ function otherSpelling(routes: readonly SiteRoute[], sent: string): string | und
     return 'the path begins with two slashes, so a backend may read a host name there';
   const route = routes.find((one) => (one.public || hasAccessRule(one)) && isOtherSpelling(sent, one));
   return route && `the path is another spelling of ${route.path ?? '/'}, which has its own access rules`;
-}
-
-/** The pages of oauth2-proxy. */
-function loginRoute(site: VirtualHost): SiteRoute | undefined {
-  const backend = [site, ...(site.routes ?? [])].find(({ login }) => login)?.login?.backend;
-  return backend === undefined ? undefined : { path: '/oauth2', backend };
-}
-
-/** The rules on those pages. Clients that one route lets in must be able to log in. */
-function loginRules({ routes = [], deny, allow, clientCertificates, hsts }: VirtualHost): Rules {
-  return {
-    ...(deny && { deny }),
-    ...(allow && !routes.some((route) => route.allow) && { allow }),
-    ...(clientCertificates && !routes.some((route) => route.clientCertificates) && { clientCertificates }),
-    ...(hsts && { hsts }),
-  };
 }
 
 function viewOf(
@@ -172,18 +150,12 @@ function after(rules: readonly TracedRule[], end: RouteTrace): RouteTrace {
   return { ...refusal, rules: rules.slice(0, rules.indexOf(refusing) + 1) };
 }
 
-function endOf(
-  { backends = {} }: BalancerParams,
-  { backend, split, redirect, redirectStatus = 302, keepPath }: Destination,
-  rules: Rules,
-  route: SiteRoute | undefined,
-  request: Parsed,
-): RouteTrace {
+function endOf({ backends = {} }: BalancerParams, route: CompiledRoute, request: Parsed): RouteTrace {
+  const { origin, shares, redirect, redirectStatus = 302, keepPath } = route;
   if (redirect !== undefined) {
     const location = keepPath ? redirect + request.sent + request.query : redirect;
-    return answer(redirectStatus, `the ${route ? 'route' : 'virtual host'} redirects`, location);
+    return answer(redirectStatus, `the ${origin === 'spec' ? 'route' : 'virtual host'} redirects`, location);
   }
-  const shares = Object.entries(backend === undefined ? (split ?? {}) : { [backend]: 100 });
   if (shares.length === 0) return answer(404, 'no route matches');
   const traced = shares.map(([name, percent]) => {
     const { service, port, servers = [] } = backends[name] ?? {};
@@ -191,7 +163,7 @@ function endOf(
     return { name, percent, servers: service ? `service ${service}, port ${port}` : listed(addresses, 3) };
   });
   const used = traced.filter(({ percent }) => percent > 0);
-  return proxied(used, rules, route, request);
+  return proxied(used, route.inForce, route, request);
 }
 
 function proxied(

@@ -1,7 +1,7 @@
 import { overlaps, readNetwork } from '../../base/network.js';
 import { listed } from '../../base/text/listed.js';
 import type { TracedRule } from './route-views.js';
-import type { Rules } from './sites.js';
+import { bytesOf, type Rules } from './sites.js';
 
 /** What rules know of a request. */
 export interface RuledRequest {
@@ -26,10 +26,6 @@ function check(rule: string, text: string, status: number, passes?: boolean): Tr
 function isIn(networks: readonly string[], client: string | undefined): boolean | undefined {
   const address = readNetwork(client ?? '');
   return address && networks.map(readNetwork).some((network) => network && overlaps(network, address));
-}
-
-function bytesOf(size: string): number {
-  return Number.parseInt(size, 10) * 1024 ** ('kmg'.indexOf(size.slice(-1).toLowerCase()) + 1);
 }
 
 /** The rules that are checked before a redirect, in their order. `maxBodySize`: the load balancer's. */

@@ -1,11 +1,11 @@
 import type { Balancer } from './balancers.js';
+import { applicationRoutes } from './routes.js';
 import {
   accessRules,
   type Backend,
   type BalancerParams,
   coversPath,
   routeFor,
-  rulesInForce,
   type SiteRoute,
   type VirtualHost,
 } from './sites.js';
@@ -82,14 +82,11 @@ function waysOf(balancer: Balancer): Way[] {
   const { sites = [], backends = {}, tcp = [] } = balancer.params;
   const targetsOf = (names: readonly string[]) => names.flatMap((name) => targetsIn(backends[name]));
   const ofSite = (site: VirtualHost): Way[] => {
-    const { hosts, backend, split } = site;
-    const routes = [...(site.routes ?? []), { ...(backend && { backend }), ...(split && { split }) }];
+    const routes = applicationRoutes(site);
     return routes.map((route) => {
-      const inForce = rulesInForce(site, route);
-      const shares = Object.entries(route.split ?? {}).flatMap(([name, share]) => (share > 0 ? name : []));
-      const rules = accessRules.filter((rule) => inForce[rule] !== undefined);
-      const targets = targetsOf(route.backend === undefined ? shares : [route.backend]);
-      return { balancer, kind: 'site', name: hosts[0] ?? '', routes, route, rules, targets };
+      const rules = accessRules.filter((rule) => route.inForce[rule] !== undefined);
+      const targets = targetsOf(route.shares.flatMap(([name, percent]) => (percent > 0 ? name : [])));
+      return { balancer, kind: 'site', name: site.hosts[0] ?? '', routes, route, rules, targets };
     });
   };
   const ofPort = (entry: (typeof tcp)[number]): Way => {

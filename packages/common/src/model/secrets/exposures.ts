@@ -1,3 +1,4 @@
+import { adapters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
 
@@ -91,7 +92,9 @@ function commandsOf(step: Step): unknown {
 /** Returns a function that finds the secret parameters that the texts within a value use. */
 function usedIn(blueprint: Blueprint, secrets: ReadonlySet<string>): (value: unknown) => string[] {
   const variables = new Map<string, Set<string>>();
-  const direct = (text: string) => [...secrets].filter((name) => uses(text, name));
+  const inputs = blueprint.adapter ? adapters[blueprint.adapter].inputs : [];
+  const direct = (text: string) =>
+    [...secrets].filter((name) => uses(text, name) || (inputs.includes(name) && uses(text, 'compiled')));
   const entries = Object.entries(blueprint.variables ?? {});
   const namesOf = (text: string) =>
     new Set([

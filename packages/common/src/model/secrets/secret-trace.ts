@@ -1,4 +1,5 @@
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { withCompiled } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { withReferencesAsText } from '../blueprint/parameters.js';
 import { replaceCertificates } from '../certificates/certificate-references.js';
@@ -50,7 +51,7 @@ export class SecretTrace {
     const marks = this.#places.map((path, index) => ({ path, name: markerOf(index) }));
     const marked = replaceCertificates(this.#params, marks, ({ name }) => name);
     const context: Record<string, unknown> = {
-      params: withReferencesAsText(this.#blueprint, marked),
+      params: withCompiled(this.#blueprint.adapter, withReferencesAsText(this.#blueprint, marked)),
       node: { name: 'node', site: 'site', address: '192.0.2.1' },
       service: { name: 'service', directory: '/service', nodes: 1, peers: ['node'], healthAddress: '' },
       supervisor: 'systemd',

@@ -52,7 +52,12 @@ export function agentTooOld(
       return new ShoalError('application-agent-too-old', text('stopTimeout above 90s', name));
     if (!session.can('takesLogPolicies') && service.logPolicy !== undefined)
       return new ShoalError('application-agent-too-old', text('setting "logs"', name));
-    // Both came with the same version.
+    // These came with the same version as uploads.
+    if (!session.can('fetchesUploads') && service.adapter !== undefined)
+      return new ShoalError(
+        'application-agent-too-old',
+        text('references in the routes or extraConfig', name),
+      );
     if (!session.can('fetchesUploads') && service.health?.host && service.params['healthHost'] !== '')
       return new ShoalError('application-agent-too-old', text('healthHost', name));
     const long = secrets?.find((one) => vault.sealedBytes(one.name, one.version) > longestForOlder);

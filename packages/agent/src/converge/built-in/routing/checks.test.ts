@@ -176,9 +176,9 @@ t.test("extraConfig that can't hold together with Shoal's settings is refused", 
   }
 });
 
-t.test('both have the same words and the same checks', async (t) => {
+t.test('both have the same parameters for routing', async (t) => {
   const shared = (balancer: Balancer) => {
-    const { parameters = {}, checks } = blueprints.get(balancer) ?? {};
+    const { parameters = {} } = blueprints.get(balancer) ?? {};
     const names = [
       'service',
       'backendPort',
@@ -189,8 +189,7 @@ t.test('both have the same words and the same checks', async (t) => {
       'readyPath',
       'healthPort',
     ];
-    const text = typeof checks === 'object' ? checks.text : '';
-    return [...names.map((name) => parameters[name]), text.slice(text.indexOf('\n'))];
+    return names.map((name) => parameters[name]);
   };
   t.notOk(shared('haproxy').some((part) => !part));
   t.strictSame(shared('haproxy'), shared('nginx-lb'));

@@ -1,0 +1,169 @@
+// HAProxy tests its lines one by one, so whatever a map can decide is left to the map.
+import { parseDuration } from '../../base/config/duration.js';
+import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
+import { type BalancerParams, bytesOf, levelsOf, withSlash } from '../routing/sites.js';
+import { balancerModel, type NamedRoute, type NamedSite, nameSites } from './balancer.js';
+import { firstOfEach, type Policy } from './policy.js';
+
+/** A line has at most 64 words. */
+const networksPerLine = 50;
+/** A compiled pattern has at most 64 KB. */
+const spellingsPerLine = 10;
+
+/** What the templates of the blueprint `haproxy` print. */
+export function haproxyModel(params: BalancerParams): object {
+  const named = nameSites(params);
+  const shared = balancerModel(params, named);
+  const routes = named.flatMap((site) => ruledRoutes(site).map((route) => routeModel(site, route)));
+  const paths = shared.paths
+    .toSorted(ascending(({ path, index }) => `${path.length + 10_000} ${index}`))
+    .reverse();
+  const policies = named.flatMap(({ routes }) =>
+    routes.flatMap(({ policy, tag }) => (policy && needsLines(policy) ? policyModel(policy, tag) : [])),
+  );
+  const wildcards = named.flatMap((one) =>
+    one.site.hosts.filter(isWildcard).map((host) => hostRule(host, keyOf(one))),
+  );
+  return {
+    ...shared,
+    ...poolsModel(params),
+    paths,
+    maxBodyBytes: bytesOf(params.maxBodySize ?? '0'),
+    wildcards: wildcards.sort(ascending(({ rank, to, name }) => `${rank}/${to}/${name}`)),
+    redirectsToHttps: named.some((site) => site.redirectsToHttps),
+    sites: named.map((site) => siteModel(site, params)),
+    headerRoutes: routes.filter(({ hasHeaders }) => hasHeaders),
+    actions: routes.filter(({ rewrite, backend }) => rewrite || backend === undefined),
+    policies,
+    hasRules: named.some(({ uses, site }) => uses.length > 0 || site.routes?.some((route) => route.public)),
+    forwardsAuth: policies.some(({ checker }) => checker?.isLogin === false),
+    redirectsBack: [...paths, ...routes].flatMap(({ rewrite }) => rewrite?.back ?? []),
+  };
+}
+
+const isWildcard = (host: string): boolean => host.includes('*');
+/** No host name has a colon. */
+const keyOf = ({ number, redirectsToHttps }: NamedSite): string => `:${number}${redirectsToHttps ? 's' : ''}`;
+const poolOf = ({ inForce }: CompiledRoute, backend: string): string =>
+  `${inForce.compress ? 'gzip.' : ''}${backend}_pool`;
+
+function ascending<T>(key: (item: T) => string): (one: T, other: T) => number {
+  return (one, other) => (key(one) < key(other) ? -1 : 1);
+}
+
+function chunks<T>(items: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
+    items.slice(at * size, (at + 1) * size),
+  );
+}
+
+/** Later rules win, so their `rank` orders wildcards from short to long, and then exact names. */
+function hostRule(host: string, to: string): { rank: number; match: string; name: string; to: string } {
+  const [rank, match] = isWildcard(host) ? [1000 + host.length, 'end'] : [2000, 'str'];
+  return { rank, match, name: host.replace('*', '').toLowerCase(), to };
+}
+
+/** The routes that the map can't lead straight to a pool. */
+function ruledRoutes({ routes, uses }: NamedSite): readonly NamedRoute[] {
+  if (uses.includes('access') || uses.includes('maxBodySize') || routes.some(({ route }) => route.headers))
+    return routes;
+  return routes.filter(({ route, tag }) => route.backend === undefined || tag !== '');
+}
+
+function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): object {
+  const { site, number, uses, spellings, routes } = named;
+  const checks = routes.flatMap(({ route, index, tag, policy }) => {
+    const isSized = uses.includes('maxBodySize') && !route.headers;
+    const maxBodyBytes = isSized ? bytesOf(route.inForce.maxBodySize ?? maxBodySize) : 0;
+    const forwardsAuth = policy?.checker?.isLogin === false;
+    return maxBodyBytes > 0 || forwardsAuth ? { index, tag, maxBodyBytes, forwardsAuth } : [];
+  });
+  const key = keyOf(named);
+  const hosts = site.hosts.flatMap((host) => (isWildcard(host) ? [] : `${host.toLowerCase()} ${key}`));
+  const map = [...hosts, ...routeEntries(named)];
+  return { number, key, uses, checks, map, spellings: chunks(spellings, spellingsPerLine) };
+}
+
+/** The checks refuse a route below an earlier one, so the longest match is also the first. */
+function* routeEntries(site: NamedSite): Generator<string> {
+  const ruled = new Set(ruledRoutes(site).map(({ index }) => index));
+  let isCovered = false;
+  for (const { route, index, tag } of site.routes) {
+    const { path, exact, headers, backend } = route;
+    const name = ruled.has(index) ? `route.${site.number}.${index}` : `${backend}_pool`;
+    if (!headers && !isCovered) yield `${keyOf(site)}${exact ? `${path}/?` : withSlash(path)} ${name}`;
+    isCovered ||= !headers && path === '/' && !exact;
+    if (tag !== '') yield `${name}:rules ${tag}`;
+    if (backend !== undefined && ruled.has(index)) yield `${name}:pool ${poolOf(route, backend)}`;
+  }
+}
+
+function routeModel({ number }: NamedSite, { route, index, id, rewrite, split }: NamedRoute) {
+  const { position, path, exact, backend, splitBy, redirect, redirectStatus, keepPath } = route;
+  return {
+    ...{ site: number, index, id, position, path, exact, hasHeaders: route.headers !== undefined },
+    ...{ rewrite, backend, splitBy, redirect, redirectStatus, keepPath },
+    split: split?.map((share) => ({ pool: poolOf(route, share.backend), upTo: share.upTo })),
+  };
+}
+
+function needsLines(policy: Policy): boolean {
+  return Object.values(policy).some((rule) => Object.keys(rule ?? {}).length > 0);
+}
+
+function policyModel({ networks, readTimeout, ...policy }: Policy, tag: string) {
+  const acls = Object.entries(networks).flatMap(([list, all]) =>
+    chunks(all, networksPerLine).map((some) => ({ list, networks: some })),
+  );
+  return {
+    ...policy,
+    tag,
+    acls,
+    lists: Object.keys(networks),
+    timeoutMs: readTimeout && parseDuration(readTimeout),
+  };
+}
+
+/** The pools made of `backends`. The prefix "primary." tells the agent that a server that fails its check isn't down. */
+function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: BalancerParams): object {
+  const used = sites.flatMap((site) => {
+    const host = site.hosts.find((name) => !isWildcard(name)) ?? site.hosts[0]?.replace('*', 'www');
+    const scheme = site.tls || tlsCertificate ? 'https' : 'http';
+    return applicationRoutes(site).flatMap((route) =>
+      route.shares.map(([backend]) => ({ name: poolOf(route, backend), backend, host, scheme })),
+    );
+  });
+  const checkers = sites
+    .map(levelsOf)
+    .flatMap((levels) =>
+      (['forwardAuth', 'login'] as const).flatMap((rule) =>
+        levels.flatMap((level) => level[rule]?.backend ?? []),
+      ),
+    );
+  const tcpPool = (backend: string, port: number): string =>
+    `${backends[backend]?.primaryOnly ? 'primary.' : ''}${backend}_tcp${port}`;
+  const tcpPools = tcp.flatMap((entry, index) =>
+    levelsOf(entry).flatMap(({ backend }) =>
+      backend ? { name: tcpPool(backend, entry.listenPort), backend, tcp: index } : [],
+    ),
+  );
+  // Health checks ask like a client of the first virtual host that uses the backend.
+  const httpPools = [...used, ...checkers.map((backend) => ({ name: `${backend}_pool`, backend }))].map(
+    ({ name, backend }) => ({ ...used.find((first) => first.backend === backend), name, backend }),
+  );
+  const checked = used.filter(({ backend }) => backends[backend]?.checkPath);
+  return {
+    pools: firstOfEach([...httpPools, ...tcpPools], ({ name }) => name),
+    checkers: firstOfEach(checkers),
+    checkedSites: firstOfEach(checked.map(({ backend, host, scheme }) => `${backend}/${host}/${scheme}`)),
+    hasStandbys: tcpPools.some(({ backend }) => backends[backend]?.primaryOnly),
+    tcp: tcp.map(({ listenPort, backend, routes = [] }) => ({
+      pool: backend && tcpPool(backend, listenPort),
+      hosts: routes
+        .flatMap(({ hosts = [], backend = '' }) =>
+          hosts.map((host) => hostRule(host, tcpPool(backend, listenPort))),
+        )
+        .sort(ascending(({ rank, name }) => `${rank}/${name}/`)),
+    })),
+  };
+}
