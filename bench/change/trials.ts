@@ -17,7 +17,7 @@ export interface Times {
   readonly ended: readonly number[];
 }
 
-interface TrialParts {
+interface TrialDeps {
   readonly rounds: number;
   readonly watch: Watch;
   readonly startLoad: () => Load;
@@ -29,11 +29,11 @@ export class Trials {
   readonly times: Times[] = [];
   /** Requests a second of a host, for each busy period. */
   readonly rates: number[] = [];
-  readonly #parts: TrialParts;
+  readonly #deps: TrialDeps;
   #isBusy = false;
 
-  constructor(parts: TrialParts) {
-    this.#parts = parts;
+  constructor(deps: TrialDeps) {
+    this.#deps = deps;
   }
 
   /** Runs `use` between the tool's beginning and its end. */
@@ -45,7 +45,7 @@ export class Trials {
 
   /** Runs `use` while the hosts are busy. */
   async busy(use: () => Promise<void>): Promise<void> {
-    const load = this.#parts.startLoad();
+    const load = this.#deps.startLoad();
     this.#isBusy = true;
     try {
       await use();
@@ -56,7 +56,7 @@ export class Trials {
   }
 
   async measure(tool: Tool): Promise<void> {
-    const { rounds, watch, progress } = this.#parts;
+    const { rounds, watch, progress } = this.#deps;
     const label = this.#isBusy ? `${tool.name}, busy` : tool.name;
     const serving: number[] = [];
     const ended: number[] = [];

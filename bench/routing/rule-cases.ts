@@ -11,7 +11,7 @@ export const rulePorts = {
 } as const;
 
 /** What the cases need from the servers around the load balancers. */
-export interface Surroundings {
+export interface RuleContext {
   /** The address of the backend, the checker and oauth2-proxy. */
   readonly address: string;
   /** A client's address that `deny` lists. */
@@ -48,7 +48,7 @@ const oneRoute = [route];
 const manyRoutes = Array.from({ length: 100 }, (_, index) => ({ path: `/app${index}`, backend: 'app' }));
 
 /** Each kind of rule on one route, then many routes with rules, then a route without rules beside those. */
-export function ruleCases({ denied, session }: Surroundings): RuleCase[] {
+export function ruleCases({ denied, session }: RuleContext): RuleCase[] {
   const single = (name: string, rules: Params, load: Partial<Probe>, proof: Partial<Probe>): RuleCase => ({
     name,
     routes: [{ ...route, ...rules }],
@@ -116,7 +116,7 @@ export function ruleCases({ denied, session }: Surroundings): RuleCase[] {
 }
 
 /** The parameters of a load balancer with these routes. */
-export function ruleParams({ address, pem }: Surroundings, routes: readonly Params[]): Params {
+export function ruleParams({ address, pem }: RuleContext, routes: readonly Params[]): Params {
   const at = (port: number) => ({ servers: [{ address: `${address}:${port}` }] });
   const uses = (rule: string) => routes.some((one) => rule in one);
   return {

@@ -7,12 +7,12 @@ import {
   namedNodes,
   parseSpec,
   parseYaml,
+  ruleBypasses,
   runBlueprintChecks,
   ShoalError,
   type Spec,
   secretWarnings,
   sharedUserWarnings,
-  unguardedWays,
   withLogins,
 } from '@shoal/common';
 import t from 'tap';
@@ -58,7 +58,7 @@ async function specMistakes(value: Mapping, hasAllParams = true): Promise<string
     await checkPorts(spec, blueprints, cluster.nodes, document);
     const warnings = [
       ...(await secretWarnings(withLogins(spec, blueprints), blueprints)),
-      ...unguardedWays(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
+      ...ruleBypasses(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
       ...sharedUserWarnings(spec, blueprints, cluster.nodes),
     ];
     return [...faults('cluster', whole), ...warnings];

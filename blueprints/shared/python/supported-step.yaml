@@ -11,4 +11,10 @@
       ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
     - "{{ supervisor }}"
     - "{{ staged }}"
-- { id: python, type: package, name: python3, minVersion: "3.10", hint: "Use a newer system, such as Debian 12" }
+- {
+    id: python,
+    type: package,
+    name: python3,
+    minVersion: "3.10",
+    hint: "Use a newer system, such as Debian 12",
+  }

@@ -1,12 +1,12 @@
 import { type InboundPort, manifestInbound } from '@shoal/common';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 
 /**
  * Who must reach which ports of this host's services. The newest manifest counts too, because a firewall may be why it
  * was rolled back. `address`: this node's.
  */
 export async function agentInbound(
-  { node, converger, membership }: AgentParts,
+  { node, converger, membership }: AgentModules,
   address: string,
 ): Promise<InboundPort[]> {
   const others = [...(membership.pool.nodeList.nodes ?? [])]

@@ -20,7 +20,7 @@ import type { RestartWatch } from './upkeep/restarts/restart-watch.js';
  * - bans: local API ↔ bans ↔ membership
  * - logs and metrics: services → telemetry → source → controller
  */
-export interface AgentParts {
+export interface AgentModules {
   readonly node: { readonly name: string; readonly site: string };
   /** Who this node is in its cluster. */
   readonly identity: IdentityKeeper;

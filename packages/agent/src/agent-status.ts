@@ -1,13 +1,13 @@
 import { caExpiry, version } from '@shoal/common';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 import type { ControllerLink } from './cluster/link/link.js';
 import type { AgentConfig } from './host/config.js';
 import type { AgentStatus } from './local-api/status.js';
 import type { NodeIdentity } from './trust/enrol/stored-identity.js';
 
 /** The present state of the agent. */
-export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: number): AgentStatus {
-  const { node, identity, lease, membership, converger, telemetry, source, restarts } = parts;
+export function agentStatus(modules: AgentModules, config: AgentConfig, startedAt: number): AgentStatus {
+  const { node, identity, lease, membership, converger, telemetry, source, restarts } = modules;
   // Its state may be a minute old.
   lease.tick();
   return {
@@ -27,11 +27,11 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
     spool: telemetry.waiting && { ...telemetry.waiting, maxBytes: telemetry.maxBytes },
     logs: telemetry.backlog.status,
     problems: [
-      ...lossProblems(parts),
+      ...lossProblems(modules),
       ...[...telemetry.exportProblems].map(([service, problem]) => `service ${service}: ${problem}`),
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
     ],
-    damagedFiles: parts.damage.sentences,
+    damagedFiles: modules.damage.sentences,
     ...(restarts &&
       source.mode === 'clustered' && {
         restarts: {
@@ -42,7 +42,7 @@ export function agentStatus(parts: AgentParts, config: AgentConfig, startedAt: n
   };
 }
 
-function lossProblems({ identity, converger, node, source }: AgentParts): string[] {
+function lossProblems({ identity, converger, node, source }: AgentModules): string[] {
   if (source.mode === 'enrolling' && identity.isLost)
     return [
       `this node has lost its identity, and leaves its services as they are. Run \`shoal node rm ${node.name}\`, configure a new join token, and restart the agent`,

@@ -6,7 +6,7 @@ import type { Test } from 'tap';
 import { Agent } from './agent.js';
 import type { ConvergeListener } from './converge/context/listener.js';
 import type { TemplateFacts } from './converge/model/facts.js';
-import type { AgentSeams } from './create-parts.js';
+import type { AgentTestHooks } from './create-parts.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';
 import { readAgentConfig } from './host/config.js';
@@ -48,7 +48,7 @@ export async function world(
   const start = async (flags: Record<string, unknown> = {}, yaml?: string) => {
     let converger: FakeConverger | undefined;
     let facts: (() => TemplateFacts) | undefined;
-    const seams: AgentSeams = {
+    const seams: AgentTestHooks = {
       logger: createLogger({
         name: 'agent',
         level: 'debug',

@@ -1,16 +1,16 @@
 import { chmod, mkdir } from 'node:fs/promises';
 import {
-  type BanSurroundings,
+  type BanContext,
   createLogger,
   type Logger,
   lockDirectory,
-  Parts,
+  ShutdownStack,
   version,
 } from '@shoal/common';
 import { agentInbound } from './agent-inbound.js';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 import { agentStatus } from './agent-status.js';
-import { type AgentSeams, createParts } from './create-parts.js';
+import { type AgentTestHooks, createModules } from './create-parts.js';
 import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
 import { DamageReport } from './host/damage-report.js';
@@ -33,54 +33,54 @@ import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
 export class Agent {
   readonly config: AgentConfig;
   readonly #logger: Logger;
-  readonly #parts: AgentParts;
+  readonly #modules: AgentModules;
   readonly #localApi: LocalApi;
   readonly #health: HealthAnswers;
   readonly #ports: HttpPorts;
-  readonly #running: Parts;
+  readonly #running: ShutdownStack;
   readonly #startedAt = Date.now();
 
-  private constructor(config: AgentConfig, logger: Logger, parts: AgentParts, running: Parts) {
+  private constructor(config: AgentConfig, logger: Logger, modules: AgentModules, running: ShutdownStack) {
     this.config = config;
     this.#logger = logger;
-    this.#parts = parts;
+    this.#modules = modules;
     this.#running = running;
-    const surroundings = (): BanSurroundings => {
-      const members = parts.membership.members();
-      const services = parts.converger.inForce().manifest?.services ?? [];
+    const surroundings = (): BanContext => {
+      const members = modules.membership.members();
+      const services = modules.converger.inForce().manifest?.services ?? [];
       // Alone or outside the gossip, the last known nodes count.
-      return { members: members.length > 1 ? members : parts.membership.pool.nodes(), services };
+      return { members: members.length > 1 ? members : modules.membership.pool.nodes(), services };
     };
     this.#localApi = new LocalApi({
       dataDir: config.dataDir,
       logger,
       routes: {
         'GET /status': () => this.status(),
-        'GET /members': () => ({ members: parts.membership.members() }),
-        'GET /inbound': ({ query }) => agentInbound(parts, query.get('address') ?? ''),
-        ...banRoutes(parts.bans, surroundings, () => parts.node.name),
+        'GET /members': () => ({ members: modules.membership.members() }),
+        'GET /inbound': ({ query }) => agentInbound(modules, query.get('address') ?? ''),
+        ...banRoutes(modules.bans, surroundings, () => modules.node.name),
       },
     });
-    this.#health = new HealthAnswers(parts.converger);
-    this.#ports = new HttpPorts(config, this.#health, parts.releases, () =>
+    this.#health = new HealthAnswers(modules.converger);
+    this.#ports = new HttpPorts(config, this.#health, modules.releases, () =>
       metricsSnapshot({
         status: this.status(),
-        gossip: parts.membership.stats(),
-        sample: parts.telemetry.sample,
+        gossip: modules.membership.stats(),
+        sample: modules.telemetry.sample,
       }),
     );
   }
 
   /** Starts all parts in order. If one fails, stops the earlier ones and throws its error. */
-  static async start(config: AgentConfig, seams: AgentSeams = {}): Promise<Agent> {
+  static async start(config: AgentConfig, hooks: AgentTestHooks = {}): Promise<Agent> {
     const { dataDir } = config;
     const secrets = new SecretStore(dataDir);
     const redact = (line: string): string => secrets.redactor.text(line);
-    const logger = seams.logger ?? createLogger({ name: 'agent', level: config.log.level, redact });
+    const logger = hooks.logger ?? createLogger({ name: 'agent', level: config.log.level, redact });
     await mkdir(dataDir, { recursive: true, mode: 0o700 });
     await chmod(dataDir, 0o700);
     const lock = await lockDirectory(dataDir);
-    const running = new Parts(logger);
+    const running = new ShutdownStack(logger);
     running.add('lock', () => lock.release());
     try {
       const serials = await recoverFiles(dataDir, secrets);
@@ -94,7 +94,7 @@ export class Agent {
       const damage = new DamageReport(logger);
       const basis = { config, logger, secrets, identity, address, facts, damage, healthAddress };
       await replaceLostFiles(basis, serials);
-      const parts = createParts(basis, seams);
+      const parts = createModules(basis, hooks);
       const agent: Agent = new Agent(config, logger, parts, running);
       await agent.#start();
       return agent;
@@ -126,12 +126,12 @@ export class Agent {
 
   /** The present state of the agent. */
   status(): AgentStatus {
-    return agentStatus(this.#parts, this.config, this.#startedAt);
+    return agentStatus(this.#modules, this.config, this.#startedAt);
   }
 
   async #start(): Promise<void> {
     const running = this.#running;
-    const { node, identity, lease, membership, hostNames, telemetry, converger, source } = this.#parts;
+    const { node, identity, lease, membership, hostNames, telemetry, converger, source } = this.#modules;
     running.add('lease', () => lease.stop());
     await lease.start(identity.current);
     if (source.mode === 'standalone') await telemetry.delete();
@@ -143,13 +143,13 @@ export class Agent {
       membership.pool.usePools(lease.demands.pools);
       running.add('logs', () => telemetry.close());
       await telemetry.open();
-      await this.#parts.damage.scan(Object.values(telemetry.directories));
+      await this.#modules.damage.scan(Object.values(telemetry.directories));
     }
     running.add('log files', () => telemetry.backlog.stop());
     telemetry.backlog.start();
     running.add('host names', () => hostNames.stop());
     await hostNames.start(identity.current !== undefined || identity.isLost);
-    await running.start('bans', this.#parts.bans);
+    await running.start('bans', this.#modules.bans);
     await running.start('local API', this.#localApi);
     await running.start('metrics', this.#ports.metrics);
     await running.start('health', this.#ports.health);
@@ -158,9 +158,9 @@ export class Agent {
     running.add('samples', () => telemetry.stopSampling());
     telemetry.startSampling();
     await running.start(source.mode, source);
-    if (source.mode !== 'standalone') membership.pool.poller.start(followMembers(this.#parts, this.config));
+    if (source.mode !== 'standalone') membership.pool.poller.start(followMembers(this.#modules, this.config));
     running.add('member poller', () => membership.pool.poller.stop());
-    if (this.#parts.restarts) await running.start('restarts', this.#parts.restarts);
+    if (this.#modules.restarts) await running.start('restarts', this.#modules.restarts);
     const works = () => source.mode === 'standalone' || source.connection?.link.state === 'connected';
     running.add('upgrade', confirmSharedUpgrade(works, this.#logger));
     this.#logger.info({ node: node.name, version, mode: source.mode }, 'agent started');

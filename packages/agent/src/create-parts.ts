@@ -1,6 +1,6 @@
 import { Backoff, BanGossip, BanStore, type Logger } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 import { ClusterNode } from './cluster/cluster-node.js';
 import { linkCalls } from './cluster/link/link-calls.js';
 import { linkPackages } from './cluster/link/link-packages.js';
@@ -25,7 +25,7 @@ import { RestartWatch } from './upkeep/restarts/restart-watch.js';
 import { managesHost } from './upkeep/system-update/systemd-host.js';
 
 /** What the parts are created from. */
-export interface AgentBasis {
+export interface AgentDeps {
   readonly config: AgentConfig;
   readonly logger: Logger;
   readonly secrets: SecretStore;
@@ -40,7 +40,7 @@ export interface AgentBasis {
 }
 
 /** Replacements for tests. */
-export interface AgentSeams {
+export interface AgentTestHooks {
   readonly logger?: Logger;
   readonly createConverger?: typeof createConverger;
   readonly gossip?: Pick<GossipOptions, 'profile' | 'overrides'>;
@@ -48,8 +48,8 @@ export interface AgentSeams {
 }
 
 /** Creates the parts of an agent, and connects them with each other. None of them runs yet. */
-export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
-  const { config, logger, secrets, identity, address, facts, damage } = basis;
+export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModules {
+  const { config, logger, secrets, identity, address, facts, damage } = deps;
   const { dataDir } = config;
   const node = {
     get name() {
@@ -95,7 +95,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
       if (releases.update()) membership.factsChanged();
     },
     controllerSeen: () => source.connection?.link.controllerSeen(),
-    ...(seams.gossip === undefined ? {} : { gossip: seams.gossip }),
+    ...(hooks.gossip === undefined ? {} : { gossip: hooks.gossip }),
   });
   const telemetry: Telemetry = new Telemetry({
     dataDir,
@@ -111,10 +111,10 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     }),
     observed: () => converger.observed(),
   });
-  const converger: Converger = (seams.createConverger ?? createConverger)({
+  const converger: Converger = (hooks.createConverger ?? createConverger)({
     dataDir,
     supervisor: config.supervisor,
-    facts: () => ({ ...templateFacts(parts, facts), health: healthFacts(config, basis.healthAddress()) }),
+    facts: () => ({ ...templateFacts(parts, facts), health: healthFacts(config, deps.healthAddress()) }),
     listener: {
       reportChanged: publishState,
       stepEvent: (event) => {
@@ -143,7 +143,7 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     node,
     bans,
     hostNames,
-    restarts: createRestartWatch(basis, () => parts),
+    restarts: createRestartWatch(deps, () => parts),
     identity,
     lease,
     membership,
@@ -152,14 +152,14 @@ export function createParts(basis: AgentBasis, seams: AgentSeams): AgentParts {
     releases,
     damage,
   };
-  const source: ClusterNode | Standalone = createSource(basis, workers, seams.backoff);
-  const parts: AgentParts = { ...workers, source };
+  const source: ClusterNode | Standalone = createSource(deps, workers, hooks.backoff);
+  const parts: AgentModules = { ...workers, source };
   return parts;
 }
 
 function createRestartWatch(
-  { config, logger }: AgentBasis,
-  parts: () => AgentParts,
+  { config, logger }: AgentDeps,
+  modules: () => AgentModules,
 ): RestartWatch | undefined {
   if (!managesHost('apt-get') && !managesHost('dnf')) return undefined;
   return new RestartWatch({
@@ -167,9 +167,9 @@ function createRestartWatch(
     clock: systemClock,
     logger,
     show: (unit) => showActivity(runCommand, unit),
-    changed: () => parts().source.connection?.link.reportChanged(),
+    changed: () => modules().source.connection?.link.reportChanged(),
     services() {
-      const { source, converger } = parts();
+      const { source, converger } = modules();
       // No controller would do the restarts instead.
       if (source.mode === 'standalone' || source.mode === 'removed' || config.supervisor !== 'systemd')
         return [];
@@ -180,22 +180,22 @@ function createRestartWatch(
 }
 
 function createSource(
-  basis: AgentBasis,
-  parts: Omit<AgentParts, 'source'>,
+  deps: AgentDeps,
+  modules: Omit<AgentModules, 'source'>,
   backoff: () => Backoff = () => new Backoff(),
 ): ClusterNode | Standalone {
-  const { cluster, standalone, blueprints } = basis.config;
-  if (cluster !== undefined) return new ClusterNode({ ...basis, ...parts, cluster, backoff });
+  const { cluster, standalone, blueprints } = deps.config;
+  if (cluster !== undefined) return new ClusterNode({ ...deps, ...modules, cluster, backoff });
   return new Standalone({
     file: standalone.spec,
     secrets: {
       file: standalone.secrets,
       credentialsDirectory: process.env['CREDENTIALS_DIRECTORY'],
-      digest: (text) => basis.secrets.digest(text),
+      digest: (text) => deps.secrets.digest(text),
     },
     blueprints,
-    node: parts.node,
-    converger: parts.converger,
-    logger: basis.logger,
+    node: modules.node,
+    converger: modules.converger,
+    logger: deps.logger,
   });
 }

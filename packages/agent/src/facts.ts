@@ -1,5 +1,5 @@
 import { parseAddress, version } from '@shoal/common';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 import { standaloneClusterId } from './cluster/standalone/compile-local.js';
 import type { HealthFacts, TemplateFacts } from './converge/model/facts.js';
 import { serviceVersions } from './converge/release/service-versions.js';
@@ -8,7 +8,7 @@ import type { NodeFacts } from './membership/tags.js';
 
 /** What templates know about this node and its cluster. `facts`: about the host. */
 export function templateFacts(
-  { node, lease, membership }: AgentParts,
+  { node, lease, membership }: AgentModules,
   facts: Readonly<Record<string, string>>,
 ): TemplateFacts {
   return {
@@ -28,7 +28,7 @@ export function healthFacts({ health }: AgentConfig, address: string): HealthFac
 }
 
 /** What this node gossips about itself. */
-export function gossipFacts({ node, identity, lease, converger, releases }: AgentParts): NodeFacts {
+export function gossipFacts({ node, identity, lease, converger, releases }: AgentModules): NodeFacts {
   const { manifest } = converger.inForce();
   const { runningRevision, services } = converger.report();
   const { tier, state, expiresAt, trustedTime } = lease.summary;

@@ -1,5 +1,5 @@
 import { type MemberView, runsOn, servicesOfTags } from '@shoal/common';
-import type { AgentParts } from './agent-parts.js';
+import type { AgentModules } from './agent-parts.js';
 import type { Converger } from './converge/converger.js';
 import { chosenNode } from './converge/render/with-addresses.js';
 import { taskNode } from './converge/tasks/turns.js';
@@ -9,7 +9,7 @@ import type { PollPriority, PollSource } from './membership/member-poller.js';
 import { gossipKeysOf } from './trust/enrol/stored-identity.js';
 
 /** How this agent follows the nodes that are outside the gossip. */
-export function followMembers({ identity, converger }: AgentParts, { gossip }: AgentConfig): PollSource {
+export function followMembers({ identity, converger }: AgentModules, { gossip }: AgentConfig): PollSource {
   return {
     priorities: (pool) => identity.current && pollPriorities(converger.inForce(), pool),
     ask: (node) => {

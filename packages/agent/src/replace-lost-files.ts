@@ -6,7 +6,7 @@ import { journalFiles } from './converge/attempt/journal.js';
 import { convergePaths } from './converge/context/paths.js';
 import { recalledState } from './converge/model/recalled-state.js';
 import { StateFile } from './converge/model/state-file.js';
-import type { AgentBasis } from './create-parts.js';
+import type { AgentDeps } from './create-parts.js';
 import { dataFile } from './host/data-files.js';
 import { isLost, markLost } from './host/mirrored-file.js';
 import { loadKnownMembers, saveKnownMembers } from './membership/known-members.js';
@@ -14,7 +14,7 @@ import { NodeListKeeper, saveNodeList } from './membership/node-list-keeper.js';
 import { rebuildMembers, rebuildNodeList } from './membership/rebuild-members.js';
 import type { Serials } from './recover-files.js';
 
-type Deps = Pick<AgentBasis, 'config' | 'logger' | 'secrets' | 'identity' | 'address' | 'damage'>;
+type Deps = Pick<AgentDeps, 'config' | 'logger' | 'secrets' | 'identity' | 'address' | 'damage'>;
 
 /** Fills in for lost files with what the other files know, so that the loss changes nothing for services. */
 export async function replaceLostFiles(deps: Deps, serials: Serials): Promise<void> {

@@ -13,7 +13,7 @@ import { downloadHandler } from './converge/steps/download.js';
 import { systemClock } from './host/clock.js';
 import { runCommand } from './host/command.js';
 import { proxyEnvironment, proxyFor } from './host/node-proxy.js';
-import { PassingError } from './host/step-error.js';
+import { TransientError } from './host/step-error.js';
 import { setUpProxy } from './set-up-proxy.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 
@@ -93,7 +93,7 @@ t.test(
       passing: false,
     });
     await t.rejects(
-      download(() => Promise.reject(new PassingError('it is away'))),
+      download(() => Promise.reject(new TransientError('it is away'))),
       { message: /Also, it is away$/, passing: true },
     );
     const serving = (text: string) =>

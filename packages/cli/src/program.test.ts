@@ -6,7 +6,7 @@ import { programFile } from '@shoal/common/testing/program';
 import { test } from 'tap';
 import { wouldChangeCode } from './commands/changes/spec.js';
 import { parseSince } from './commands/observe/logs.js';
-import { wantedAt } from './commands/serve/complete.js';
+import { completionTargetAt } from './commands/serve/complete.js';
 import { completionScript } from './commands/serve/completion.js';
 import { createProgram } from './program.js';
 import { runProgram } from './run-program.js';
@@ -55,7 +55,7 @@ test('ids can begin with a hyphen, and mistyped flags are still refused', async 
 test('completion depends on the position of the word', async (t) => {
   const program = createProgram();
   const at = (line: string) => {
-    const { words, kind } = wantedAt(program, line.split(' '));
+    const { words, kind } = completionTargetAt(program, line.split(' '));
     return kind ?? words.join(' ');
   };
   t.match(at(''), /^status plan apply .*completion/);

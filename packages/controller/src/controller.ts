@@ -1,4 +1,4 @@
-import { createLogger, Parts, version } from '@shoal/common';
+import { createLogger, ShutdownStack, version } from '@shoal/common';
 import { soleLeadership } from './base/roster/leadership.js';
 import type { Roster } from './base/roster/roster.js';
 import { type ControllerConfig, readControllerConfig } from './config.js';
@@ -21,7 +21,7 @@ export interface RunningController extends Leading {
   stop(): Promise<void>;
 }
 
-async function startSoleController(setup: Setup, stops: Parts): Promise<RunningController> {
+async function startSoleController(setup: Setup, stops: ShutdownStack): Promise<RunningController> {
   const stored = await openEmbeddedStore(setup, stops);
   const foundation = await openFoundation({ ...setup, ...stored }, stops);
   const leading = await lead(foundation, soleLeadership(stored.store), stops);
@@ -44,7 +44,7 @@ export async function startController(options: ControllerOptions = {}): Promise<
   const config = await readControllerConfig(options);
   const logger = options.logger ?? createLogger({ name: 'controller', level: config.log.level });
   const now = options.now ?? Date.now;
-  const stops = new Parts(logger);
+  const stops = new ShutdownStack(logger);
   try {
     const setup = { config, options, logger, now };
     await openDataDirectory(setup, stops);

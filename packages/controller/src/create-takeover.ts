@@ -10,7 +10,7 @@ import type { LeaderBase } from './leader-base.js';
 import type { Timeline } from './observe/timeline/timeline.js';
 import type { ControllerState } from './state.js';
 
-interface Components
+interface Deps
   extends Pick<Foundation, 'cluster'>,
     Pick<LeaderBase, 'store' | 'membership'>,
     Pick<ControllerState, 'nodes' | 'holds'> {
@@ -23,13 +23,13 @@ interface Components
 }
 
 /** Connects the controller's role with the parts that follow it. It isn't started yet. */
-export async function createTakeover(parts: Components): Promise<Takeover> {
-  const { config, membership, nodes, roster } = parts;
+export async function createTakeover(deps: Deps): Promise<Takeover> {
+  const { config, membership, nodes, roster } = deps;
   const holder = await holderOf(config.dataDir);
   // A snapshot of etcd contains the roster's id, but gets another id of etcd when it is restored elsewhere.
-  const storeId = [roster?.storeId, await parts.etcdId?.()].join('/');
+  const storeId = [roster?.storeId, await deps.etcdId?.()].join('/');
   const takeover: Takeover = new Takeover({
-    ...parts,
+    ...deps,
     listen: config.gossip.listen,
     place: (grpc) => ({
       holder,
@@ -39,8 +39,8 @@ export async function createTakeover(parts: Components): Promise<Takeover> {
       ...(roster === undefined ? {} : { storeId, followers: followersOf(roster) }),
     }),
     changed: (change) => {
-      follow(parts, change, takeover.claim);
-      report(parts, change);
+      follow(deps, change, takeover.claim);
+      report(deps, change);
     },
   });
   membership.answerClaims((request) => takeover.answer(request));
@@ -54,11 +54,7 @@ function followersOf(roster: Roster): string[] {
   return roster.members().flatMap(({ name, grpc }) => (name === roster.self.name ? [] : grpc));
 }
 
-function follow(
-  { nodes, holds, membership }: Components,
-  { after }: RoleChange,
-  claim: string | undefined,
-): void {
+function follow({ nodes, holds, membership }: Deps, { after }: RoleChange, claim: string | undefined): void {
   const isStandby = after.role === 'standby';
   const notice = standbyNotice(after);
   if (isStandby) holds.set({ notice, allows: [] });
@@ -70,7 +66,7 @@ function follow(
   }
 }
 
-function report({ logger, timeline, roster }: Components, { before, after, by }: RoleChange): void {
+function report({ logger, timeline, roster }: Deps, { before, after, by }: RoleChange): void {
   const { role, term, addresses } = after;
   const kind = 'controller-changed';
   if (role === 'standby') {

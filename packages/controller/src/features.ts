@@ -12,7 +12,7 @@ import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
 import { fetchingAhead, oldRevisions } from './fleet/rollout/feature.js';
-import type { Given } from './given.js';
+import type { FeatureContext } from './given.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
 import { overload } from './observe/overload/feature.js';
@@ -32,7 +32,7 @@ import { secrets } from './records/vault/feature.js';
 import { backups } from './recovery/backup/feature.js';
 import { recovery } from './recovery/feature.js';
 import { controllerChanges } from './recovery/moving/feature.js';
-import type { OperationParts } from './serve/operations/parts.js';
+import type { CoreOperationDeps } from './serve/operations/parts.js';
 import { coreRows, createTable } from './serve/operations/table.js';
 import { additions } from './upkeep/additions/feature.js';
 import { adoptions } from './upkeep/adoption/feature.js';
@@ -47,7 +47,7 @@ import { tasks } from './upkeep/tasks/feature.js';
 import { upgrades } from './upkeep/upgrade/feature.js';
 
 /** All features. They open in this order for each term of a leader, and stop in reverse. */
-export const features = new FeatureList<Given>()
+export const features = new FeatureList<FeatureContext>()
   .add(audit)
   .add(idempotency)
   .add(storedSettings)
@@ -101,7 +101,7 @@ export type FeatureParts = Types['all'];
 export type FeatureFile = Types['file'];
 export type FeatureConfig = Types['config'];
 /** What all operations work with. */
-export type TableParts = OperationParts & Types['used'];
+export type TableParts = CoreOperationDeps & Types['used'];
 
 /** All operations of the controller. */
 export const operations: readonly AnyOperation<TableParts>[] = createTable<TableParts>(

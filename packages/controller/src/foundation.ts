@@ -1,6 +1,6 @@
 import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Logger, lockDirectory, type Parts } from '@shoal/common';
+import { type Logger, lockDirectory, type ShutdownStack } from '@shoal/common';
 import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
 import { UploadReplicas } from './changes/uploads/replicas.js';
@@ -48,7 +48,7 @@ export interface Foundation extends Setup, StoredCluster {
 }
 
 /** Creates and locks the data directory. */
-export async function openDataDirectory({ config }: Setup, stops: Parts): Promise<void> {
+export async function openDataDirectory({ config }: Setup, stops: ShutdownStack): Promise<void> {
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
@@ -58,7 +58,7 @@ export async function openDataDirectory({ config }: Setup, stops: Parts): Promis
 /** Opens the store in the data directory. The first start creates the cluster's identity. */
 export async function openEmbeddedStore(
   { config, logger, now }: Setup,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Promise<StoredCluster> {
   await undoMigration(config.dataDir, logger, now());
   const store = await openStore(config.dataDir, logger, now());
@@ -67,7 +67,7 @@ export async function openEmbeddedStore(
 }
 
 /** Opens the parts that every controller needs. */
-export async function openFoundation(base: Setup & StoredCluster, stops: Parts): Promise<Foundation> {
+export async function openFoundation(base: Setup & StoredCluster, stops: ShutdownStack): Promise<Foundation> {
   const { config, cluster, logger, now } = base;
   const { publicUrl } = config.http;
   const certificate = await ServerCertificate.issue({

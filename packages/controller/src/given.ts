@@ -14,7 +14,7 @@ import type { ControllerState } from './state.js';
 import type { PackageDirectories } from './upkeep/packages/catalog.js';
 
 /** What every feature can need, besides its settings and the parts of the features before it. */
-export interface Given
+export interface FeatureContext
   extends ControllerState,
     Omit<LeaderBase, 'store'>,
     Pick<

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Parts } from '@shoal/common';
+import type { ShutdownStack } from '@shoal/common';
 import { readIfExists, ShoalError, sealKeyBytes, writeFileAtomic } from '@shoal/common';
 import type { EtcdSettings } from './base/config/store-settings.js';
 import { checkPrefix, claimPrefix, EtcdClient, EtcdStore } from './base/etcd/index.js';
@@ -105,7 +105,7 @@ async function requireCluster(client: EtcdClient, store: Store, expected: string
 export async function joinCluster(
   setup: Setup,
   settings: EtcdSettings,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Promise<JoinedCluster> {
   const { config, options, now } = setup;
   await prepareDirectoryForEtcd(config.dataDir);

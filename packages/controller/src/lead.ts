@@ -1,4 +1,4 @@
-import type { Parts } from '@shoal/common';
+import type { ShutdownStack } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import type { Foundation } from './foundation.js';
 import { type LeaderParts, openCore } from './open-core.js';
@@ -20,7 +20,11 @@ export interface Leading {
 }
 
 /** Opens the core and serves it, until `stops` is stopped. */
-export async function lead(foundation: Foundation, leadership: Leadership, stops: Parts): Promise<Leading> {
+export async function lead(
+  foundation: Foundation,
+  leadership: Leadership,
+  stops: ShutdownStack,
+): Promise<Leading> {
   const { servers } = foundation;
   const core = await openCore(foundation, leadership, stops);
   const { parts } = core;

@@ -1,4 +1,4 @@
-import { BanGossip, BanStore, type Parts, type ShoalError, version } from '@shoal/common';
+import { BanGossip, BanStore, type ShoalError, type ShutdownStack, version } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import { KeyStore } from './fleet/gossip-keys/key-store.js';
 import type { Foundation } from './foundation.js';
@@ -19,7 +19,7 @@ export interface LeaderBase extends ChainedStore {
 export async function openLeaderBase(
   { config, cluster, roster, logger, now }: Foundation,
   { store: plain }: Leadership,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Promise<LeaderBase> {
   const sealingKey = await openSealingKey(config.dataDir, plain);
   const { store, chain } = await openChainedStore(plain, sealingKey);

@@ -1,4 +1,4 @@
-import type { Parts } from '@shoal/common';
+import type { ShutdownStack } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import { type FeatureParts, features, operations, type TableParts } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
@@ -11,7 +11,7 @@ import { addControllersMetrics } from './serve/api/controllers-metrics.js';
 import { addHostMetrics } from './serve/api/host-metrics.js';
 import { createMetrics, type Metrics } from './serve/api/metrics.js';
 import { createDispatcher, type Dispatcher } from './serve/operations/dispatcher.js';
-import type { OperationParts } from './serve/operations/parts.js';
+import type { CoreOperationDeps } from './serve/operations/parts.js';
 import { ClusterStatus } from './serve/status/cluster-status.js';
 import { listControllers, soleController } from './serve/status/controllers.js';
 import { hostConditions } from './serve/status/host-conditions.js';
@@ -29,10 +29,14 @@ export interface Core {
 /** All parts of a leader. */
 export type LeaderParts = FeatureParts & Views;
 
-type Views = Pick<OperationParts, 'status' | 'services' | 'canary' | 'liveTraffic' | 'listControllers'>;
+type Views = Pick<CoreOperationDeps, 'status' | 'services' | 'canary' | 'liveTraffic' | 'listControllers'>;
 
 /** Opens the state, the features and the operations on them, from what is in the store. */
-export async function openCore(foundation: Foundation, leadership: Leadership, stops: Parts): Promise<Core> {
+export async function openCore(
+  foundation: Foundation,
+  leadership: Leadership,
+  stops: ShutdownStack,
+): Promise<Core> {
   const given = await openGiven(foundation, leadership, stops);
   const opened: OpenFeatures<FeatureParts> = await features.open(
     { ...given, conditions: () => opened.conditions(), operations: () => dispatcher },
@@ -80,7 +84,7 @@ function createViews(
 function openMetrics(
   { roster, etcdHealth, history, exports }: Foundation,
   { parts, addMetrics }: OpenFeatures<FeatureParts>,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Metrics {
   const metrics = createMetrics({ ...parts, ...history.own, allStats: parts.stats });
   addControllersMetrics(metrics.registry, roster && { roster, etcdHealth: () => etcdHealth?.() });

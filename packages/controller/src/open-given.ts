@@ -1,11 +1,11 @@
-import { type ClockReading, loadTrustedLicenseKeys, type Parts, readClock } from '@shoal/common';
+import { type ClockReading, loadTrustedLicenseKeys, readClock, type ShutdownStack } from '@shoal/common';
 import { configFileOf } from './base/config/config-reader.js';
 import type { Leadership } from './base/roster/leadership.js';
 import { configFormat } from './config.js';
 import { createTakeover } from './create-takeover.js';
 import { revisionsInUse } from './fleet/rollout/revisions-in-use.js';
 import type { Foundation } from './foundation.js';
-import type { Given } from './given.js';
+import type { FeatureContext } from './given.js';
 import { openLeaderBase } from './leader-base.js';
 import { Timeline } from './observe/timeline/timeline.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
@@ -17,8 +17,8 @@ import { consoleAddressOf } from './surroundings.js';
 export async function openGiven(
   foundation: Foundation,
   leadership: Leadership,
-  stops: Parts,
-): Promise<Omit<Given, 'conditions' | 'operations'> & Pick<Foundation, 'config'>> {
+  stops: ShutdownStack,
+): Promise<Omit<FeatureContext, 'conditions' | 'operations'> & Pick<Foundation, 'config'>> {
   const { config, options, cluster, roster, history, exports, etcdId, logger, now } = foundation;
   const base = {
     config,

@@ -5,7 +5,7 @@ import {
   type RenewRequest__Output,
   ShoalError,
 } from '@shoal/common';
-import type { Permit } from './base/roster/leadership.js';
+import type { LeadershipGuard } from './base/roster/leadership.js';
 import type { Core, LeaderParts } from './open-core.js';
 import type { Servers } from './open-servers.js';
 import { Admission } from './serve/link/admission.js';
@@ -75,7 +75,7 @@ function enrollment(parts: LeaderParts, callers: Callers): GrpcService {
 export async function openGrpcServer(
   { parts, dispatcher }: Core,
   servers: Servers,
-  permit: Permit,
+  permit: LeadershipGuard,
 ): Promise<RunningGrpcServer> {
   const stopping = new AbortController();
   const { cluster, nodes, events, now } = parts;

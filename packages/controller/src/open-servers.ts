@@ -1,10 +1,10 @@
 import {
   formatAddress,
   type Logger,
-  type Parts,
   type PeersHandlers,
   parseAddress,
   services as proto,
+  type ShutdownStack,
 } from '@shoal/common';
 import { GrpcPeers } from './base/peers/grpc-peers.js';
 import type { Peers } from './base/peers/peers.js';
@@ -19,11 +19,11 @@ import { listenHttp } from './serve/api/http-listener.js';
 import { readMetricsToken } from './serve/api/metrics-token.js';
 import { commonHeaders, createBareApp } from './serve/api/server.js';
 import { hasAdminCredentials } from './serve/front/admin-check.js';
-import type { Follower, FrontComponents } from './serve/front/follower.js';
+import type { Follower, FrontDeps } from './serve/front/follower.js';
 import { leadingCall } from './serve/front/forward-grpc.js';
 import { notLeading } from './serve/front/front-errors.js';
 import { GrpcFront } from './serve/front/grpc-front.js';
-import { HttpFront, type HttpFrontComponents } from './serve/front/http-front.js';
+import { HttpFront, type HttpFrontDeps } from './serve/front/http-front.js';
 import { createReadiness } from './serve/front/readiness.js';
 import { Router } from './serve/front/router.js';
 import { type GrpcService, startGrpcServer } from './serve/link/grpc-server.js';
@@ -31,10 +31,10 @@ import { MutualTlsCredentials } from './serve/link/mutual-tls.js';
 import { healthService } from './serve/typed/health.js';
 import { apiPackage, methodName } from './serve/typed/names.js';
 import { reflectionService } from './serve/typed/reflection.js';
-import { TypedDoor } from './serve/typed/typed-door.js';
+import { TypedTransport } from './serve/typed/typed-door.js';
 import { consoleDirectory, usesTls } from './surroundings.js';
 
-export interface ServersComponents {
+export interface ServersDeps {
   readonly config: Pick<ControllerConfig, 'http' | 'grpc' | 'dataDir'>;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'authority'>;
   readonly certificate: ServerCertificate;
@@ -51,7 +51,7 @@ export interface Servers {
   /** With the actual ports, host:port. */
   readonly addresses: { readonly http: string; readonly grpc: string };
   readonly grpc: Pick<GrpcFront, 'attach'>;
-  readonly typed: TypedDoor;
+  readonly typed: TypedTransport;
   readonly http: Pick<HttpFront, 'attach'>;
   /** Undefined with the embedded store. */
   readonly peers: Peers | undefined;
@@ -66,12 +66,12 @@ const reloadMs = 60_000;
  * Opens the gRPC and HTTP ports.
  * @throws ShoalError `failed_precondition` if it can't listen
  */
-export async function openServers(parts: ServersComponents, stops: Parts): Promise<Servers> {
-  const { config, cluster, roster, logger, now } = parts;
+export async function openServers(deps: ServersDeps, stops: ShutdownStack): Promise<Servers> {
+  const { config, cluster, roster, logger, now } = deps;
   const shared = roster && { roster, peers: new GrpcPeers({ roster, cluster, now }) };
   stops.add('peers', () => shared?.peers.connections.close());
   const follower: Follower = { isAdmin: (call) => hasAdminCredentials(call, config.dataDir, now()) };
-  const front: FrontComponents = { router: new Router(roster, parts.leaderWaitMs), follower, shared };
+  const front: FrontDeps = { router: new Router(roster, deps.leaderWaitMs), follower, shared };
   const grpc = new GrpcFront(front, operations);
   // A leader that is cut off from etcd may have a successor that it doesn't know.
   const readiness = createReadiness(front, () => http.isAttached && roster?.storeProblem() === undefined);
@@ -79,10 +79,10 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
     ...front,
     headers: commonHeaders(config.http.publicUrl),
     readiness,
-    own: shared && (await followerRoutes(parts)),
+    own: shared && (await followerRoutes(deps)),
   });
   const { Enrollment, Link, Operations } = proto();
-  const typed = new TypedDoor(operations);
+  const typed = new TypedTransport(operations);
   const names = new Set(operations.map(({ name }) => `${apiPackage}.${methodName(name).service}`));
   const services = [
     ...[Enrollment.service, Link.service, Operations.service, typed.definition].map((one) =>
@@ -106,13 +106,13 @@ export async function openServers(parts: ServersComponents, stops: Parts): Promi
   }
   const consoleCertificate = new ConsoleCertificate(config.http, logger, now);
   const addresses = {
-    grpc: await openGrpcPort(parts, services, typed, stops),
-    http: await openHttpPort(parts, http, consoleCertificate, stops),
+    grpc: await openGrpcPort(deps, services, typed, stops),
+    http: await openHttpPort(deps, http, consoleCertificate, stops),
   };
   return { addresses, grpc, typed, http, peers: shared?.peers, follower, consoleCertificate };
 }
 
-async function followerRoutes({ config, logger }: ServersComponents): Promise<HttpFrontComponents['own']> {
+async function followerRoutes({ config, logger }: ServersDeps): Promise<HttpFrontDeps['own']> {
   const app = createBareApp(config.http.publicUrl, logger);
   app.get('/healthz', async () => ({ status: 'ok' }));
   await addConsoleFiles(app, consoleDirectory());
@@ -121,10 +121,10 @@ async function followerRoutes({ config, logger }: ServersComponents): Promise<Ht
 }
 
 async function openGrpcPort(
-  { config, cluster, certificate }: ServersComponents,
+  { config, cluster, certificate }: ServersDeps,
   services: readonly GrpcService[],
-  typed: TypedDoor,
-  stops: Parts,
+  typed: TypedTransport,
+  stops: ShutdownStack,
 ): Promise<string> {
   const credentials = new MutualTlsCredentials(certificate.current, cluster.authority.certificatePem);
   certificate.onRenewed((identity) => credentials.replace(identity, cluster.authority.certificatePem));
@@ -135,10 +135,10 @@ async function openGrpcPort(
 }
 
 async function openHttpPort(
-  { config, certificate }: ServersComponents,
+  { config, certificate }: ServersDeps,
   front: HttpFront,
   own: ConsoleCertificate,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Promise<string> {
   await own.reload();
   const identity = () => own.current ?? certificate.current;

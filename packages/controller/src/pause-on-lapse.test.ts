@@ -1,11 +1,11 @@
 import { t } from 'tap';
-import { type Permit, unconfirmedError } from './base/roster/leadership.js';
-import { Holds } from './fleet/nodes/holds.js';
+import { type LeadershipGuard, unconfirmedError } from './base/roster/leadership.js';
+import { PauseReasons } from './fleet/nodes/holds.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
 
 t.test("a lapse that ends while the leader stops doesn't start the gossip again", async (t) => {
-  const listeners = new Set<Parameters<Permit['onChange']>[0]>();
-  const onChange: Permit['onChange'] = (listener) => {
+  const listeners = new Set<Parameters<LeadershipGuard['onChange']>[0]>();
+  const onChange: LeadershipGuard['onChange'] = (listener) => {
     listeners.add(listener);
     return () => listeners.delete(listener);
   };
@@ -13,7 +13,7 @@ t.test("a lapse that ends while the leader stops doesn't start the gossip again"
   const membership = { suspend: (isSuspended: boolean) => void suspended.push(isSuspended) };
   const stop = pauseOnLapse(
     { isHeld: () => true, onChange },
-    { holds: new Holds(), membership, takeover: { role: 'active' } },
+    { holds: new PauseReasons(), membership, takeover: { role: 'active' } },
   );
   for (const listener of listeners) listener(unconfirmedError());
   stop();

@@ -1,13 +1,13 @@
 import { createNotice } from '@shoal/common';
-import type { Permit } from './base/roster/leadership.js';
-import type { Holds } from './fleet/nodes/holds.js';
+import type { LeadershipGuard } from './base/roster/leadership.js';
+import type { PauseReasons } from './fleet/nodes/holds.js';
 import type { Takeover } from './fleet/takeover/takeover.js';
 import type { GossipMembership } from './records/cluster/gossip-membership.js';
 
 const code = 'controller-read-only';
 
 interface Paused {
-  readonly holds: Holds;
+  readonly holds: PauseReasons;
   readonly membership: Pick<GossipMembership, 'suspend'>;
   readonly takeover: Pick<Takeover, 'role'>;
 }
@@ -16,7 +16,7 @@ interface Paused {
  * While another controller may lead, work waits, and the gossip name `controller` is left to that one. After the
  * returned function is called, nothing is resumed.
  */
-export function pauseOnLapse(permit: Permit, { holds, membership, takeover }: Paused): () => void {
+export function pauseOnLapse(permit: LeadershipGuard, { holds, membership, takeover }: Paused): () => void {
   let isStopping = false;
   permit.onChange((lapse) => {
     if (isStopping && lapse === undefined) return;

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
-import { builtinBlueprintsDir, type Parts, ShoalError, version } from '@shoal/common';
+import { builtinBlueprintsDir, ShoalError, type ShutdownStack, version } from '@shoal/common';
 import type { EtcdSettings } from './base/config/store-settings.js';
-import { Board, type MemberRecord } from './base/election/board.js';
+import { ElectionKeys, type MemberRecord } from './base/election/board.js';
 import { ClusterClock } from './base/election/cluster-clock.js';
 import { Election } from './base/election/election.js';
-import { Greetings } from './base/election/greetings.js';
+import { Heartbeats } from './base/election/greetings.js';
 import { health } from './base/etcd/index.js';
 import type { Leadership } from './base/roster/leadership.js';
 import type { ControllerConfig } from './config.js';
@@ -56,7 +56,11 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
 }
 
 /** Keeps the CA and `admin-credentials.json` valid while another controller leads. Returns its path. */
-async function keepCredentials(foundation: Foundation, election: Election, stops: Parts): Promise<string> {
+async function keepCredentials(
+  foundation: Foundation,
+  election: Election,
+  stops: ShutdownStack,
+): Promise<string> {
   const { config, servers, logger } = foundation;
   const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc }, election);
   const keeper = new AdminCredentialsKeeper({ ...foundation, commandAddresses });
@@ -91,7 +95,7 @@ function settled(election: Election, signal: AbortSignal | undefined): Promise<v
 export async function startSharedController(
   given: Setup,
   settings: EtcdSettings,
-  stops: Parts,
+  stops: ShutdownStack,
 ): Promise<RunningController> {
   const { config, options, logger } = given;
   const name = config.name ?? hostname();
@@ -100,7 +104,7 @@ export async function startSharedController(
   const { id, client, store, cluster, checkCluster } = await joinCluster(setup, settings, stops);
   const self = describeSelf(setup, name, id);
   let leading: Leading | undefined;
-  const startLeading = async (leadership: Leadership, termStops: Parts): Promise<void> => {
+  const startLeading = async (leadership: Leadership, termStops: ShutdownStack): Promise<void> => {
     await checkCluster();
     await prepareSharedStore(leadership.store, config.dataDir, logger, setup.now());
     leading = await lead(foundation, leadership, termStops);
@@ -110,9 +114,9 @@ export async function startSharedController(
     logger.info({ controller: name, firstRunUrl: leading.firstRunUrl }, 'this controller leads');
   };
   await preloadBlueprints(builtinBlueprintsDir(), config.blueprints);
-  const board = new Board(client);
+  const electionKeys = new ElectionKeys(client);
   const ttlS = options.electionLeaseS ?? leaseS;
-  const election = new Election({ board, self, ttlS, checkCluster, lead: startLeading, logger });
+  const election = new Election({ electionKeys, self, ttlS, checkCluster, lead: startLeading, logger });
   await waitForEtcd(setup, () => election.look());
   const shared = {
     roster: election,
@@ -122,7 +126,7 @@ export async function startSharedController(
   const foundation = await openFoundation({ ...setup, ...shared, etcdId, store, cluster }, stops);
   serveAsFollower(foundation, shared);
   const { peers, addresses, consoleCertificate } = foundation.servers;
-  if (peers !== undefined) await stops.start('greetings', new Greetings({ peers, election, clock, logger }));
+  if (peers !== undefined) await stops.start('greetings', new Heartbeats({ peers, election, clock, logger }));
   election.describe({ ...addressesOfSelf(config, addresses), startedAt: setup.now() });
   const credentialsFile = await keepCredentials(foundation, election, stops);
   stops.add('election', () => election.stop());

@@ -3,9 +3,9 @@ import {
   type ClockReading,
   ignoreDiskFull,
   type Logger,
-  type Parts,
   SerialQueue,
   type ShoalError,
+  type ShutdownStack,
   type TrustedLicenseKeys,
 } from '@shoal/common';
 import type { BaseConfig } from './base/config/base-config.js';
@@ -16,9 +16,9 @@ import { Commits } from './changes/commits.js';
 import { Creations } from './changes/creations.js';
 import { ImageArchives } from './changes/images/archives.js';
 import { ImagePins } from './changes/images/image-pins.js';
-import { Losses } from './changes/losses.js';
+import { LossDetector } from './changes/losses.js';
 import { NodeChanges } from './changes/node-changes.js';
-import { Absences } from './changes/placement/absences.js';
+import { AbsenceTracker } from './changes/placement/absences.js';
 import { Placer } from './changes/placement/placer.js';
 import { createDisclose } from './changes/scopes/disclose.js';
 import { Scopes } from './changes/scopes/scopes.js';
@@ -38,7 +38,7 @@ import type { Leases } from './fleet/license/leases.js';
 import type { LicenseKeeper } from './fleet/license/license-keeper.js';
 import { DrainRequests } from './fleet/nodes/drain-requests.js';
 import { EventBus } from './fleet/nodes/event-bus.js';
-import type { Holds } from './fleet/nodes/holds.js';
+import type { PauseReasons } from './fleet/nodes/holds.js';
 import { Nodes } from './fleet/nodes/nodes.js';
 import { Targets } from './fleet/nodes/targets.js';
 import { readClocks } from './fleet/rollout/clock.js';
@@ -68,7 +68,7 @@ import { type SecretsInUse, Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 import { checkNameFree } from './upkeep/names/check-name-free.js';
 
-export interface StateComponents {
+export interface StateDeps {
   readonly config: BaseConfig;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
@@ -98,7 +98,7 @@ export interface ControllerState {
   readonly targets: Targets;
   readonly drains: DrainRequests;
   readonly nodes: Nodes;
-  readonly holds: Holds;
+  readonly holds: PauseReasons;
   readonly store: Store;
   /** Commits, rollouts and changes of nodes run here, one at a time. */
   readonly queue: SerialQueue;
@@ -136,13 +136,13 @@ export interface ControllerState {
 }
 
 function createEnrolment(
-  parts: StateComponents,
+  deps: StateDeps,
   rest: Pick<
     ControllerState,
     'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'
   >,
 ): Enrolment {
-  const { config, store, cluster, logger, now } = parts;
+  const { config, store, cluster, logger, now } = deps;
   const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
   const { id, name, authority, signingKey } = cluster;
   return new Enrolment(
@@ -163,8 +163,8 @@ function createEnrolment(
 }
 
 /** Reads the state from the store and continues from there. */
-export async function openState(parts: StateComponents, stops: Parts): Promise<ControllerState> {
-  const { config, store, cluster, membership, sealingKey, logger, now } = parts;
+export async function openState(deps: StateDeps, stops: ShutdownStack): Promise<ControllerState> {
+  const { config, store, cluster, membership, sealingKey, logger, now } = deps;
   const events: EventBus = new EventBus(() => nodes.places().length);
   stops.add('events', () => events.close());
   const revisions = new Revisions(store);
@@ -188,7 +188,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   const readmissions = new Readmissions({ store, nodes, logger, now });
   await readmissions.afterOutage();
   const certificateDelivery = new CertificateDelivery({
-    ...parts,
+    ...deps,
     clusterId: cluster.id,
     clusterName: cluster.name,
     sealingKey,
@@ -200,20 +200,20 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
   });
   stops.add('certificate delivery', () => certificateDelivery.stop());
   const { holds } = nodes;
-  const isShared = parts.roster !== undefined;
-  const { license, leases, growth } = await openClusterLicense({ ...parts, isShared, nodes, events });
+  const isShared = deps.roster !== undefined;
+  const { license, leases, growth } = await openClusterLicense({ ...deps, isShared, nodes, events });
   stops.add('license', () => license.stop());
   const tokens = new Tokens(store, { id: cluster.id, caFingerprint: cluster.authority.fingerprint }, now);
   const gossipKeys = new GossipKeys({
     holds,
-    keyStore: parts.keyStore,
+    keyStore: deps.keyStore,
     encrypted: config.gossip.encrypt,
     membership,
     nodes,
     events,
     logger,
     now,
-    ...(parts.gossipKeySettleMs === undefined ? {} : { settleMs: parts.gossipKeySettleMs }),
+    ...(deps.gossipKeySettleMs === undefined ? {} : { settleMs: deps.gossipKeySettleMs }),
   });
   const stepEvents = new StepEvents(store, logger);
   stops.add('step events', () => stepEvents.stop());
@@ -232,8 +232,8 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     checkStart: () => maintenance.checkNoRun(),
     logger,
   });
-  const moves = new NodeMoves({ ...parts, nodes, growth, license, manifests, targets, rollouts });
-  const enrolment = createEnrolment(parts, {
+  const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
+  const enrolment = createEnrolment(deps, {
     nodes,
     leases,
     growth,
@@ -247,7 +247,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     brokenAnswers: config.apply.brokenAnswers ?? cluster.brokenAnswers ?? 'warn',
   };
   const maintenance: Maintenance = new Maintenance({
-    ...parts,
+    ...deps,
     nodes,
     drains,
     rollouts,
@@ -297,16 +297,16 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     now,
   });
   const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
-  const losses = new Losses({ revisions, manifests, nodes, unconfirmed });
+  const losses = new LossDetector({ revisions, manifests, nodes, unconfirmed });
   const secretsInUse = (): Promise<SecretsInUse> => {
     const inUse = [wantedRevision(rollouts), rollouts.head.active].filter((revision) => revision > 0);
     return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
   };
   const creations = new Creations({ vault, secretsInUse, certificateStore, library, scopes, logger });
-  const absences = new Absences({ nodes, membership, monotonic: () => performance.now() });
+  const absences = new AbsenceTracker({ nodes, membership, monotonic: () => performance.now() });
   const placer = new Placer({ nodes, drains, absences, rollouts, manifests });
   const disclose = createDisclose({ vault, scopes, audit: createAuditLog(store), now });
-  const archives = new ImageArchives(parts.repository);
+  const archives = new ImageArchives(deps.repository);
   const imagePins = new ImagePins({ archives, ...config.images, proxy: config.proxy });
   const resolver = new SpecResolver({ placer, imagePins, nodes, rollouts, manifests, disclose });
   const uploadCatalog = new UploadCatalog({
@@ -318,7 +318,7 @@ export async function openState(parts: StateComponents, stops: Parts): Promise<C
     targets,
     resolver,
   });
-  const releases = new Releases({ ...parts, uploadCatalog, manifests, rollouts });
+  const releases = new Releases({ ...deps, uploadCatalog, manifests, rollouts });
   const checker = new SpecChecker({
     clusterName: cluster.name,
     manifests,

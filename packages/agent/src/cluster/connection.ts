@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Hello, type NodeReport, Parts, version } from '@shoal/common';
+import { type Hello, type NodeReport, ShutdownStack, version } from '@shoal/common';
 import { memberAnswer } from '../membership/ask-member.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
@@ -38,7 +38,7 @@ export class Connection {
   readonly #shippers: ReturnType<typeof createShippers>;
   /** Distinguishes this host from a copy with the same identity. */
   readonly #instanceId = randomUUID();
-  readonly #parts: Parts;
+  readonly #parts: ShutdownStack;
   #hasConnected = false;
 
   /**
@@ -95,7 +95,7 @@ export class Connection {
         this.link.redial('the certificate was renewed');
       },
     });
-    this.#parts = new Parts(logger);
+    this.#parts = new ShutdownStack(logger);
     this.#parts.add('gossip', () => membership.leave());
     this.#parts.add('presence', () => this.#presence.stop());
     this.#parts.add('gossip keys', () => this.#keyChanges.stop());

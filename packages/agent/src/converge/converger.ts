@@ -12,7 +12,7 @@ import type {
 } from '@shoal/common';
 import type { ReleasePhase } from '../membership/release-tags.js';
 import type { ObservedService } from '../observe/model/observed-service.js';
-import type { Supply } from '../trust/certificates/supply.js';
+import type { CredentialBundle } from '../trust/certificates/supply.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
 import type { ServiceCommands } from './commands/service-commands.js';
 import type { ServiceLeftovers } from './commands/service-leftovers.js';
@@ -50,7 +50,7 @@ export interface Converger {
    */
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void;
   /** Replaces the controller's certificates and challenges. Services get them like changed members. */
-  supply(supply: Supply): void;
+  supply(supply: CredentialBundle): void;
   /** Repeats failed renewals at once. A controller on hold signs certificates, but sends no supply. */
   retryCertificates(): void;
   /** The manifest in force or the last offered one, if it has that content hash. */
@@ -62,10 +62,10 @@ export interface Converger {
   check(
     manifest: Manifest,
     secrets?: readonly SecretValue[],
-    supply?: Supply,
+    supply?: CredentialBundle,
   ): Promise<readonly StepDifference[]>;
   /** Starts to fetch the downloads and images of a manifest that will be offered soon. Arguments as for `check`. */
-  fetchAhead(manifest: Manifest, secrets?: readonly SecretValue[], supply?: Supply): Promise<void>;
+  fetchAhead(manifest: Manifest, secrets?: readonly SecretValue[], supply?: CredentialBundle): Promise<void>;
   /**
    * Repairs the drifted steps of a service (empty: of all) once, whatever its policy. Runs after the current
    * task and resolves when done. Rejects with `failed_precondition` if it can't start.

@@ -13,7 +13,7 @@ import type {
 } from '@shoal/common';
 import { redactTexts } from '@shoal/common';
 import type { ObservedService } from '../observe/model/observed-service.js';
-import type { Supply } from '../trust/certificates/supply.js';
+import type { CredentialBundle } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import type { FetchAhead } from './ahead/fetch-ahead.js';
 import { observedServices } from './attempt/observed-changes.js';
@@ -30,7 +30,7 @@ import type { ManifestCheck } from './dry-run/manifest-check.js';
 import type { RepairOutcome } from './model/outcome.js';
 import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
-import { buildReport, type ReportParts } from './reports/report.js';
+import { buildReport, type ReportDeps } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
 import { restoreHostsLines } from './steps/hosts-lines.js';
 import type { NodeTasks } from './tasks/node-tasks.js';
@@ -38,7 +38,7 @@ import type { NodeTasks } from './tasks/node-tasks.js';
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
 const healthyWithinMs = 5000;
 
-export interface ConvergerParts extends ReportParts {
+export interface ConvergerDeps extends ReportDeps {
   readonly rendering: HostRendering;
   readonly secrets: SecretStore;
   readonly driftRepair: DriftRepair;
@@ -60,15 +60,15 @@ export interface ConvergerParts extends ReportParts {
  * The converger of a host: starts and stops its parts, and passes each request to the part that handles it.
  */
 export class HostConverger implements Converger {
-  readonly #parts: ConvergerParts;
+  readonly #deps: ConvergerDeps;
   newestOffered: Manifest | undefined;
 
-  constructor(parts: ConvergerParts) {
-    this.#parts = parts;
+  constructor(deps: ConvergerDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { host, secrets, loop, drains, watcher, drift, driftWatch, follow, stop, listener } = this.#parts;
+    const { host, secrets, loop, drains, watcher, drift, driftWatch, follow, stop, listener } = this.#deps;
     const { state, supervisor, paths } = host;
     await mkdir(dirname(paths.state), { recursive: true, mode: 0o700 });
     for (const path of [paths.dryRun, paths.ahead]) await rm(path, { recursive: true, force: true });
@@ -76,7 +76,7 @@ export class HostConverger implements Converger {
     await state.load();
     // If this fails, the lines are reported as drift.
     await restoreHostsLines(state.current.services).catch(() => {});
-    await this.#parts.supply.start();
+    await this.#deps.supply.start();
     await drift.open();
     const left = await loop.open();
     drains.ask(state.current.drained);
@@ -100,27 +100,27 @@ export class HostConverger implements Converger {
     loop.run();
     driftWatch.start();
     follow.start();
-    this.#parts.tasks.watch();
+    this.#deps.tasks.watch();
     // A process that has just started may not handle a reload yet.
     void watcher.allUp(healthyWithinMs, stop.stopping).then(() => loop.followFacts());
   }
 
   async stop(): Promise<void> {
-    const { host, loop, watcher, drift, driftWatch, follow, stop, stopGraceMs } = this.#parts;
+    const { host, loop, watcher, drift, driftWatch, follow, stop, stopGraceMs } = this.#deps;
     stop.begin(stopGraceMs);
-    const watches = Promise.all([driftWatch.ended(), follow.stop(), this.#parts.tasks.ended()]);
+    const watches = Promise.all([driftWatch.ended(), follow.stop(), this.#deps.tasks.ended()]);
     await loop.stop();
     stop.done();
     await watches;
-    await this.#parts.ahead.drop();
-    await this.#parts.supply.stop();
+    await this.#deps.ahead.drop();
+    await this.#deps.supply.stop();
     await drift.close();
     watcher.stop();
     await host.supervisor.close();
   }
 
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void {
-    const { secrets, loop } = this.#parts;
+    const { secrets, loop } = this.#deps;
     const { retryFailed, attempt = 0, gate } = options;
     secrets.accept(options.secrets ?? []);
     const judged = gate === undefined ? {} : { gate };
@@ -128,16 +128,16 @@ export class HostConverger implements Converger {
     loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, ...judged });
   }
 
-  supply(supply: Supply): void {
-    this.#parts.supply.accept(supply);
+  supply(supply: CredentialBundle): void {
+    this.#deps.supply.accept(supply);
   }
 
   retryCertificates(): void {
-    this.#parts.supply.retry();
+    this.#deps.supply.retry();
   }
 
   held(hash: string): Manifest | undefined {
-    const { host, loop } = this.#parts;
+    const { host, loop } = this.#deps;
     const { running, manifest } = host.state.current;
     if (running?.hash === hash && manifest !== null) return manifest;
     return loop.lastOffer?.hash === hash ? loop.lastOffer.manifest : undefined;
@@ -146,57 +146,61 @@ export class HostConverger implements Converger {
   check(
     manifest: Manifest,
     secrets: readonly SecretValue[] = [],
-    supply?: Supply,
+    supply?: CredentialBundle,
   ): Promise<readonly StepDifference[]> {
-    return this.#parts.check.run(manifest, secrets, supply);
+    return this.#deps.check.run(manifest, secrets, supply);
   }
 
-  async fetchAhead(manifest: Manifest, secrets: readonly SecretValue[] = [], supply?: Supply): Promise<void> {
-    const { ahead, check } = this.#parts;
+  async fetchAhead(
+    manifest: Manifest,
+    secrets: readonly SecretValue[] = [],
+    supply?: CredentialBundle,
+  ): Promise<void> {
+    const { ahead, check } = this.#deps;
     ahead.start(manifest.revision, await check.render(manifest, secrets, supply));
   }
 
   async repair(service: string): Promise<RepairOutcome> {
-    const { driftRepair, secrets } = this.#parts;
+    const { driftRepair, secrets } = this.#deps;
     return redactTexts(await driftRepair.forOperator(service), secrets.redactor);
   }
 
   async findPrograms(): Promise<readonly FoundProgram[]> {
     const { findPrograms } = await import('./adopt/find-programs.js');
-    return findPrograms(this.#parts.host);
+    return findPrograms(this.#deps.host);
   }
 
   serviceReport(service: string, report: string): Promise<readonly ReportValues[]> {
-    return this.#parts.reports.make(service, report);
+    return this.#deps.reports.make(service, report);
   }
 
   runAction(request: ActionRequest__Output): Promise<ActionResult> {
-    return this.#parts.actions.run(request);
+    return this.#deps.actions.run(request);
   }
 
   serviceFiles(service: string): Promise<readonly ServiceFileView[]> {
-    const { host, rendering, secrets } = this.#parts;
+    const { host, rendering, secrets } = this.#deps;
     return serviceFiles(service, host.state.current.manifest, rendering, secrets.redactor);
   }
 
   get commands(): Converger['commands'] {
-    return this.#parts.commands;
+    return this.#deps.commands;
   }
 
   get leftovers(): Converger['leftovers'] {
-    return this.#parts.leftovers;
+    return this.#deps.leftovers;
   }
 
   report(): NodeReport {
-    return buildReport(this.#parts);
+    return buildReport(this.#deps);
   }
 
   inForce(): ReturnType<Converger['inForce']> {
-    return this.#parts.host.state.current;
+    return this.#deps.host.state.current;
   }
 
   async pinnedPackages(): Promise<readonly string[]> {
-    const { host, rendering } = this.#parts;
+    const { host, rendering } = this.#deps;
     const { manifest } = host.state.current;
     if (manifest === null) return [];
     const steps = (await rendering.render(manifest)).services.flatMap((service) => service.steps);
@@ -204,15 +208,15 @@ export class HostConverger implements Converger {
   }
 
   observed(): readonly ObservedService[] {
-    return observedServices(this.#parts.host.state.current);
+    return observedServices(this.#deps.host.state.current);
   }
 
   draining(): readonly string[] {
-    return this.#parts.drains.names;
+    return this.#deps.drains.names;
   }
 
   phases(): ReturnType<Converger['phases']> {
-    const { drains } = this.#parts;
+    const { drains } = this.#deps;
     // After an operator's drain, an instance doesn't even get requests for assets.
     return new Map(
       drains.phases.all.filter(([name, phase]) => phase !== 'draining' || !drains.isAsked(name)),
@@ -220,18 +224,18 @@ export class HostConverger implements Converger {
   }
 
   surges(): ReturnType<Converger['surges']> {
-    return this.#parts.drains.surges;
+    return this.#deps.drains.surges;
   }
 
   async drain(services: readonly string[]): Promise<void> {
-    const { drains, host, logger } = this.#parts;
+    const { drains, host, logger } = this.#deps;
     drains.ask(services);
     const error = await host.state.remember({ drained: [...services] });
     if (error !== undefined) logger.error({ err: error }, 'the drain requests could not be saved');
   }
 
   factsChanged(): void {
-    this.#parts.drains.updateStandby();
-    this.#parts.loop.factsChanged();
+    this.#deps.drains.updateStandby();
+    this.#deps.loop.factsChanged();
   }
 }

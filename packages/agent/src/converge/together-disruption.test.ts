@@ -5,7 +5,7 @@ import { StepError } from '../host/step-error.js';
 import { awaitDisruption } from './attempt/await-disruption.js';
 import { change, other, scene } from './drain/scene.test.support.js';
 import { mayRepairNow } from './drift/repair-turn.js';
-import { RestartTurns } from './loop/restart-turns.js';
+import { RestartScheduler } from './loop/restart-turns.js';
 import type { RenderedService } from './model/rendered.js';
 import { ServiceSizes } from './render/service-sizes.js';
 import { notesOf } from './testing/harness.test.support.js';
@@ -52,7 +52,7 @@ const inAttempt = (begin: object) => (one: DisruptionCase) => {
 };
 
 function forMembers(one: DisruptionCase): boolean {
-  const turns = new RestartTurns();
+  const turns = new RestartScheduler();
   return [0, hour].some((now) => turns.mayRestartNow({ ...viewOf(one), membersFrozen: false, now }));
 }
 

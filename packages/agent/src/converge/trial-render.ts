@@ -11,7 +11,7 @@ import {
 import type { SupervisorKind } from '../host/config.js';
 import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
 import { freeGrant } from '../trust/lease/lease-machine.js';
-import { type Supplied, suppliedWith } from './certificates/supplied.js';
+import { type SuppliedCredentials, suppliedWith } from './certificates/supplied.js';
 import type { TemplateFacts } from './model/facts.js';
 import { RenderError, renderService } from './render/render-service.js';
 import { templateContext } from './template/context.js';
@@ -72,7 +72,7 @@ function sampleService(blueprint: LoadedBlueprint, params: ManifestService['para
   return service.proxies === undefined ? service : { ...service, proxies: ['all'] };
 }
 
-async function sampleSupply(service: ManifestService): Promise<Supplied> {
+async function sampleSupply(service: ManifestService): Promise<SuppliedCredentials> {
   const hosts = ['sample.example'];
   const sample = { version: 'sample', id: 'sample', hosts, chain: 'chain', key: 'key', notAfter: 0 };
   const keySets = keySetNeeds(service.signingKeys ?? []).map(async ({ name }) => {

@@ -27,6 +27,6 @@ export class StepError extends ShoalError {
 }
 
 /** A step failed for a temporary reason: a lock, the network, an overloaded server. */
-export class PassingError extends StepError {
+export class TransientError extends StepError {
   override readonly passing: boolean = true;
 }

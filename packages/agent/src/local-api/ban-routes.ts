@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   type AutomaticBan,
+  type BanContext,
   BanKeeper,
   type BanStore,
-  type BanSurroundings,
   isMapping,
   ProtectedNetworks,
   ShoalError,
@@ -46,10 +46,10 @@ interface Protection {
 }
 
 /** Reading the addresses of thousands of members takes too long to repeat it every few seconds. */
-function rememberedProtection(surroundings: () => BanSurroundings): () => Protection {
+function rememberedProtection(context: () => BanContext): () => Protection {
   let last: Protection = { digest: '', networks: [] };
   return () => {
-    const given = surroundings();
+    const given = context();
     const inputs = [
       given.members.map(({ name, address }) => `${name} ${address}`).sort(),
       given.services.map(({ params }) => params),
@@ -65,14 +65,10 @@ function rememberedProtection(surroundings: () => BanSurroundings): () => Protec
 }
 
 /** Bans for programs and administrators on this host. docs/guides/floods.md describes the routes. */
-export function banRoutes(
-  store: BanStore,
-  surroundings: () => BanSurroundings,
-  node: () => string,
-): LocalRoutes {
-  const keeper = new BanKeeper(store, async () => surroundings());
+export function banRoutes(store: BanStore, context: () => BanContext, node: () => string): LocalRoutes {
+  const keeper = new BanKeeper(store, async () => context());
   const author = (body: unknown): string => `${textOf(body, 'by', 'root')} on ${node()}`;
-  const protectedNow = rememberedProtection(surroundings);
+  const protectedNow = rememberedProtection(context);
   const state = () => {
     const { digest, networks } = protectedNow();
     return { version: `${store.digest()}-${digest}`, protected: networks };

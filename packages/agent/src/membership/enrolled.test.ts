@@ -6,11 +6,13 @@ import {
   signNodeList,
 } from '@shoal/common';
 import t from 'tap';
-import { type Enrolled, enrolledMembers, stillEnrolled, withChange } from './enrolled.js';
+import { type EnrolledNodes, enrolledMembers, stillEnrolled, withChange } from './enrolled.js';
 import { NodeListKeeper } from './node-list-keeper.js';
 
 const at = (host: string) => ({ site: 'berlin', host });
-const list: Enrolled = new Map(Object.entries({ a: at('10.0.0.1'), six: at('fd00::1'), unseen: at('') }));
+const list: EnrolledNodes = new Map(
+  Object.entries({ a: at('10.0.0.1'), six: at('fd00::1'), unseen: at('') }),
+);
 const member = (name: string, host: string): MemberView => ({
   ...{ name, address: `${host}:9896`, state: 'alive', incarnation: 1, since: 0 },
   tags: { role: 'agent', site: 'paris' },

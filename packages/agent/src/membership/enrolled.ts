@@ -8,10 +8,13 @@ import {
 } from '@shoal/common';
 
 /** The controller's list of nodes, by name. The functions here change nothing while there is none. */
-export type Enrolled = ReadonlyMap<string, ListedNode>;
+export type EnrolledNodes = ReadonlyMap<string, ListedNode>;
 
 /** A node keeps its address if the controller doesn't know one, as after a restore. */
-export function withChange(before: Enrolled | undefined, { base, nodes }: NodeListChange): Enrolled {
+export function withChange(
+  before: EnrolledNodes | undefined,
+  { base, nodes }: NodeListChange,
+): EnrolledNodes {
   const after = new Map(base === '' ? [] : before);
   for (const [name, node] of Object.entries(nodes)) {
     if (node === null) after.delete(name);
@@ -23,7 +26,7 @@ export function withChange(before: Enrolled | undefined, { base, nodes }: NodeLi
 /** The gossip members that are listed at their address. They get the listed site, whatever their tag says. */
 export function enrolledMembers(
   members: readonly MemberView[],
-  list: Enrolled | undefined,
+  list: EnrolledNodes | undefined,
 ): readonly MemberView[] {
   if (list === undefined) return members;
   return members.flatMap((member) => {
@@ -38,7 +41,7 @@ export function enrolledMembers(
  */
 export function stillEnrolled<T extends MemberView>(
   known: readonly T[],
-  list: Enrolled | undefined,
+  list: EnrolledNodes | undefined,
 ): readonly T[] {
   if (list === undefined) return known;
   return known.flatMap((member) => {

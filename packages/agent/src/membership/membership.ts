@@ -15,7 +15,7 @@ import { Gossip, GossipError, type GossipOptions, type GossipStats } from '@shoa
 import { ClaimListener } from './claim-listener.js';
 import { ClusterSearch, isAlone } from './cluster-search.js';
 import { PoolKeeper, type PoolOptions } from './pool-keeper.js';
-import { type Farewell, type NodeFacts, nodeTags } from './tags.js';
+import { type LeaveTags, type NodeFacts, nodeTags } from './tags.js';
 
 /** What membership needs. */
 export interface MembershipOptions extends PoolOptions {
@@ -51,7 +51,7 @@ export class Membership {
   #gossip: Gossip | undefined;
   #name: string;
   /** Published before this node leaves. */
-  #farewell: Farewell | undefined;
+  #farewell: LeaveTags | undefined;
   #advertise: string | undefined;
   /** The gossip still announces the previous address. */
   #isMoving = false;
@@ -169,7 +169,7 @@ export class Membership {
   }
 
   /** Sets the reason that other nodes see when this one next leaves. */
-  leaveWith(farewell: Farewell): void {
+  leaveWith(farewell: LeaveTags): void {
     this.#farewell = farewell;
   }
 
@@ -217,7 +217,7 @@ export class Membership {
     this.pool.notifyIfChanged();
   }
 
-  #ownTags(farewell?: Farewell): MemberView['tags'] {
+  #ownTags(farewell?: LeaveTags): MemberView['tags'] {
     const facts = this.#options.facts();
     const tags = nodeTags({ ...facts, farewell });
     if (allServicesTag in tags) this.pool.serviceNames.add(facts.services.map(({ name }) => name));

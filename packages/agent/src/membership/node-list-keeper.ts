@@ -8,12 +8,12 @@ import {
 } from '@shoal/common';
 import { dataFile } from '../host/data-files.js';
 import { removeMirrored, writeMirrored } from '../host/mirrored-file.js';
-import { type Enrolled, withChange } from './enrolled.js';
+import { type EnrolledNodes, withChange } from './enrolled.js';
 
 interface HeldList {
   readonly clusterId: string;
   readonly digest: string;
-  readonly nodes: Enrolled;
+  readonly nodes: EnrolledNodes;
 }
 
 export function saveNodeList(path: string, list: HeldList): Promise<void> {
@@ -35,7 +35,7 @@ export class NodeListKeeper {
   }
 
   /** Undefined: this node has no list. */
-  get nodes(): Enrolled | undefined {
+  get nodes(): EnrolledNodes | undefined {
     return this.#held?.nodes;
   }
 

@@ -1,26 +1,23 @@
 import { formatAddress, type MemberView, parseAddress } from '@shoal/common';
-import type { Enrolled } from './enrolled.js';
+import type { EnrolledNodes } from './enrolled.js';
 import { hasNoLease } from './kept-members.js';
-import { isRejoining, isServing, type PoolQuestion } from './pool.js';
+import { isRejoining, isServing, type PoolInput } from './pool.js';
 
 /** What is known about other nodes besides the gossip. */
-export interface PollQuestion {
+export interface PollInput {
   readonly pool: readonly MemberView[];
   /** See `MemberPoller.answers`. */
   readonly answers: readonly MemberView[];
   /** See `KnownMembers.lost`. */
   readonly lost: readonly MemberView[];
-  readonly list: Enrolled | undefined;
+  readonly list: EnrolledNodes | undefined;
 }
 
 /**
  * The nodes to ask directly. While this node's lease is renewed, those are the ones in its pool that have none.
  * Otherwise any listed node may be running outside the gossip.
  */
-export function nodesToPoll(
-  question: PoolQuestion,
-  { pool, answers, lost, list }: PollQuestion,
-): MemberView[] {
+export function nodesToPoll(question: PoolInput, { pool, answers, lost, list }: PollInput): MemberView[] {
   const { self, pools } = question;
   const nodes =
     pools === 'live'
@@ -30,7 +27,7 @@ export function nodesToPoll(
 }
 
 /** Puts the answers in the place of what the gossip would report, so that the same rules decide about the pool. */
-export function withAnswers(question: PoolQuestion, answers: readonly MemberView[]): PoolQuestion {
+export function withAnswers(question: PoolInput, answers: readonly MemberView[]): PoolInput {
   if (answers.length === 0) return question;
   const { members, known, pools, frozen } = question;
   const outside = outsideGossip(answers, question);
@@ -48,17 +45,14 @@ export function lastOfEach(nodes: readonly MemberView[]): MemberView[] {
   return [...new Map(nodes.map((node) => [node.name, node])).values()];
 }
 
-function outsideGossip(
-  nodes: readonly MemberView[],
-  { self, members = [], pools }: PoolQuestion,
-): MemberView[] {
+function outsideGossip(nodes: readonly MemberView[], { self, members = [], pools }: PoolInput): MemberView[] {
   const living = pools === 'frozen' ? [] : members.filter(isServing);
   const names = new Set([self, ...living].map(({ name }) => name));
   return nodes.filter(({ name }) => !names.has(name));
 }
 
 /** The list has no ports, but nodes usually have the same one. */
-function listedNodes(list: Enrolled | undefined, self: MemberView): MemberView[] {
+function listedNodes(list: EnrolledNodes | undefined, self: MemberView): MemberView[] {
   const { port } = parseAddress(self.address, 0);
   return [...(list ?? [])].flatMap(([name, { site, host }]): MemberView[] =>
     host === ''

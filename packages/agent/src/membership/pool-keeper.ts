@@ -7,7 +7,7 @@ import { MemberPoller } from './member-poller.js';
 import { NodeListKeeper } from './node-list-keeper.js';
 import { type BackendPorts, OfflineBackends } from './offline-backends.js';
 import { lastOfEach, nodesToPoll, withAnswers } from './polled-members.js';
-import { isRejoining, offlineNodes, type PoolMember, type PoolQuestion, poolNodes } from './pool.js';
+import { isRejoining, offlineNodes, type PoolInput, type PoolMember, poolNodes } from './pool.js';
 import { ServiceNames } from './service-names.js';
 
 /** Changes within this time are saved together, milliseconds. */
@@ -138,11 +138,11 @@ export class PoolKeeper {
     this.#poolChanged();
   }
 
-  #poolQuestion(): PoolQuestion {
+  #poolQuestion(): PoolInput {
     return withAnswers(this.#gossipQuestion(), stillEnrolled(this.poller.answers, this.nodeList.nodes));
   }
 
-  #gossipQuestion(): PoolQuestion {
+  #gossipQuestion(): PoolInput {
     const list = this.nodeList.nodes;
     const members = this.#gossip?.members().map((member) => this.serviceNames.complete(memberView(member)));
     return {

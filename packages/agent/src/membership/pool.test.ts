@@ -1,6 +1,6 @@
 import type { MemberView } from '@shoal/common';
 import t from 'tap';
-import { isRejoining, type PoolQuestion, poolNodes } from './pool.js';
+import { isRejoining, type PoolInput, poolNodes } from './pool.js';
 
 /** `b`, `b:suspect`, `b:left:d0` (the lease of one that left), `ctl:alive::controller`, `b:dead:::a` (on host a). */
 function member(word: string): MemberView {
@@ -23,7 +23,7 @@ type Row = readonly [
     readonly hasMet?: boolean;
     /** Names of offline nodes whose services still run. */
     readonly serving?: string;
-    readonly pools?: PoolQuestion['pools'];
+    readonly pools?: PoolInput['pools'];
   },
   expected: string,
 ];
@@ -61,7 +61,7 @@ function questionOf({
   hasMet = true,
   pools = 'live',
   serving = '',
-}: Row[1]): PoolQuestion {
+}: Row[1]): PoolInput {
   return {
     self: member('a'),
     members: members === undefined ? undefined : list(members),
@@ -104,7 +104,7 @@ t.test('a node is in the pool exactly once while it changes its name or address'
     pools: 'live',
     frozen: undefined,
   } as const;
-  const names = (question: PoolQuestion) =>
+  const names = (question: PoolInput) =>
     poolNodes(question)
       .map(({ name }) => name)
       .join(' ');

@@ -9,7 +9,7 @@ export interface PoolMember extends MemberView {
 }
 
 /** Everything that decides which nodes templates see. With the controller's list, it only has nodes on that. */
-export interface PoolQuestion {
+export interface PoolInput {
   readonly self: MemberView;
   /** This node's name before its last rename. */
   readonly formerName?: string | undefined;
@@ -39,7 +39,7 @@ export interface PoolQuestion {
  *    - Nodes that left the gossip only for lack of a lease: all of them while this node's own lease is
  *      uncertain, otherwise those that the services need.
  */
-export function poolNodes(question: PoolQuestion): readonly PoolMember[] {
+export function poolNodes(question: PoolInput): readonly PoolMember[] {
   const { self, formerName } = question;
   const isFormerSelf = (node: MemberView) =>
     node !== self && node.name === formerName && node.address === self.address;
@@ -49,11 +49,11 @@ export function poolNodes(question: PoolQuestion): readonly PoolMember[] {
 }
 
 /** Whether this node has started and hasn't found any of the members yet that it knew before. */
-export function isRejoining({ members, hasMet, known, frozen }: PoolQuestion): boolean {
+export function isRejoining({ members, hasMet, known, frozen }: PoolInput): boolean {
   return frozen === undefined && known.length > 1 && (members === undefined || !hasMet);
 }
 
-function chosen(question: PoolQuestion): readonly MemberView[] {
+function chosen(question: PoolInput): readonly MemberView[] {
   const { self, members, known, pools, frozen } = question;
   const offline = (): PoolMember[] =>
     offlineNodes(question)
@@ -76,7 +76,7 @@ function chosen(question: PoolQuestion): readonly MemberView[] {
  * stopped or about to rejoin it with another name or address, or not known there (any more). Another node that is alive
  * at the same address has replaced them.
  */
-export function offlineNodes({ self, members = [], known, frozen }: PoolQuestion): readonly MemberView[] {
+export function offlineNodes({ self, members = [], known, frozen }: PoolInput): readonly MemberView[] {
   if (frozen !== undefined) return frozen.filter(({ state }) => state === 'dead');
   const inGossip = new Set([self.name, ...members.map(({ name }) => name)]);
   const dead = members

@@ -1,5 +1,5 @@
 import { formatAddress, type ListedNode, type MemberView, normalHost, parseAddress } from '@shoal/common';
-import type { Enrolled } from './enrolled.js';
+import type { EnrolledNodes } from './enrolled.js';
 import type { KnownMembers } from './known-members.js';
 
 const mostPeers = 32;
@@ -7,7 +7,7 @@ const mostPeers = 32;
 /** Replaces lost members with those in this node's pools, and the other listed nodes at this node's gossip port. */
 export function rebuildMembers(
   pooled: readonly MemberView[],
-  list: Enrolled | undefined,
+  list: EnrolledNodes | undefined,
   port: number,
 ): KnownMembers {
   const listed = [...(list ?? [])]
@@ -25,7 +25,7 @@ export function rebuildMembers(
 export function rebuildNodeList(
   members: readonly MemberView[],
   proxies: readonly (ListedNode & { readonly name: string })[],
-): Enrolled {
+): EnrolledNodes {
   const places = members.map(({ name, address, tags }) => ({
     name,
     site: tags['site'] ?? '',

@@ -14,7 +14,7 @@ import { refusedTag } from './refused-tag.js';
 import { holdTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
 
 /** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
-export type Farewell = { readonly next: string } | { readonly removed: '1' };
+export type LeaveTags = { readonly next: string } | { readonly removed: '1' };
 
 /** Facts that a node gossips about itself. */
 export interface NodeFacts {
@@ -43,7 +43,7 @@ export interface NodeFacts {
   readonly versions?: ReadonlyMap<string, string> | undefined;
   /** See `holdTag`. Default: this node has no load balancer. */
   readonly holdAnswers?: ReadonlyMap<string, boolean> | undefined;
-  readonly farewell?: Farewell | undefined;
+  readonly farewell?: LeaveTags | undefined;
 }
 
 /** Most bytes for a member's tags: memberlist allows 512, and Serf's format uses one. */

@@ -6,14 +6,14 @@ import { expandRecord, type SpooledLog } from './blocks/spooled-lines.js';
 import { LogCollector } from './log-collector.js';
 import type { Position } from './spool/entry.js';
 import { Spool } from './spool/spool.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import { Traffic } from './traffic/traffic.js';
 
 /** A running collector of the service `web`. */
 export interface Collecting {
   readonly collector: LogCollector;
   readonly spool: Spool<SpooledLog>;
-  readonly counted: CountedPlaces;
+  readonly counted: CountedPositions;
   /** The agent's own warnings. */
   readonly warnings: readonly string[];
   /** Waits for an entry that ends with `last`, and returns all in the spool, also those of earlier runs. */
@@ -41,7 +41,7 @@ export async function collect(
     syncIntervalMs: 10,
     logger,
   });
-  const [traffic, counted] = [new Traffic(), new CountedPlaces(given.places)];
+  const [traffic, counted] = [new Traffic(), new CountedPositions(given.places)];
   const collector = new LogCollector({
     spool,
     logger,

@@ -18,7 +18,7 @@ import { JournalTail } from './tail/journal-tail.js';
 import type { LineSink } from './tail/line-sink.js';
 import { PatternTail } from './tail/pattern-tail.js';
 import { StdoutBuffer } from './tail/stdout-buffer.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import { CountingTail, type Tail } from './traffic/counting-tail.js';
 import type { Traffic } from './traffic/traffic.js';
 
@@ -31,7 +31,7 @@ export interface LogCollectorOptions {
   /** Counts the requests in log lines. */
   readonly traffic?: Traffic;
   /** How far requests were counted before. Default: not at all. */
-  readonly counted?: CountedPlaces;
+  readonly counted?: CountedPositions;
   /** Resolves when more requests can be counted. Default: at once. */
   readonly settled?: () => Promise<void>;
   /** Slows the lines down while the services need the processor. Default: by this host's load. */
@@ -48,7 +48,7 @@ export class LogCollector {
   readonly #spool: Spool<SpooledLog>;
   readonly #logger: Logger;
   readonly #traffic: Traffic | undefined;
-  readonly #counted: CountedPlaces;
+  readonly #counted: CountedPositions;
   readonly #settled: () => Promise<void>;
   readonly #throttle: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   readonly #backlog: LogBacklog | undefined;
@@ -65,7 +65,7 @@ export class LogCollector {
     this.#spool = options.spool;
     this.#logger = options.logger;
     this.#traffic = options.traffic;
-    this.#counted = options.counted ?? new CountedPlaces();
+    this.#counted = options.counted ?? new CountedPositions();
     this.#settled = options.settled ?? (() => Promise.resolve());
     this.#throttle = options.throttle ?? new CpuThrottle();
     this.#backlog = options.backlog;

@@ -14,7 +14,7 @@ import { savedLogPositions } from './export/export-spool.js';
 import { LogExports } from './export/log-exports.js';
 import { LogCollector } from './log-collector.js';
 import { Spool } from './spool/spool.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import { Traffic } from './traffic/traffic.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
@@ -31,7 +31,7 @@ const idsIn = (text: string): number[] => [...text.matchAll(/"id":(\d+)/g)].map(
 /** The logs of the services `web` and `other` on a node whose controller takes everything. */
 async function startNode(t: Test, { maxBytes = 1e8, isStdout = false } = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'shoal-'));
-  const [traffic, counted] = [new Traffic(), new CountedPlaces()];
+  const [traffic, counted] = [new Traffic(), new CountedPositions()];
   const open = async () => {
     const spool = await Spool.open<SpooledLog>({
       directory: join(directory, 'logs'),

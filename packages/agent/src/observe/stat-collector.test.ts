@@ -10,7 +10,7 @@ import { LogCollector } from './log-collector.js';
 import { timeBetweenSamples } from './sample-pace.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import { Traffic } from './traffic/traffic.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
@@ -167,7 +167,7 @@ async function startCollecting(t: Test, directory: string, file: string, logByte
   const logs = await openSpool<SpooledLog>(join(directory, 'logs'), logBytes);
   const spool = await openSpool<SpooledSample>(join(directory, 'stats'), 16 * 1024 * 1024);
   const traffic = new Traffic();
-  const counted = new CountedPlaces(spool.positions);
+  const counted = new CountedPositions(spool.positions);
   const stats = new StatCollector({
     spool,
     intervalMs: 60_000,

@@ -8,7 +8,7 @@ import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js
 import type { ObservedService } from './model/observed-service.js';
 import { SampleInterval, timeBetweenSamples } from './sample-pace.js';
 import type { Spool } from './spool/spool.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import type { SpooledSlot } from './traffic/slot-counts.js';
 import type { Traffic } from './traffic/traffic.js';
 
@@ -30,7 +30,7 @@ export interface StatCollectorOptions {
   readonly observed: () => readonly ObservedService[];
   readonly traffic: Traffic;
   /** How far requests were counted; saved with the samples. */
-  readonly counted?: CountedPlaces;
+  readonly counted?: CountedPositions;
   /** Default: samples say nothing about logs. */
   readonly logs?: () => LogShipping;
   readonly logger: Logger;
@@ -53,7 +53,7 @@ export class StatCollector {
   readonly #sampler: HostSampler;
   readonly #containers = new ContainerSampler();
   readonly #clock: Pick<Clock, 'now' | 'elapsed'>;
-  readonly #counted: CountedPlaces;
+  readonly #counted: CountedPositions;
   readonly #abort = new AbortController();
   readonly #memories = new Map<string, SourceMemory>();
   readonly #interval: SampleInterval;
@@ -80,7 +80,7 @@ export class StatCollector {
     this.#coveredMs = options.intervalMs;
     this.#sampler = options.sampler ?? new HostSampler();
     this.#clock = options.clock ?? systemClock;
-    this.#counted = options.counted ?? new CountedPlaces();
+    this.#counted = options.counted ?? new CountedPositions();
   }
 
   /** The newest sample. */

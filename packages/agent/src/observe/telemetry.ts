@@ -12,7 +12,7 @@ import { LogCollector } from './log-collector.js';
 import type { ObservedService } from './model/observed-service.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
-import { CountedPlaces } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-places.js';
 import { redactedName } from './traffic/redacted-name.js';
 import { Traffic } from './traffic/traffic.js';
 
@@ -88,7 +88,7 @@ export class Telemetry {
       logger,
     });
     this.#spools = { logs, stats };
-    const counted = new CountedPlaces(stats.positions);
+    const counted = new CountedPositions(stats.positions);
     const collector = this.#createStats(counted);
     this.#stats = collector;
     this.#exports = await LogExports.open({
@@ -112,7 +112,7 @@ export class Telemetry {
     });
   }
 
-  #createStats(counted?: CountedPlaces): StatCollector {
+  #createStats(counted?: CountedPositions): StatCollector {
     const { intervalMs, logger, observed } = this.#options;
     const { traffic } = this;
     const spool = this.#spools?.stats;

@@ -7,7 +7,7 @@ export interface Connection extends ControllerClient {
   isBroken(): boolean;
 }
 
-export interface FailoverComponents {
+export interface FailoverDeps {
   /** The addresses of each controller, host:port. The first controller is preferred. */
   readonly controllers: readonly (readonly string[])[];
   /** The first of these addresses that answers. */
@@ -28,7 +28,7 @@ const ofOneController = [
  * A client that goes to the next controller when one fails. It repeats a call there once, unless that is a change
  * which may have been made. Streams end with their error, because only their reader knows where to continue.
  */
-export function withFailover({ controllers, choose, open }: FailoverComponents): ControllerClient {
+export function withFailover({ controllers, choose, open }: FailoverDeps): ControllerClient {
   let order = [...controllers];
   const connections = new Map<Connection, string>();
   let current: Connection | undefined;

@@ -2,13 +2,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { Contexts } from './contexts.js';
-import { type Choice, findSource, findTarget } from './find-target.js';
+import { type CredentialFlags, findSource, findTarget } from './find-target.js';
 
 t.test(
   'flags come first, then the environment, a demo, the current context, and the usual files',
   async (t) => {
     const home = t.testdir({ demo: { '.shoal-demo': { controller: { 'admin-credentials.json': '' } } } });
-    const source = (choice: Choice, env: object, cwd = join(home, 'demo')) =>
+    const source = (choice: CredentialFlags, env: object, cwd = join(home, 'demo')) =>
       findSource(choice, { env: { XDG_CONFIG_HOME: home, ...env }, cwd });
     t.strictSame(await source({}, {}, home), { file: undefined });
     await new Contexts({ XDG_CONFIG_HOME: home }).use('current');

@@ -6,7 +6,7 @@ import { Contexts, loginEnded } from './contexts.js';
 import { type Credentials, demoCredentialsFile, findCredentials } from './credentials.js';
 
 /** The flags that choose credentials. */
-export interface Choice {
+export interface CredentialFlags {
   readonly credentials?: string | undefined;
   readonly context?: string | undefined;
 }
@@ -25,7 +25,7 @@ export type Source =
   | { readonly context: string }
   | { readonly token: string };
 
-function chosenSource({ credentials, context }: Choice, env: NodeJS.ProcessEnv): Source | undefined {
+function chosenSource({ credentials, context }: CredentialFlags, env: NodeJS.ProcessEnv): Source | undefined {
   const { SHOAL_CREDENTIALS: file, SHOAL_TOKEN: token, SHOAL_SERVER: server, SHOAL_CONTEXT: name } = env;
   if (credentials !== undefined) return { file: credentials };
   if (context !== undefined) return { context };
@@ -38,13 +38,13 @@ function chosenSource({ credentials, context }: Choice, env: NodeJS.ProcessEnv):
 }
 
 /** Whether flags or the environment name the credentials. */
-export function isChosen(choice: Choice): boolean {
+export function isChosen(choice: CredentialFlags): boolean {
   return chosenSource(choice, process.env) !== undefined;
 }
 
 /** Which credentials apply, in the order that docs/reference/cli.md lists. */
 export async function findSource(
-  choice: Choice,
+  choice: CredentialFlags,
   { env = process.env, cwd = process.cwd() }: Surroundings = {},
 ): Promise<Source> {
   if (choice.credentials !== undefined && choice.context !== undefined)
@@ -60,7 +60,7 @@ export async function findSource(
  * The controller that commands use, with the credentials for it.
  * @throws ShoalError if they are missing or damaged, or if an API token's server can't be verified
  */
-export async function findTarget(choice: Choice, surroundings: Surroundings = {}): Promise<Target> {
+export async function findTarget(choice: CredentialFlags, surroundings: Surroundings = {}): Promise<Target> {
   const { env = process.env, cwd, timeoutMs = 10_000 } = surroundings;
   const source = await findSource(choice, surroundings);
   if ('token' in source) return tokenTarget(source.token.trim(), env['SHOAL_SERVER']?.trim(), timeoutMs);

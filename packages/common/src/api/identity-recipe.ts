@@ -13,8 +13,8 @@ import {
   onlyForBalancers,
   type Question,
   type Recipe,
+  type RecipeContext,
   type SpecEdit,
-  type Surroundings,
   setService,
   toPort,
 } from './recipe-parts.js';
@@ -22,7 +22,7 @@ import {
 const withDirectory: Question['when'] = ({ directory }) => Boolean(directory);
 const withDownload: Question['when'] = ({ download }) => Boolean(download);
 
-const entranceQuestions = (around: Surroundings): Question[] => [
+const entranceQuestions = (around: RecipeContext): Question[] => [
   {
     ...hostQuestion,
     hint: 'Such as id.example. Point it to the nodes, or to your own load balancer, in your DNS.',
@@ -167,9 +167,9 @@ class Credentials {
   readonly edits: SpecEdit[] = [];
   readonly passwords: Record<string, string> = {};
   readonly #name: string;
-  readonly #around: Surroundings;
+  readonly #around: RecipeContext;
 
-  constructor(name: string, around: Surroundings) {
+  constructor(name: string, around: RecipeContext) {
     this.#name = name;
     this.#around = around;
   }
@@ -196,7 +196,7 @@ class Credentials {
 }
 
 interface Making extends Answers {
-  readonly around: Surroundings;
+  readonly around: RecipeContext;
   readonly create: Credentials;
   /** Keycloak's. */
   readonly port: number;

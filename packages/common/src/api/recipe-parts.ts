@@ -9,7 +9,7 @@ import type { NodeView } from './views/node-views.js';
 export type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
 
 /** What a recipe must know about the cluster. */
-export interface Surroundings {
+export interface RecipeContext {
   readonly spec: Pick<Spec, 'services' | 'create' | 'rollout' | 'signingKeys'>;
   /** The names that are stored. A recipe never replaces one. */
   readonly secrets: readonly string[];
@@ -83,8 +83,8 @@ export interface Recipe {
   readonly entrance?: string;
   /** It has a database, whose nodes must be named. */
   readonly needsNames?: boolean;
-  questions(around: Surroundings): readonly Question[];
-  add(answers: Answers, around: Surroundings): Addition;
+  questions(around: RecipeContext): readonly Question[];
+  add(answers: Answers, around: RecipeContext): Addition;
 }
 
 /** The answer to a question of the kind `nodes`. Its text is JSON, or empty for the recipe's own nodes. */
@@ -96,7 +96,7 @@ export function chosenNodes({ nodes, texts }: Answers, key: string): NodeSelecto
 export function recipeNameMistake(
   { suffixes }: Recipe,
   name: string,
-  { spec }: Surroundings,
+  { spec }: RecipeContext,
 ): string | undefined {
   // It also becomes part of the names of a user, a database, secrets and certificates.
   if (!/^[a-z]([a-z0-9-]{0,22}[a-z0-9])?$/.test(name))
@@ -113,7 +113,7 @@ export function freeName(wanted: string, taken: readonly string[]): string {
 }
 
 /** The first port from `wanted` that no service mentions. The plan finds conflicts with blueprints' defaults. */
-export function freePort(wanted: number, { spec }: Surroundings): number {
+export function freePort(wanted: number, { spec }: RecipeContext): number {
   const mentioned = new Set(JSON.stringify(spec.services).match(/\d+/g));
   let port = wanted;
   while (mentioned.has(String(port))) port += 1;
@@ -141,14 +141,14 @@ export function setService(
 }
 
 /** Lets only load balancers reach the main service, if all its nodes can enforce that. */
-export function onlyForBalancers({ name, nodes }: Answers, around: Surroundings): SpecEdit[] {
+export function onlyForBalancers({ name, nodes }: Answers, around: RecipeContext): SpecEdit[] {
   const own = (around.nodes ?? []).filter((node) => runsOn({ nodes }, node));
   if (own.length === 0 || own.some(({ facts }) => facts['firewall'] === undefined)) return [];
   return [{ op: 'set', path: ['services', name, 'reachableFrom'], value: 'balancers' }];
 }
 
 /** Has the revision create these secrets, with random values. */
-export function createSecrets(names: readonly string[], { spec }: Surroundings): SpecEdit[] {
+export function createSecrets(names: readonly string[], { spec }: RecipeContext): SpecEdit[] {
   return names
     .filter((name) => !spec.create?.secrets?.includes(name))
     .map((value) => ({ op: 'append', path: ['create', 'secrets'], value }));
@@ -168,7 +168,7 @@ export const hostQuestion: Question = {
 };
 
 /** The certificate and the ports of the load balancer. */
-export function balancerQuestions(around: Surroundings): Question[] {
+export function balancerQuestions(around: RecipeContext): Question[] {
   const suggest = (usual: number, high: number) => `${around.isOneMachine ? freePort(high, around) : usual}`;
   return [
     {
@@ -198,12 +198,12 @@ export function balancerQuestions(around: Surroundings): Question[] {
 }
 
 /** Pinned versions are left out: they may not know sites. */
-function balancers({ spec }: Surroundings): [name: string, service: ServiceSpec][] {
+function balancers({ spec }: RecipeContext): [name: string, service: ServiceSpec][] {
   return Object.entries(spec.services).filter(([, { blueprint }]) => /^(haproxy|nginx-lb)$/.test(blueprint));
 }
 
 /** The parameter `adminPort` for a new load balancer, if its default may be taken. */
-export function adminPort(around: Surroundings): { adminPort?: number } {
+export function adminPort(around: RecipeContext): { adminPort?: number } {
   return around.isOneMachine || balancers(around).length > 0 ? { adminPort: freePort(9181, around) } : {};
 }
 
@@ -216,7 +216,7 @@ function mayOverlap(a: NodeSelector, b: NodeSelector): boolean {
 }
 
 /** The load balancer that serves HTTPS on the chosen port and nodes already. */
-function balancerOnPort({ nodes, texts }: Answers, around: Surroundings): [string, ServiceSpec] | undefined {
+function balancerOnPort({ nodes, texts }: Answers, around: RecipeContext): [string, ServiceSpec] | undefined {
   return balancers(around).find(([, service]) => {
     const { tlsPort = 443, tlsCertificate, sites } = service.params ?? {};
     const hasHttps = Boolean(tlsCertificate) || (Array.isArray(sites) && sites.some(({ tls }) => tls));
@@ -230,7 +230,7 @@ export function joinedBalancer(edits: readonly SpecEdit[]): string | undefined {
 }
 
 /** HTTPS in front of the main service's `port`: a site of the load balancer that has the port, or a new HAProxy. */
-export function balancer(answers: Answers, around: Surroundings, port: number | string): SpecEdit[] {
+export function balancer(answers: Answers, around: RecipeContext, port: number | string): SpecEdit[] {
   const { name, nodes, texts } = answers;
   const { host, certificate: stored, tlsPort, httpPort } = texts;
   const hosts = host ? [host] : [];

@@ -20,8 +20,8 @@ export {
   joinedBalancer,
   type Question,
   type Recipe,
+  type RecipeContext,
   recipeNameMistake,
-  type Surroundings,
   shareOneMachine,
   suggestedNodes,
 } from './recipe-parts.js';

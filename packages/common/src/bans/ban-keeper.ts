@@ -6,10 +6,10 @@ import { type Network, overlaps } from '../base/network.js';
 import { banOf } from './ban-list.js';
 import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';
-import { type BanSurroundings, enforcesBans, ProtectedNetworks } from './protected-networks.js';
+import { type BanContext, enforcesBans, ProtectedNetworks } from './protected-networks.js';
 
 /** Who adds or removes a ban, and from which IP address. */
-export interface Banner {
+export interface BanAuthor {
   readonly name: string;
   readonly address?: string;
 }
@@ -34,11 +34,11 @@ const cut = (text: string): string => text.slice(0, banLimits.textLength);
 /** Lists, adds and removes bans, on the controller or on a node. */
 export class BanKeeper {
   readonly #store: BanStore;
-  readonly #surroundings: () => Promise<BanSurroundings>;
+  readonly #context: () => Promise<BanContext>;
 
-  constructor(store: BanStore, surroundings: () => Promise<BanSurroundings>) {
+  constructor(store: BanStore, context: () => Promise<BanContext>) {
     this.#store = store;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   /** @throws ShoalError `invalid_input` */
@@ -47,15 +47,15 @@ export class BanKeeper {
     return {
       bans: bans.slice(0, limit),
       total: bans.length,
-      enforcedBy: enforcers(await this.#surroundings()),
+      enforcedBy: enforcers(await this.#context()),
     };
   }
 
   /** @throws ShoalError `invalid_input`, `resource_exhausted` */
-  async add(input: OperationInput<'ban.add'>, banner: Banner): Promise<OperationOutput<'ban.add'>> {
+  async add(input: OperationInput<'ban.add'>, banner: BanAuthor): Promise<OperationOutput<'ban.add'>> {
     const { duration = '4h', reason = '', force = false } = input;
     const store = this.#store;
-    const surroundings = await this.#surroundings();
+    const surroundings = await this.#context();
     const never = new ProtectedNetworks(surroundings);
     const durationMs = parseDuration(duration);
     const networks = new Map(input.networks.map(needNetwork).map((network) => [network.text, network]));
@@ -87,7 +87,7 @@ export class BanKeeper {
     bans: readonly AutomaticBan[],
     by: string,
   ): Promise<{ readonly added: readonly Ban[]; readonly refused: readonly RefusedBan[] }> {
-    const never = new ProtectedNetworks(await this.#surroundings());
+    const never = new ProtectedNetworks(await this.#context());
     const now = this.#store.now();
     const refused: RefusedBan[] = [];
     const records = bans.flatMap(({ network: text, durationMs, reason = '', decidedAt: at = now }) => {
@@ -114,7 +114,10 @@ export class BanKeeper {
   }
 
   /** @throws ShoalError `invalid_input`, `not_found` */
-  async remove(input: OperationInput<'ban.remove'>, banner: Banner): Promise<OperationOutput<'ban.remove'>> {
+  async remove(
+    input: OperationInput<'ban.remove'>,
+    banner: BanAuthor,
+  ): Promise<OperationOutput<'ban.remove'>> {
     const store = this.#store;
     const networks = input.networks.map(needNetwork);
     const records = networks.flatMap((network) => {
@@ -143,6 +146,6 @@ export class BanKeeper {
   }
 }
 
-function enforcers({ services }: BanSurroundings): string[] {
+function enforcers({ services }: BanContext): string[] {
   return [...new Set(services.filter(({ blueprint }) => enforcesBans(blueprint)).map(({ name }) => name))];
 }

@@ -9,12 +9,12 @@ import { BanKeeper } from './ban-keeper.js';
 import { BanList, type BanRecord } from './ban-list.js';
 import { BanStore } from './ban-store.js';
 import { decodeBanMessage, digestOfBans, encodeBanMessage } from './ban-wire.js';
-import type { BanSurroundings } from './protected-networks.js';
+import type { BanContext } from './protected-networks.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
 const hour = 3_600_000;
 const ann = { name: 'ann', address: '::ffff:198.51.100.9' };
-const surroundings: BanSurroundings = {
+const surroundings: BanContext = {
   members: [{ name: 'lb1', address: '10.0.0.1:9896' }],
   services: [
     { name: 'edge', blueprint: 'haproxy', params: { trustedProxies: ['10.1.0.0/16'] } },

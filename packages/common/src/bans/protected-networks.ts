@@ -11,7 +11,7 @@ export interface ProtectedNetwork {
 }
 
 /** What protection from bans depends on. A service can be listed once for each set of its parameters. */
-export interface BanSurroundings {
+export interface BanContext {
   readonly members: readonly Pick<MemberView, 'name' | 'address'>[];
   readonly services: readonly {
     readonly name: string;
@@ -25,17 +25,13 @@ export function enforcesBans(blueprint: string): boolean {
   return blueprint.split('@')[0] === 'blocklist';
 }
 
-function listOf({ members, services }: BanSurroundings): ProtectedNetwork[] {
+function listOf({ members, services }: BanContext): ProtectedNetwork[] {
   const listed = (texts: unknown, why: string): ProtectedNetwork[] =>
     (Array.isArray(texts) ? texts : []).flatMap((text) => {
       const network = typeof text === 'string' ? readNetwork(text) : undefined;
       return network === undefined ? [] : [{ network, why }];
     });
-  const ofService = ({
-    name,
-    blueprint,
-    params,
-  }: BanSurroundings['services'][number]): ProtectedNetwork[] => {
+  const ofService = ({ name, blueprint, params }: BanContext['services'][number]): ProtectedNetwork[] => {
     const { trustedProxies, protection, allow, addresses } = params;
     // The prefix of a floating address is that of its interface, and protects no neighbors.
     const floating = blueprint.split('@')[0] === 'keepalived' && Array.isArray(addresses) ? addresses : [];
@@ -64,8 +60,8 @@ export class ProtectedNetworks {
   readonly #addresses = new Map<string, ProtectedNetwork>();
   readonly #ranges: ProtectedNetwork[] = [];
 
-  constructor(surroundings: BanSurroundings) {
-    this.all = listOf(surroundings);
+  constructor(context: BanContext) {
+    this.all = listOf(context);
     for (const one of this.all) {
       if (one.network.first === one.network.last) this.#addresses.set(one.network.text, one);
       else this.#ranges.push(one);

@@ -22,7 +22,7 @@ import type { Scopes } from './scopes/scopes.js';
 const allowEntry = 'shoal_allow';
 
 /** What a spec brings along, parsed and decrypted. Contains secrets. */
-export interface Attached {
+export interface OpenedAttachments {
   readonly actor: Actor;
   readonly blueprints: readonly LoadedBlueprint[];
   /** By name. `isAllowed`: the actor may use its file. */
@@ -42,7 +42,7 @@ export async function openAttachments(
   { blueprints = [], secretFiles = [] }: SpecAttachments,
   actor: Actor,
   { vault, library }: AttachmentSources,
-): Promise<Attached | undefined> {
+): Promise<OpenedAttachments | undefined> {
   if (blueprints.length + secretFiles.length === 0) return undefined;
   const loaded: LoadedBlueprint[] = [];
   for (const { file = 'blueprint', files = {} } of blueprints)
@@ -70,7 +70,7 @@ export async function previewAttachments(
   { blueprints = [], secretFiles = [] }: SpecAttachments,
   actor: Actor,
   parts: AttachmentSources & { readonly vault: Pick<Vault, 'names'> },
-): Promise<Attached | undefined> {
+): Promise<OpenedAttachments | undefined> {
   const attached = await openAttachments({ blueprints }, actor, parts);
   const known = new Set([allowEntry, ...parts.vault.names()]);
   const entries = (await Promise.all(secretFiles.map(listSopsFile))).flat();
@@ -83,7 +83,7 @@ export async function previewAttachments(
 }
 
 /** The cluster's blueprints with the attached ones. A name without a version means the attached one. */
-export function withAttached(known: BlueprintSet, attached: Attached | undefined): BlueprintSet {
+export function withAttached(known: BlueprintSet, attached: OpenedAttachments | undefined): BlueprintSet {
   if (attached === undefined) return known;
   const own = createBlueprintSet(attached.blueprints);
   const all = createBlueprintSet([...known.list(), ...own.list()]);
@@ -97,7 +97,7 @@ export function withAttached(known: BlueprintSet, attached: Attached | undefined
  * @throws ShoalError `outside-scope`, `secret-file-invalid`
  */
 export async function attachedValues(
-  { actor, secrets }: Attached,
+  { actor, secrets }: OpenedAttachments,
   used: ReadonlySet<string>,
   scopes: Pick<Scopes, 'settableSecrets'>,
 ): Promise<{ values: Map<string, string>; warnings: string[] }> {

@@ -34,19 +34,19 @@ import {
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
 import { useWrites } from '../records/vault/secrets.js';
-import type { Attached } from './attachments.js';
+import type { OpenedAttachments } from './attachments.js';
 import type { Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
-import type { Losses } from './losses.js';
+import type { LossDetector } from './losses.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
-import type { Places, SpecResolver } from './spec-resolver.js';
-import { type Summarized, summarizeRevision } from './summarize-revision.js';
+import type { ResolvedPlacement, SpecResolver } from './spec-resolver.js';
+import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
 
-export interface CommitsComponents {
+export interface CommitsDeps {
   readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant'>;
   readonly creations: Creations;
-  readonly losses: Pick<Losses, 'check'>;
+  readonly losses: Pick<LossDetector, 'check'>;
   readonly scopes: Pick<Scopes, 'admit'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content' | 'parsed'>;
@@ -79,7 +79,7 @@ export interface Change extends SpecText {
   readonly confirmed?: boolean;
   /** The author accepts that it reverts changes of others. */
   readonly allowReverts?: boolean;
-  readonly attached?: Attached | undefined;
+  readonly attached?: OpenedAttachments | undefined;
   readonly commit?: RevisionCommit;
   /** Strategy for this rollout only. Default: from the spec. */
   readonly strategy?: RolloutStrategy;
@@ -98,10 +98,10 @@ export interface Change extends SpecText {
 
 /** Stores a change as the next revision together with its audit record, and starts its rollout. */
 export class Commits {
-  readonly #parts: CommitsComponents;
+  readonly #deps: CommitsDeps;
 
-  constructor(parts: CommitsComponents) {
-    this.#parts = parts;
+  constructor(deps: CommitsDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -109,14 +109,14 @@ export class Commits {
    * @throws ShoalError `conflict`, `permission_denied` outside the author's scope, `invalid_input` for a count
    */
   async commit(input: Change, spec: Spec, blueprints: BlueprintSet, actor: Author): Promise<ApplyResult> {
-    const { revisions, rollouts, creations, logger, now } = this.#parts;
+    const { revisions, rollouts, creations, logger, now } = this.#deps;
     const head = await revisions.head();
     const { latest, active } = head.value;
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
     const creation = await creations.prepare({ spec, blueprints }, actor.name, input);
     const content = { spec, blueprints, secrets: input.secrets ?? creation.versions() };
-    const versions = await this.#parts.scopes.admit(content, actor, {
+    const versions = await this.#deps.scopes.admit(content, actor, {
       isRestore: input.secrets !== undefined,
       created: creation.created,
     });
@@ -140,7 +140,7 @@ export class Commits {
       ...decisions,
       ...(input.commit && { commit: input.commit }),
     };
-    const keySets = await this.#parts.keySetStore.stage(spec, actor.name);
+    const keySets = await this.#deps.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;
     if (isComplete && (await this.#isSame(record, latest))) {
       const { warnings } = creation;
@@ -151,13 +151,13 @@ export class Commits {
     const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed
       ? []
-      : await this.#parts.losses.check(
+      : await this.#deps.losses.check(
           withDecisions(content, decisions),
           actor.name,
           mayRevert,
           input.reverts,
         );
-    const running = active === 0 ? undefined : await this.#parts.manifests.content(active);
+    const running = active === 0 ? undefined : await this.#deps.manifests.content(active);
     const removed = removedDatabaseWarnings(running, content);
     const warnings = [...creation.warnings, ...places.warnings, ...losses, ...removed];
     const { number: revision, specHash, createdAt: at } = record;
@@ -193,7 +193,7 @@ export class Commits {
       ...(together?.writes ?? []),
     ];
     const compare = [...created.compare, ...(together?.compare ?? [])];
-    this.#parts.manifests.parsed(input.spec, spec);
+    this.#deps.manifests.parsed(input.spec, spec);
     await rollouts.commit(rollout, head, writes, compare, created.committed);
     logger.info({ revision, author: actor.name, reason }, 'revision committed');
     const moved = places.views.filter(({ changes }) => changes.length > 0);
@@ -205,9 +205,9 @@ export class Commits {
     };
   }
 
-  async #running(active: number): Promise<Summarized | undefined> {
+  async #running(active: number): Promise<RevisionWithSpec | undefined> {
     if (active === 0) return undefined;
-    const { revisions, manifests } = this.#parts;
+    const { revisions, manifests } = this.#deps;
     return { ...(await revisions.record(active)), spec: asWritten(await manifests.content(active)).spec };
   }
 
@@ -215,8 +215,11 @@ export class Commits {
     input: Change,
     content: RevisionContent,
     { scope }: Author,
-  ): Promise<{ decisions: Pick<RevisionRecord, 'placement' | 'images' | 'dormant'>; places: Places }> {
-    const { resolver } = this.#parts;
+  ): Promise<{
+    decisions: Pick<RevisionRecord, 'placement' | 'images' | 'dormant'>;
+    places: ResolvedPlacement;
+  }> {
+    const { resolver } = this.#deps;
     const open = { content, text: input, scope, isGenerated: input.isGenerated };
     const places = input.placement
       ? { placement: input.placement, views: [], warnings: [] }
@@ -237,7 +240,7 @@ export class Commits {
         `Based on revision ${basedOn}, but the newest revision is ${latest}`,
       );
     }
-    const since = await this.#parts.revisions.list(Math.min(latest - basedOn, 3));
+    const since = await this.#deps.revisions.list(Math.min(latest - basedOn, 3));
     const who = since.map(
       ({ number, author, createdAt }) => `${number} by ${author} at ${new Date(createdAt).toISOString()}`,
     );
@@ -256,8 +259,8 @@ export class Commits {
    * failed revision can be applied again.
    */
   async #isSame(record: RevisionRecord, latest: number): Promise<boolean> {
-    if (latest === 0 || wantedRevision(this.#parts.rollouts) !== latest) return false;
-    const newest = await this.#parts.revisions.record(latest);
+    if (latest === 0 || wantedRevision(this.#deps.rollouts) !== latest) return false;
+    const newest = await this.#deps.revisions.record(latest);
     const same = Object.entries(record.blueprints).every(([name, hash]) => newest.blueprints[name] === hash);
     const { secrets = {} } = newest;
     const isRenewed = Object.entries(record.secrets ?? {}).some(

@@ -1,5 +1,5 @@
 import { type BlueprintSet, type Logger, type PlanCreate, type Spec, withLogins } from '@shoal/common';
-import { allStaged, type Staged } from '../base/store/staged.js';
+import { allStaged, type StagedChange } from '../base/store/staged.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
@@ -8,10 +8,10 @@ import type { ClusterCertificate } from '../records/certificates/stored-certific
 import { randomSecret } from '../records/vault/random-secret.js';
 import { newestSecrets, secretsOf } from '../records/vault/secrets.js';
 import type { SecretsInUse, StoredValue, Vault } from '../records/vault/vault.js';
-import { type Attached, attachedValues } from './attachments.js';
+import { attachedValues, type OpenedAttachments } from './attachments.js';
 import type { Scopes } from './scopes/scopes.js';
 
-export interface CreationsComponents {
+export interface CreationsDeps {
   readonly vault: Pick<Vault, 'newest' | 'current' | 'versionWith' | 'stage'>;
   readonly secretsInUse: () => Promise<SecretsInUse>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
@@ -47,7 +47,7 @@ export interface Creation {
    */
   versions(): Record<string, string>;
   /** The writes, with the audit records of `secret.set`, `certificate.issue` and `blueprint.add`. */
-  staged(commit: Commit): Staged;
+  staged(commit: Commit): StagedChange;
 }
 
 /**
@@ -55,10 +55,10 @@ export interface Creation {
  * the attached secrets and blueprints that it uses.
  */
 export class Creations {
-  readonly #parts: CreationsComponents;
+  readonly #deps: CreationsDeps;
 
-  constructor(parts: CreationsComponents) {
-    this.#parts = parts;
+  constructor(deps: CreationsDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -72,9 +72,9 @@ export class Creations {
     {
       createsNothing = false,
       attached,
-    }: { readonly createsNothing?: boolean; readonly attached?: Attached | undefined },
+    }: { readonly createsNothing?: boolean; readonly attached?: OpenedAttachments | undefined },
   ): Promise<Creation> {
-    const { vault, certificateStore, secretsInUse, library, scopes } = this.#parts;
+    const { vault, certificateStore, secretsInUse, library, scopes } = this.#deps;
     const complete = withLogins(spec, blueprints);
     const create = createsNothing ? {} : (complete.create ?? {});
     const used = new Set(Object.values(spec.services).map(({ blueprint }) => blueprints.get(blueprint)));
@@ -132,8 +132,8 @@ export class Creations {
     { secrets, certificates }: PlanCreate,
     blueprints: readonly string[],
     { actor, revision, at }: Commit,
-  ): Staged {
-    const { logger } = this.#parts;
+  ): StagedChange {
+    const { logger } = this.#deps;
     const audit = (operation: string, input: object) =>
       auditWrite({ at, actor, operation, input: { ...input, revision }, outcome: 'ok' });
     return {

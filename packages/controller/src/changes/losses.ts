@@ -4,7 +4,7 @@ import {
   type Loss,
   listed,
   type NodePlace,
-  parseSpecInTurns,
+  parseSpecAsync,
   revertedPaths,
   runsOn,
   ShoalError,
@@ -21,7 +21,7 @@ const mostRevisions = 200;
 const noneStays =
   ' None of its nodes stays, so the new ones start without their data. To keep it, add them first, then remove the old ones.';
 
-export interface LossesComponents {
+export interface LossDetectorDeps {
   readonly revisions: Pick<Revisions, 'head' | 'pages' | 'view'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
@@ -30,13 +30,13 @@ export interface LossesComponents {
 }
 
 /** Finds what an outdated file would take away: running services, and the changes of others. */
-export class Losses {
-  readonly #parts: LossesComponents;
+export class LossDetector {
+  readonly #deps: LossDetectorDeps;
   /** What recent revisions changed, by the numbers of the revision before and after. */
   readonly #changes = new Map<string, readonly [Spec, Spec]>();
 
-  constructor(parts: LossesComponents) {
-    this.#parts = parts;
+  constructor(deps: LossDetectorDeps) {
+    this.#deps = deps;
   }
 
   /** Everything that is lost if this author applies the spec. */
@@ -59,7 +59,7 @@ export class Losses {
       ? await this.#removals(wanted)
       : [...(await this.of(wanted, author)), ...reverts];
     const texts = losses.map(({ text }) => text);
-    if (texts.length === 0 || this.#parts.unconfirmed === 'warn') return texts;
+    if (texts.length === 0 || this.#deps.unconfirmed === 'warn') return texts;
     const flag = losses.some(({ kind }) => kind === 'removal')
       ? '--yes (API: "confirmed": true)'
       : '--allow-reverts (API: "allowReverts": true)';
@@ -69,11 +69,11 @@ export class Losses {
   }
 
   async #specOf(revision: number | undefined): Promise<Spec | undefined> {
-    return revision ? (await this.#parts.manifests.content(revision)).spec : undefined;
+    return revision ? (await this.#deps.manifests.content(revision)).spec : undefined;
   }
 
   async #removals({ spec: next, blueprints }: SpecWithBlueprints): Promise<Loss[]> {
-    const { revisions, nodes } = this.#parts;
+    const { revisions, nodes } = this.#deps;
     const head = (await revisions.head()).value;
     const active = await this.#specOf(head.active);
     const latest = await this.#specOf(head.latest);
@@ -118,7 +118,7 @@ export class Losses {
 
   /** The revisions back to the author's last one, newest first. Failed ones are left out: they didn't take effect. */
   async #history(author: string): Promise<RevisionRecord[]> {
-    const { revisions } = this.#parts;
+    const { revisions } = this.#deps;
     const history: RevisionRecord[] = [];
     let [expected, left] = [0, mostRevisions + 1];
     for await (const page of revisions.pages({ reverse: true })) {
@@ -147,8 +147,8 @@ export class Losses {
       const key = `${before.number} ${record.number}`;
       let change = this.#changes.get(key);
       if (change === undefined) {
-        const after = parsed ?? (await parseSpecInTurns(record.spec, record.file));
-        parsed = await parseSpecInTurns(before.spec, before.file);
+        const after = parsed ?? (await parseSpecAsync(record.spec, record.file));
+        parsed = await parseSpecAsync(before.spec, before.file);
         change = changedParts(parsed, after);
         if (this.#changes.size >= 2 * mostRevisions) this.#changes.clear();
         this.#changes.set(key, change);
@@ -162,7 +162,7 @@ export class Losses {
     const comparable = (one: Spec): Spec => withNamesOf(one, spec, blueprints);
     const history = await this.#history(author);
     if (history[0] === undefined) return [];
-    const current = asWritten(await this.#parts.manifests.content(history[0].number)).spec;
+    const current = asWritten(await this.#deps.manifests.content(history[0].number)).spec;
     const ours = changedParts(comparable(current), comparable(spec));
     const reported = new Set<string>();
     const losses: Loss[] = [];

@@ -4,7 +4,7 @@ import type { GossipKeys } from '../fleet/gossip-keys/gossip-keys.js';
 import { checkDrainable, type DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 
-export interface NodeChangesComponents {
+export interface NodeChangesDeps {
   readonly nodes: Pick<Nodes, 'view' | 'desiredServices' | 'drainChanged' | 'remove'>;
   readonly drains: Pick<DrainRequests, 'add' | 'remove'>;
   readonly gossipKeys: Pick<GossipKeys, 'removing'>;
@@ -17,10 +17,10 @@ export interface NodeChangesComponents {
 
 /** Changes that operators make to a single node. */
 export class NodeChanges {
-  readonly #parts: NodeChangesComponents;
+  readonly #deps: NodeChangesDeps;
 
-  constructor(parts: NodeChangesComponents) {
-    this.#parts = parts;
+  constructor(deps: NodeChangesDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -28,7 +28,7 @@ export class NodeChanges {
    * @throws ShoalError `not_found`
    */
   drain(name: string, service: string | undefined, { name: by }: Pick<Actor, 'name'>): Promise<NodeView> {
-    const { nodes, drains, queue, now } = this.#parts;
+    const { nodes, drains, queue, now } = this.#deps;
     return queue.run(async () => {
       const view = nodes.view(name);
       if (service !== undefined) checkDrainable(view, nodes.desiredServices(name), service);
@@ -43,7 +43,7 @@ export class NodeChanges {
    * @throws ShoalError `not_found`, or `failed_precondition` for a service if the whole node is drained
    */
   undrain(name: string, service?: string): Promise<NodeView> {
-    const { nodes, drains, queue } = this.#parts;
+    const { nodes, drains, queue } = this.#deps;
     return queue.run(async () => {
       nodes.view(name);
       await drains.remove(name, service);
@@ -62,7 +62,7 @@ export class NodeChanges {
     actor: Actor,
     { keepGossipKey = false }: { readonly keepGossipKey?: boolean } = {},
   ): Promise<boolean> {
-    const { nodes, gossipKeys, rotateOnRemoval, queue } = this.#parts;
+    const { nodes, gossipKeys, rotateOnRemoval, queue } = this.#deps;
     const remove = (): Promise<void> => queue.run(() => nodes.remove(name));
     if (rotateOnRemoval && !keepGossipKey) return gossipKeys.removing(name, actor, remove);
     await remove();

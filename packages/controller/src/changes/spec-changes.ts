@@ -5,7 +5,7 @@ import {
   type HiddenNames,
   type OperationInput,
   type Placement,
-  parseSpecInTurns,
+  parseSpecAsync,
   type RolloutStrategy,
   type SerialQueue,
   ShoalError,
@@ -22,7 +22,7 @@ import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { checkKept } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
-import { type Attached, openAttachments } from './attachments.js';
+import { type OpenedAttachments, openAttachments } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
 import type { Scopes } from './scopes/scopes.js';
@@ -32,7 +32,7 @@ import { hasContainers, type Pins, type SpecResolver } from './spec-resolver.js'
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 import { withCount } from './with-count.js';
 
-export interface SpecChangesComponents {
+export interface SpecChangesDeps {
   readonly checker: SpecChecker;
   readonly resolver: Pick<SpecResolver, 'pin' | 'foreign'>;
   readonly releases: Pick<Releases, 'check' | 'reverts' | 'missingWarnings'>;
@@ -56,15 +56,15 @@ function withWarnings(applied: ApplyResult, warnings: readonly string[]): ApplyR
 
 /** The ways to make a revision: from a new spec, or from an earlier revision. */
 export class SpecChanges {
-  readonly #parts: SpecChangesComponents;
+  readonly #deps: SpecChangesDeps;
 
-  constructor(parts: SpecChangesComponents) {
-    this.#parts = parts;
+  constructor(deps: SpecChangesDeps) {
+    this.#deps = deps;
   }
 
   /** The spec for a next revision: see `editSpec`. */
   edit(input: OperationInput<'spec.edit'>, actor: Actor): Promise<EditedSpec> {
-    return editSpec(input, actor, this.#parts);
+    return editSpec(input, actor, this.#deps);
   }
 
   /**
@@ -91,9 +91,9 @@ export class SpecChanges {
       >,
     actor: Actor,
   ): Promise<ApplyResult> {
-    const { checker, releases, scopes, queue } = this.#parts;
+    const { checker, releases, scopes, queue } = this.#deps;
     const hidden = await scopes.hiddenNames(actor);
-    const attached = await openAttachments(input, actor, this.#parts);
+    const attached = await openAttachments(input, actor, this.#deps);
     const {
       spec,
       blueprints,
@@ -114,7 +114,7 @@ export class SpecChanges {
       await releases.check({ spec, blueprints, document }, actor);
       const reverts = await releases.reverts(spec, input);
       const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached };
-      return this.#parts.commits.commit(change, spec, blueprints, actor);
+      return this.#deps.commits.commit(change, spec, blueprints, actor);
     });
     return withWarnings(applied, warnings);
   }
@@ -129,7 +129,7 @@ export class SpecChanges {
     input: { revision: number; reason?: string; basedOn?: number; strategy?: RolloutStrategy },
     actor: Actor,
   ): Promise<ApplyResult> {
-    const { scopes, queue } = this.#parts;
+    const { scopes, queue } = this.#deps;
     const { revision, reason, ...options } = input;
     const change = { ...options, reason: reason || `restores revision ${revision}` };
     return queue.run(async () => this.#restore(revision, change, actor, await scopes.hiddenNames(actor)));
@@ -144,7 +144,7 @@ export class SpecChanges {
   }): Promise<ApplyResult> {
     const { from, revision, ...change } = undo;
     const { strategy, batch, nodeDeadline } =
-      (await this.#parts.manifests.content(revision)).spec.rollout ?? {};
+      (await this.#deps.manifests.content(revision)).spec.rollout ?? {};
     // Nobody is there to promote a canary.
     const policy = {
       ...(strategy && { strategy: strategy === 'canary' ? 'batches' : strategy }),
@@ -161,7 +161,7 @@ export class SpecChanges {
     actor: Actor | typeof byController,
     hidden?: HiddenNames,
   ): Promise<ApplyResult> {
-    const { checker, revisions, manifests, vault } = this.#parts;
+    const { checker, revisions, manifests, vault } = this.#deps;
     const { spec: text, file } = await revisions.record(revision);
     const content = await manifests.content(revision);
     checkKept(content.secrets, vault, revision);
@@ -176,10 +176,10 @@ export class SpecChanges {
       accept: ['/'],
       audited: { operation: 'spec.restore', input: { restored: revision, accept: undefined } },
     };
-    const spec = await parseSpecInTurns(change.spec, file);
+    const spec = await parseSpecAsync(change.spec, file);
     await checker.checkStored({ ...content, spec }, change, hidden);
-    const warnings = await this.#parts.releases.missingWarnings(content);
-    return withWarnings(await this.#parts.commits.commit(change, spec, content.blueprints, actor), warnings);
+    const warnings = await this.#deps.releases.missingWarnings(content);
+    return withWarnings(await this.#deps.commits.commit(change, spec, content.blueprints, actor), warnings);
   }
 
   /**
@@ -191,10 +191,10 @@ export class SpecChanges {
       Pick<Change, 'placement'>,
     actor: Actor,
   ): Promise<number> {
-    const { blueprints, secrets, images } = await this.#parts.manifests.content(edit.basedOn);
-    const spec = await parseSpecInTurns(edit.spec, edit.file);
+    const { blueprints, secrets, images } = await this.#deps.manifests.content(edit.basedOn);
+    const spec = await parseSpecAsync(edit.spec, edit.file);
     const change = { ...edit, secrets, images, confirmed: true, createsNothing: true };
-    return (await this.#parts.commits.commit(change, spec, blueprints, actor)).revision;
+    return (await this.#deps.commits.commit(change, spec, blueprints, actor)).revision;
   }
 
   /**
@@ -202,7 +202,7 @@ export class SpecChanges {
    * @throws ShoalError like `withCount`, `invalid_input` if there aren't enough nodes, `conflict` like `apply`
    */
   scale({ name, count, ...options }: OperationInput<'service.scale'>, actor: Actor): Promise<ApplyResult> {
-    const { checker, revisions, manifests, rollouts, resolver, queue } = this.#parts;
+    const { checker, revisions, manifests, rollouts, resolver, queue } = this.#deps;
     return queue.run(async () => {
       const { latest } = rollouts.head;
       if (latest === 0) throw new ShoalError('service-unknown', `There is no service "${name}"`);
@@ -223,9 +223,9 @@ export class SpecChanges {
         isGenerated: true,
         audited: { operation: 'service.scale', input: { name, count } },
       };
-      const applied = await this.#parts.commits.commit(
+      const applied = await this.#deps.commits.commit(
         change,
-        await parseSpecInTurns(text, file),
+        await parseSpecAsync(text, file),
         content.blueprints,
         actor,
       );
@@ -243,14 +243,14 @@ export class SpecChanges {
     readonly strategy: RolloutStrategy;
   }): Promise<number> {
     const { revision, placement, reason, strategy } = move;
-    const { spec: text, file, images } = await this.#parts.revisions.record(revision);
-    const { spec, blueprints, secrets } = asWritten(await this.#parts.manifests.content(revision));
+    const { spec: text, file, images } = await this.#deps.revisions.record(revision);
+    const { spec, blueprints, secrets } = asWritten(await this.#deps.manifests.content(revision));
     // Nobody is there to promote a canary, and the lost nodes would use up `maxUnavailable`.
     const nodeDeadline = spec.rollout?.nodeDeadline;
     const policy = { strategy, watch: '0s', ...(nodeDeadline && { nodeDeadline }) };
     const audited = { operation: 'spec.move', input: {} };
     const change = { spec: text, file, reason, secrets, images, placement, policy, audited };
-    const committed = await this.#parts.commits.commit(
+    const committed = await this.#deps.commits.commit(
       { ...change, confirmed: true, createsNothing: true },
       spec,
       blueprints,
@@ -265,9 +265,9 @@ export class SpecChanges {
     spec: Spec,
     blueprints: BlueprintSet,
     actor: Actor,
-    attached: Attached | undefined,
+    attached: OpenedAttachments | undefined,
   ): Promise<Pins> {
-    const { resolver, scopes, creations } = this.#parts;
+    const { resolver, scopes, creations } = this.#deps;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
     const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
     const wanted = { spec, blueprints, secrets: creation.versions() };

@@ -16,14 +16,14 @@ import {
   namedNodes,
   noticeText,
   type Problem,
-  parseYamlInTurns,
+  parseYamlAsync,
   presentNames,
   renamedSince,
   renameNodes,
   runBlueprintChecks,
   ShoalError,
   type Spec,
-  type SpecSurroundings,
+  type SpecContext,
   sharedCertificateWarnings,
   specValidator,
   validate,
@@ -36,7 +36,7 @@ import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Vault } from '../records/vault/vault.js';
-import { type Attached, withAttached } from './attachments.js';
+import { type OpenedAttachments, withAttached } from './attachments.js';
 import { portChanges } from './port-changes.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
@@ -67,7 +67,7 @@ export interface CheckedSpec {
   readonly document: YamlDocument;
 }
 
-export interface SpecCheckerComponents {
+export interface SpecCheckerDeps {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
@@ -83,15 +83,15 @@ export interface SpecCheckerComponents {
 
 /** Checks specs against the cluster: its blueprints, nodes, secrets, certificates and license. */
 export class SpecChecker {
-  readonly #parts: SpecCheckerComponents;
+  readonly #deps: SpecCheckerDeps;
 
-  constructor(parts: SpecCheckerComponents) {
-    this.#parts = parts;
+  constructor(deps: SpecCheckerDeps) {
+    this.#deps = deps;
   }
 
   /** The name that specs must have in `cluster`. */
   get clusterName(): string {
-    return this.#parts.clusterName;
+    return this.#deps.clusterName;
   }
 
   /**
@@ -101,9 +101,9 @@ export class SpecChecker {
   async check(
     { spec: text, file, ...request }: SpecText & ReleaseRequest,
     hidden?: HiddenNames,
-    attached?: Attached,
+    attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
-    const { clusterName, nodes } = this.#parts;
+    const { clusterName, nodes } = this.#deps;
     checkSpecSize(text, file);
     const { spec, blueprints, document, ...completed } = await this.#parse(
       { spec: text, file },
@@ -138,14 +138,14 @@ export class SpecChecker {
   async #parse(
     { spec: text, file }: SpecText,
     request: ReleaseRequest,
-    attached?: Attached,
+    attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
     const specOf = (document: YamlDocument): Spec =>
       completeSpec(validate(document, specValidator), document);
-    const sent = await parseYamlInTurns(text, file);
+    const sent = await parseYamlAsync(text, file);
     const spec = specOf(sent);
-    const blueprints = withAttached(await this.#parts.blueprints(), attached);
-    const { document, warnings } = await this.#parts.releases.complete(
+    const blueprints = withAttached(await this.#deps.blueprints(), attached);
+    const { document, warnings } = await this.#deps.releases.complete(
       { document: sent, spec, blueprints },
       request,
     );
@@ -163,7 +163,7 @@ export class SpecChecker {
     base: number,
     hidden?: HiddenNames,
   ): Promise<Pick<EditedSpec, 'problems' | 'ports'>> {
-    const { manifests, nodes } = this.#parts;
+    const { manifests, nodes } = this.#deps;
     try {
       const checked = await this.check(text, hidden);
       const before = base === 0 ? undefined : asWritten(await manifests.content(base));
@@ -182,9 +182,9 @@ export class SpecChecker {
     { spec: text, file }: SpecText,
     hidden: HiddenNames | undefined,
   ): Promise<Problem[]> {
-    const { nodes } = this.#parts;
-    const document = await parseYamlInTurns(text, file);
-    const blueprints = await this.#parts.blueprints();
+    const { nodes } = this.#deps;
+    const document = await parseYamlAsync(text, file);
+    const blueprints = await this.#deps.blueprints();
     const surroundings = this.#surroundings(await this.#running(), hidden);
     const checks = [
       (spec: Spec) => checkSpec(spec, blueprints, surroundings, document),
@@ -215,26 +215,26 @@ export class SpecChecker {
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
   ): Promise<void> {
-    const document = await parseYamlInTurns(text, file);
+    const document = await parseYamlAsync(text, file);
     const surroundings = { ...this.#surroundings(await this.#running(), hidden), isStored: true };
     checkSpec(content.spec, content.blueprints, surroundings, document);
-    await runBlueprintChecks(content.spec, content.blueprints, this.#parts.nodes.places(), document);
+    await runBlueprintChecks(content.spec, content.blueprints, this.#deps.nodes.places(), document);
     await this.#checkImmutable(content, document);
     await this.#checkFeatures(content, document);
   }
 
   /** The text of a revision with the names that its nodes have now. */
   withPresentNames(text: string, revision: number): Promise<string> {
-    return renameNodes(text, renamedSince(this.#parts.nodes.places(), revision));
+    return renameNodes(text, renamedSince(this.#deps.nodes.places(), revision));
   }
 
   /** Runs a part of `check` again, if a spec names a node or a certificate that is gone by now. */
   checkAgain(
     { spec, blueprints, document }: Omit<CheckedSpec, 'warnings' | 'text'>,
     hidden?: HiddenNames,
-    attached?: Attached,
+    attached?: OpenedAttachments,
   ): void {
-    const { nodes, certificateStore } = this.#parts;
+    const { nodes, certificateStore } = this.#deps;
     const uses = certificateUses(spec, blueprints);
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
@@ -243,7 +243,7 @@ export class SpecChecker {
 
   /** The running revision, and the one that is being rolled out. */
   async #running(): Promise<RevisionContent[]> {
-    const { manifests, rollouts } = this.#parts;
+    const { manifests, rollouts } = this.#deps;
     const { head, newest } = rollouts;
     const isRollingOut = newest !== undefined && !isRolloutEnded(newest.status);
     const revisions = [head.active, ...(isRollingOut ? [head.latest] : [])].filter((number) => number > 0);
@@ -254,7 +254,7 @@ export class SpecChecker {
     wanted: Pick<RevisionContent, 'spec' | 'blueprints'>,
     document: YamlDocument,
   ): Promise<void> {
-    const { manifests, rollouts, nodes } = this.#parts;
+    const { manifests, rollouts, nodes } = this.#deps;
     const { active } = rollouts.head;
     if (active > 0) checkImmutable(wanted, await manifests.content(active), nodes.places(), document);
   }
@@ -264,7 +264,7 @@ export class SpecChecker {
     wanted: Pick<RevisionContent, 'spec' | 'blueprints'>,
     document: YamlDocument,
   ): Promise<void> {
-    const { license, manifests, rollouts } = this.#parts;
+    const { license, manifests, rollouts } = this.#deps;
     const { latest, active } = rollouts.head;
     const used: string[] = [];
     for (const revision of new Set([latest, active].filter((number) => number > 0))) {
@@ -278,10 +278,10 @@ export class SpecChecker {
   #surroundings(
     contents: readonly Pick<RevisionContent, 'spec' | 'blueprints'>[],
     hidden: HiddenNames | undefined,
-    attached?: Attached,
-  ): SpecSurroundings {
+    attached?: OpenedAttachments,
+  ): SpecContext {
     const running = contents.flatMap(({ spec, blueprints }) => certificateUses(spec, blueprints));
-    const { nodes, vault, certificateStore, now } = this.#parts;
+    const { nodes, vault, certificateStore, now } = this.#deps;
     const secrets = {
       names: [...new Set([...vault.names(), ...(attached?.secrets.keys() ?? [])])],
       hidden: hidden?.secrets,

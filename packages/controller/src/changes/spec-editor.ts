@@ -6,7 +6,7 @@ import {
   type OperationInput,
   ShoalError,
   type Spec,
-  setInYamlInTurns,
+  setInYamlAsync,
   withInheritedDefaults,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
@@ -46,7 +46,7 @@ export async function editSpec(
     base === 0
       ? `cluster: ${inlineYaml(checker.clusterName)}\nservices: {}\n`
       : await checker.withPresentNames((await revisions.record(base)).spec, base);
-  const edited = await setInYamlInTurns(before, edits);
+  const edited = await setInYamlAsync(before, edits);
   if (edited === undefined) {
     const paths = listed(
       edits.map(({ path }) => path.join('.')),

@@ -7,16 +7,16 @@ import {
   intendedChanges,
   type Plan,
   type PlanNode,
+  ruleBypasses,
   ShoalError,
   type Spec,
   type SpecAttachments,
   sharedUserWarnings,
-  unguardedWays,
   unknownServiceWarnings,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
-import { CutTags } from '../fleet/nodes/cut-tags.js';
+import { TruncatedTags } from '../fleet/nodes/cut-tags.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { isHealthy } from '../fleet/nodes/report.js';
@@ -41,7 +41,7 @@ import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import { unknownDigest } from './images/image-pins.js';
-import type { Losses } from './losses.js';
+import type { LossDetector } from './losses.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
@@ -53,11 +53,11 @@ import type { ReleaseRequest, Releases } from './uploads/releases.js';
 /** Time limit for a dry run on a node, ms. */
 const checkTimeoutMs = 60_000;
 
-export interface SpecPlannerComponents {
+export interface SpecPlannerDeps {
   readonly checker: Pick<SpecChecker, 'check'>;
   readonly releases: Pick<Releases, 'check' | 'reverts'>;
   readonly resolver: SpecResolver;
-  readonly losses: Pick<Losses, 'of'>;
+  readonly losses: Pick<LossDetector, 'of'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
   readonly manifests: Manifests;
   readonly targets: Pick<Targets, 'get'>;
@@ -82,10 +82,10 @@ interface PlanRequest extends SpecText, SpecAttachments, Pick<ReleaseRequest, 'u
 
 /** Shows what a spec would change, without changing anything. */
 export class SpecPlanner {
-  readonly #parts: SpecPlannerComponents;
+  readonly #deps: SpecPlannerDeps;
 
-  constructor(parts: SpecPlannerComponents) {
-    this.#parts = parts;
+  constructor(deps: SpecPlannerDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -93,9 +93,9 @@ export class SpecPlanner {
    * @throws ShoalError like `SpecChanges.apply`, `not_found` for an unknown node
    */
   async plan(input: PlanRequest, actor: Actor): Promise<Plan> {
-    const { checker, releases, revisions, nodes, manifests, rollouts, creations, scopes } = this.#parts;
+    const { checker, releases, revisions, nodes, manifests, rollouts, creations, scopes } = this.#deps;
     const { isPreview = false } = input;
-    const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#parts);
+    const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#deps);
     const { spec, blueprints, warnings, document, text } = await checker.check(
       { ...input, author: actor.name },
       await scopes.hiddenNames(actor),
@@ -115,8 +115,8 @@ export class SpecPlanner {
     const wanted = { spec, blueprints, secrets: creation.versions() };
     const secrets = await scopes.admit(wanted, actor, { created: creation.created });
     const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
-    const pins = await this.#parts.resolver.pin(open, actor, creation.attached, isPreview);
-    const places = await this.#parts.resolver.place(open);
+    const pins = await this.#deps.resolver.pin(open, actor, creation.attached, isPreview);
+    const places = await this.#deps.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
     const compiler = manifests.compiler(content);
     // With hundreds of services, each of these steps takes tens of milliseconds.
@@ -129,7 +129,7 @@ export class SpecPlanner {
       ),
     );
     const losses = [
-      ...(await this.#parts.losses.of(content, actor.name)),
+      ...(await this.#deps.losses.of(content, actor.name)),
       ...(await releases.reverts(spec, input)),
     ];
     const forSecrets = await planSecrets(
@@ -140,7 +140,7 @@ export class SpecPlanner {
       new Set(creation.attached.map(({ name }) => name)),
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
-    const rehearsals = await this.#parts.watcher.rehearsals(rollouts.head.active, content, changed);
+    const rehearsals = await this.#deps.watcher.rehearsals(rollouts.head.active, content, changed);
     const running = active === 0 ? undefined : await manifests.content(active);
     return {
       basedOn: latest,
@@ -183,7 +183,7 @@ export class SpecPlanner {
           blueprints,
           rehearsals,
           intended: running ? intendedChanges(changedBalancers(running, content, nodes.places())) : [],
-          tasks: plannedTasks(running, content, this.#parts.taskRuns),
+          tasks: plannedTasks(running, content, this.#deps.taskRuns),
           changed: () =>
             touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
         },
@@ -201,11 +201,11 @@ export class SpecPlanner {
         ...removedDatabaseWarnings(running, content),
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
-        ...unguardedWays(balancersOf(content, nodes.places())).map(({ text }) => text),
+        ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),
-        ...new CutTags(content.spec, blueprints, nodes.views()).warnings(),
+        ...new TruncatedTags(content.spec, blueprints, nodes.views()).warnings(),
         ...this.#drainWarnings(planned),
       ],
     };
@@ -216,7 +216,7 @@ export class SpecPlanner {
    * @throws ShoalError `not_found`
    */
   async removalWarnings(name: string): Promise<readonly string[]> {
-    const { nodes, manifests, rollouts } = this.#parts;
+    const { nodes, manifests, rollouts } = this.#deps;
     const node = { name, site: nodes.view(name).site };
     const { latest } = rollouts.head;
     return latest === 0
@@ -225,9 +225,7 @@ export class SpecPlanner {
   }
 
   #addressed(planned: readonly PlanNode[]): PlanNode[] {
-    const addresses = new Map(
-      this.#parts.nodes.addressedPlaces().map(({ name, address }) => [name, address]),
-    );
+    const addresses = new Map(this.#deps.nodes.addressedPlaces().map(({ name, address }) => [name, address]));
     return planned.map((node) => {
       const address = addresses.get(node.node);
       return address === undefined ? node : { ...node, address };
@@ -237,7 +235,7 @@ export class SpecPlanner {
   /** Warnings about nodes that would change but were drained by operators. */
   #drainWarnings(planned: readonly PlanNode[]): string[] {
     const changed = new Set(planned.filter(({ action }) => action !== 'same').map(({ node }) => node));
-    const words = drainedWords(this.#parts.drains.all().filter(({ node }) => changed.has(node)));
+    const words = drainedWords(this.#deps.drains.all().filter(({ node }) => changed.has(node)));
     return words === undefined ? [] : [words];
   }
 
@@ -248,7 +246,7 @@ export class SpecPlanner {
     creation: Creation,
     spec: Spec,
   ): Promise<PlanNode> {
-    const { manifests, targets, nodes } = this.#parts;
+    const { manifests, targets, nodes } = this.#deps;
     const present = manifests.at(place, targets.get(place.name)?.revision ?? 0);
     const known = present === undefined || ShoalError.is(present) ? undefined : present;
     const measured = nodes.measured(place.name);
@@ -267,7 +265,7 @@ export class SpecPlanner {
 
   /** The node's failure in the newest rollout; empty: none. The newest revision must be prepared. */
   #failedNow(place: NodePlace): { hash: string; failure: FailureView }[] {
-    const { manifests, rollouts } = this.#parts;
+    const { manifests, rollouts } = this.#deps;
     const { newest } = rollouts;
     const failure = newest?.nodes.find(({ node }) => node === place.name)?.failure;
     if (newest === undefined || failure === undefined || failure === null) return [];
@@ -281,7 +279,7 @@ export class SpecPlanner {
     creation: Creation,
     spec: Spec,
   ): Promise<PlanNode> {
-    const { nodes, manifests, certificateDelivery } = this.#parts;
+    const { nodes, manifests, certificateDelivery } = this.#deps;
     try {
       const session = nodes.session(planned.node);
       const request = {

@@ -8,7 +8,7 @@ import {
   inScope,
   type Placement,
   type PlanPlacement,
-  parseYamlInTurns,
+  parseYamlAsync,
   problemsError,
   runsOn,
   type Scope,
@@ -29,7 +29,7 @@ import type { Placer } from './placement/placer.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
 import type { SpecText } from './spec-checker.js';
 
-export interface SpecResolverComponents {
+export interface SpecResolverDeps {
   readonly placer: Pick<Placer, 'place'>;
   readonly imagePins: Pick<ImagePins, 'pin'>;
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
@@ -39,7 +39,7 @@ export interface SpecResolverComponents {
 }
 
 /** A checked spec as it was written, and the scope of its author. */
-export interface Unresolved {
+export interface UnresolvedSpec {
   readonly content: RevisionContent;
   readonly text: SpecText;
   readonly scope: Scope | undefined;
@@ -48,7 +48,7 @@ export interface Unresolved {
 }
 
 /** Where the services with a count run. */
-export interface Places {
+export interface ResolvedPlacement {
   /** Absent: the spec has none. */
   readonly placement?: Placement;
   readonly views: readonly PlanPlacement[];
@@ -67,18 +67,18 @@ export interface Pins {
  * neither for services that reach beyond it.
  */
 export class SpecResolver {
-  readonly #parts: SpecResolverComponents;
+  readonly #deps: SpecResolverDeps;
 
-  constructor(parts: SpecResolverComponents) {
-    this.#parts = parts;
+  constructor(deps: SpecResolverDeps) {
+    this.#deps = deps;
   }
 
   /** @throws ShoalError `spec-no-place` if the spec takes instances away, or adds some, that have no node */
-  async place(wanted: Unresolved): Promise<Places> {
+  async place(wanted: UnresolvedSpec): Promise<ResolvedPlacement> {
     const { spec, blueprints } = wanted.content;
     if (!hasCounts(spec)) return { views: [], warnings: [] };
     const frozen = this.foreign(wanted.content, wanted.scope);
-    const { placement, views, shortages } = await this.#parts.placer.place(spec, blueprints, { frozen });
+    const { placement, views, shortages } = await this.#deps.placer.place(spec, blueprints, { frozen });
     await this.#checkPorts(wanted, placement, frozen);
     const refused = shortages.filter(({ isNew }) => isNew);
     if (refused.length === 0)
@@ -107,12 +107,12 @@ export class SpecResolver {
    * @throws ShoalError `invalid_input` for images that can't be used, `permission_denied`
    */
   async pin(
-    wanted: Unresolved,
+    wanted: UnresolvedSpec,
     author: Actor,
     unstored: readonly StoredValue[],
     isPreview = false,
   ): Promise<Pins> {
-    const { imagePins, nodes, disclose } = this.#parts;
+    const { imagePins, nodes, disclose } = this.#deps;
     const { spec, blueprints, secrets } = wanted.content;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
     const previous = await this.#currentImages();
@@ -137,7 +137,7 @@ export class SpecResolver {
   /** `images`, but with the current pins for services that reach beyond the author's scope. */
   async keepForeign(
     images: RevisionImages,
-    wanted: Pick<Unresolved, 'content' | 'scope'>,
+    wanted: Pick<UnresolvedSpec, 'content' | 'scope'>,
   ): Promise<RevisionImages> {
     if (wanted.scope === undefined) return images;
     const previous = await this.#currentImages();
@@ -154,7 +154,7 @@ export class SpecResolver {
 
   /** The dormant services once this spec, with its placement, has replaced the running one. Undefined: none. */
   async dormant(spec: Spec): Promise<DormantServices | undefined> {
-    const { rollouts, manifests, nodes } = this.#parts;
+    const { rollouts, manifests, nodes } = this.#deps;
     if (rollouts.head.active === 0) return undefined;
     const dormant = dormantServices(await manifests.content(rollouts.head.active), spec, nodes.places());
     return Object.keys(dormant).length === 0 ? undefined : dormant;
@@ -162,7 +162,7 @@ export class SpecResolver {
 
   /** Instances that must stay can't give way to a service that takes their port. */
   async #checkPorts(
-    { content, text }: Unresolved,
+    { content, text }: UnresolvedSpec,
     placement: Placement,
     frozen: ReadonlySet<string>,
   ): Promise<void> {
@@ -170,12 +170,12 @@ export class SpecResolver {
     const placed = withPlacement(content.spec, placement);
     const services = Object.entries(placed.services).map(([name, { count: _, ...fixed }]) => [name, fixed]);
     const spec = { ...placed, services: Object.fromEntries(services) };
-    await checkPorts(spec, content.blueprints, this.#parts.nodes.addressedPlaces(), await documentOf(text));
+    await checkPorts(spec, content.blueprints, this.#deps.nodes.addressedPlaces(), await documentOf(text));
   }
 
   /** Those of the running revision, or of the one that is being rolled out. */
   async #currentImages(): Promise<RevisionImages> {
-    const { rollouts, manifests } = this.#parts;
+    const { rollouts, manifests } = this.#deps;
     const revision = wantedRevision(rollouts);
     return (revision === 0 ? undefined : (await manifests.content(revision)).images) ?? {};
   }
@@ -183,7 +183,7 @@ export class SpecResolver {
   /** Services that may run somewhere outside the scope. */
   foreign(content: RevisionContent, scope: Scope | undefined): Set<string> {
     if (scope === undefined) return new Set();
-    const places = withFuturePlaces(this.#parts.nodes.places(), [content]);
+    const places = withFuturePlaces(this.#deps.nodes.places(), [content]);
     const isForeign = ([service, definition]: [string, Spec['services'][string]]): boolean =>
       places.some((place) => runsOn(definition, place) && !inScope(scope, { site: place.site, service }));
     return new Set(
@@ -195,7 +195,7 @@ export class SpecResolver {
 }
 
 async function documentOf({ spec, file, document }: SpecText): Promise<YamlDocument> {
-  return document ?? parseYamlInTurns(spec, file);
+  return document ?? parseYamlAsync(spec, file);
 }
 
 /** Whether a spec has images to pin. */

@@ -1,16 +1,16 @@
 import { parseSpec } from '@shoal/common';
 import t from 'tap';
-import { type Summarized, summarizeRevision } from './summarize-revision.js';
+import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
 
 const web = 'web: { blueprint: nginx, nodes: all, params: { body: { secret: text }, listenPort: 80 } }';
-const revision = (services: string, more: Partial<Summarized> = {}, rest = ''): Summarized => ({
+const revision = (services: string, more: Partial<RevisionWithSpec> = {}, rest = ''): RevisionWithSpec => ({
   spec: parseSpec(`cluster: c\nservices: { ${services} }\n${rest}`, 'cluster.yaml'),
   ...{ blueprints: { nginx: 'a' }, secrets: { text: '1' }, ...more },
 });
 
 t.test('a summary names what changed, and no values', async (t) => {
   t.strictSame(summarizeRevision(undefined, revision(web)), { text: 'Added web', services: ['web'] });
-  const cases: [Summarized, string, string[]][] = [
+  const cases: [RevisionWithSpec, string, string[]][] = [
     [revision(web.replace('80', '81').replace('all', '[a]')), 'Changed listenPort, nodes of web', ['web']],
     [revision(web.replace('web', 'shop')), 'Added shop. Removed web', ['shop', 'web']],
     [revision(web, { secrets: { text: '2' } }), 'Changed secret text of web', ['web']],

@@ -4,7 +4,8 @@ import { changedSecrets } from '../records/manifests/changed-secrets.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
 
 /** A revision with its spec as it was written. */
-export interface Summarized extends Pick<RevisionRecord, 'blueprints' | 'secrets' | 'placement' | 'images'> {
+export interface RevisionWithSpec
+  extends Pick<RevisionRecord, 'blueprints' | 'secrets' | 'placement' | 'images'> {
   readonly spec: Spec;
 }
 
@@ -12,7 +13,10 @@ export interface Summarized extends Pick<RevisionRecord, 'blueprints' | 'secrets
 const named = 3;
 
 /** What changed, in a few words. It names no values, because they can be long or secret. */
-export function summarizeRevision(before: Summarized | undefined, after: Summarized): RevisionSummary {
+export function summarizeRevision(
+  before: RevisionWithSpec | undefined,
+  after: RevisionWithSpec,
+): RevisionSummary {
   const { services: old = {}, ...oldRest } = before?.spec ?? ({} as Partial<Spec>);
   const { services: now, ...rest } = after.spec;
   const added = Object.keys(now).filter((name) => !Object.hasOwn(old, name));
@@ -31,14 +35,17 @@ export function summarizeRevision(before: Summarized | undefined, after: Summari
   };
 }
 
-function changedServices(before: Summarized, after: Summarized): { name: string; what: string[] }[] {
+function changedServices(
+  before: RevisionWithSpec,
+  after: RevisionWithSpec,
+): { name: string; what: string[] }[] {
   const secrets = changedSecrets(after.spec, before.secrets, after.secrets);
   return Object.entries(after.spec.services).flatMap(([name, { params = {}, ...service }]) => {
     const was = Object.hasOwn(before.spec.services, name) ? before.spec.services[name] : undefined;
     if (was === undefined) return [];
     const { params: oldParams = {}, ...old } = was;
     const written = [...changedKeys(oldParams, params), ...changedKeys(old, service)];
-    const decisions = ({ blueprints, images, placement }: Summarized) => ({
+    const decisions = ({ blueprints, images, placement }: RevisionWithSpec) => ({
       blueprint: blueprints[service.blueprint],
       image: images?.[name],
       nodes: placement?.[name],

@@ -1,4 +1,4 @@
-import { meantOrKnown, parseSpecInTurns, ShoalError, setInYamlInTurns } from '@shoal/common';
+import { meantOrKnown, parseSpecAsync, ShoalError, setInYamlAsync } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
 /**
@@ -10,7 +10,7 @@ export async function withCount(
   name: string,
   count: number,
 ): Promise<string> {
-  const spec = await parseSpecInTurns(text, file);
+  const spec = await parseSpecAsync(text, file);
   const service = Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
   if (service === undefined) {
     const meant = meantOrKnown(name, Object.keys(spec.services));
@@ -21,9 +21,7 @@ export async function withCount(
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,
     });
-  const edited = await setInYamlInTurns(text, [
-    { op: 'set', path: ['services', name, 'count'], value: count },
-  ]);
+  const edited = await setInYamlAsync(text, [{ op: 'set', path: ['services', name, 'count'], value: count }]);
   if (edited !== undefined) return edited.text;
   throw new ShoalError('service-not-scalable', `YAML anchors prevent changing only the count of ${name}`, {
     hint,

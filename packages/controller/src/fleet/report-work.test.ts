@@ -13,7 +13,7 @@ import { type RunningController, startController } from '../controller.js';
 import { apply, fixture, options, specOf } from '../controller.test.support.js';
 import { Session } from './nodes/session.js';
 
-type Parts = RunningController['parts'];
+type Deps = RunningController['parts'];
 /** How often each method was called. A call that returns or writes many things counts for each of them. */
 type Work = Record<string, number>;
 
@@ -56,7 +56,7 @@ function received(report: NodeReport): NodeReport__Output {
 }
 
 /** Adds a node that runs what it is offered, without a connection. Returns how it reports its service's health. */
-function addNode({ nodes }: Parts, name: string): (health: string) => void {
+function addNode({ nodes }: Deps, name: string): (health: string) => void {
   let running: NodeReport = {};
   const report = (health: string, hello?: Hello__Output): void => {
     const statuses = [{ service: 'web', process: 'running', health }];
@@ -82,7 +82,7 @@ function addNode({ nodes }: Parts, name: string): (health: string) => void {
 }
 
 /** Starts a controller whose intervals only run when the test calls them. `ticks`: those of at most a second. */
-async function startStill(t: Test, now: () => number): Promise<{ parts: Parts; ticks: (() => void)[] }> {
+async function startStill(t: Test, now: () => number): Promise<{ parts: Deps; ticks: (() => void)[] }> {
   const ticks: (() => void)[] = [];
   const real = setInterval;
   const still = (tick: () => void, ms: number): NodeJS.Timeout => {

@@ -12,7 +12,7 @@ import {
 import { Snapshot } from './snapshot.js';
 
 /** Identifies a state of the controller's data. Revision numbers can't: they are used again after a restore. */
-export interface Mark {
+export interface CheckpointMark {
   readonly kind: 'checkpoint';
   /** Random for each start of a controller. */
   readonly run: string;
@@ -27,12 +27,12 @@ export interface Mark {
 /** The marks that some data includes: the last `at` of each run. */
 export type History = Readonly<Record<string, number>>;
 
-export function includes(history: History, { run, at }: Mark): boolean {
+export function includes(history: History, { run, at }: CheckpointMark): boolean {
   return (history[run] ?? 0) >= at;
 }
 
 /** The history that includes all of these histories and marks. */
-export function joined(histories: readonly History[], marks: readonly Mark[]): History {
+export function joined(histories: readonly History[], marks: readonly CheckpointMark[]): History {
   const points = [
     ...histories.flatMap((history) => Object.entries(history)),
     ...marks.map(({ run, at }) => [run, at] as const),
@@ -44,10 +44,10 @@ export function joined(histories: readonly History[], marks: readonly Mark[]): H
 export function verifiedMark(
   document: SignedDocument__Output | null | undefined,
   key: SigningKey,
-): Mark | undefined {
+): CheckpointMark | undefined {
   if (document == null) return undefined;
   try {
-    const mark = verifyDocument<Mark>(document, key.publicKeyPem, 'checkpoint');
+    const mark = verifyDocument<CheckpointMark>(document, key.publicKeyPem, 'checkpoint');
     // Leases and manifests have the same signature.
     return mark.kind === 'checkpoint' ? mark : undefined;
   } catch {
@@ -57,7 +57,7 @@ export function verifiedMark(
 
 /** The controller's data at a mark. */
 export interface StateCopy {
-  readonly mark: Mark;
+  readonly mark: CheckpointMark;
   readonly history: History;
   readonly snapshot: Snapshot;
 }

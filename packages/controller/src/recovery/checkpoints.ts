@@ -6,10 +6,10 @@ import type { Store, Write } from '../base/store/store.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { NodePlace } from '../records/manifests/manifests.js';
 import {
+  type CheckpointMark,
   type History,
   includes,
   joined,
-  type Mark,
   openCopy,
   type StateCopy,
   sealCopy,
@@ -24,7 +24,7 @@ const gatherMs = 200;
 const gatherPerNodeMs = 2;
 const retryMs = 5000;
 
-export interface CheckpointsComponents {
+export interface CheckpointsDeps {
   readonly store: Store;
   readonly cluster: { readonly signingKey: SigningKey };
   readonly nodes: Nodes;
@@ -36,14 +36,14 @@ export interface CheckpointsComponents {
 
 /** What a node has on disk. */
 interface Kept {
-  readonly mark: Mark | undefined;
+  readonly mark: CheckpointMark | undefined;
   readonly hasCopy: boolean;
 }
 
 /** Key `recovery/checkpoints`. */
 interface StoredCheckpoints {
   readonly history: History;
-  readonly last?: Mark;
+  readonly last?: CheckpointMark;
 }
 
 /** Chooses the nodes that get a copy, from as many sites as possible. */
@@ -54,22 +54,22 @@ export function chooseKeepers(places: readonly NodePlace[]): Set<string> {
 
 /** Gives nodes a checkpoint after each change, and gets it back from them after a restore. */
 export class Checkpoints {
-  readonly #parts: CheckpointsComponents;
+  readonly #deps: CheckpointsDeps;
   readonly #run = randomBytes(8).toString('hex');
   readonly #kept = new Map<string, Kept>();
   readonly #abort = new AbortController();
   #stored: StoredCheckpoints = { history: {} };
   #digestAtStart = '';
-  #sealed: { readonly mark: Mark; readonly copy: Buffer } | undefined;
+  #sealed: { readonly mark: CheckpointMark; readonly copy: Buffer } | undefined;
   #fetched: StateCopy | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: CheckpointsComponents) {
-    this.#parts = parts;
+  constructor(deps: CheckpointsDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { store, nodes } = this.#parts;
+    const { store, nodes } = this.#deps;
     this.#stored = (await getJson<StoredCheckpoints>(store, keys.checkpoints))?.value ?? this.#stored;
     this.#digestAtStart = (await readOutline(store)).digest;
     nodes.holds.onReleased(() => this.#sendSoon());
@@ -82,7 +82,7 @@ export class Checkpoints {
   }
 
   /** Whether the controller's data includes the state with this mark. */
-  knows(mark: Mark): boolean {
+  knows(mark: CheckpointMark): boolean {
     // A backup that was made right after a change has the change, but not yet its mark.
     return includes(this.#stored.history, mark) || mark.digest === this.#digestAtStart;
   }
@@ -96,15 +96,16 @@ export class Checkpoints {
   }
 
   /** Records that these marks and this history are dealt with, in one transaction with `writes`. */
-  async settle(marks: readonly Mark[], history: History, writes: readonly Write[]): Promise<void> {
+  async settle(marks: readonly CheckpointMark[], history: History, writes: readonly Write[]): Promise<void> {
     await this.#store({ history: joined([this.#stored.history, history], marks) }, writes);
     this.#fetched = undefined;
   }
 
   /** The newest authentic copy on a connected node, if it has anything that the controller's data lacks. */
   async fetchNewer(): Promise<StateCopy | undefined> {
-    const { nodes, cluster, logger } = this.#parts;
-    const isNewer = (mark: Mark): boolean => !this.knows(mark) && mark.at > (this.#fetched?.mark.at ?? 0);
+    const { nodes, cluster, logger } = this.#deps;
+    const isNewer = (mark: CheckpointMark): boolean =>
+      !this.knows(mark) && mark.at > (this.#fetched?.mark.at ?? 0);
     const fetching = nodes.sessions().map(async (session) => {
       const kept = this.#kept.get(session.node);
       if (kept?.mark === undefined || !kept.hasCopy || !isNewer(kept.mark)) return;
@@ -120,7 +121,7 @@ export class Checkpoints {
   }
 
   async #watch(): Promise<void> {
-    const { store, logger } = this.#parts;
+    const { store, logger } = this.#deps;
     try {
       for await (const { key } of store.watch('', { signal: this.#abort.signal })) {
         if (affectsDigest(key)) this.#sendSoon();
@@ -142,7 +143,7 @@ export class Checkpoints {
 
   #sendSoon(inMs: number = gatherMs + gatherPerNodeMs * this.#kept.size): void {
     if (this.#abort.signal.aborted || this.#kept.size === 0) return;
-    const { queue, logger } = this.#parts;
+    const { queue, logger } = this.#deps;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       queue
@@ -155,7 +156,7 @@ export class Checkpoints {
   }
 
   async #send(): Promise<void> {
-    const { nodes, cluster } = this.#parts;
+    const { nodes, cluster } = this.#deps;
     if (nodes.holds.isHeld) return;
     const mark = await this.#currentMark();
     if (this.#sealed?.mark !== mark) this.#sealed = { mark, copy: await this.#seal(mark) };
@@ -177,12 +178,12 @@ export class Checkpoints {
   }
 
   /** A mark is stored before any node gets it, so a crash never leaves a node ahead. */
-  async #currentMark(): Promise<Mark> {
-    const { digest, head } = await readOutline(this.#parts.store);
+  async #currentMark(): Promise<CheckpointMark> {
+    const { digest, head } = await readOutline(this.#deps.store);
     const { history, last } = this.#stored;
     if (last?.digest === digest) return last;
-    const at = Math.max(this.#parts.now(), ...Object.values(history).map((before) => before + 1));
-    const mark: Mark = { kind: 'checkpoint', run: this.#run, at, revision: head.latest, digest };
+    const at = Math.max(this.#deps.now(), ...Object.values(history).map((before) => before + 1));
+    const mark: CheckpointMark = { kind: 'checkpoint', run: this.#run, at, revision: head.latest, digest };
     const known = [...this.#kept.values()]
       .flatMap((kept) => kept.mark ?? [])
       .filter((one) => this.knows(one));
@@ -191,13 +192,13 @@ export class Checkpoints {
   }
 
   async #store(next: StoredCheckpoints, writes: readonly Write[]): Promise<void> {
-    await this.#parts.store.transact({ writes: [...writes, putJson(keys.checkpoints, next)] });
+    await this.#deps.store.transact({ writes: [...writes, putJson(keys.checkpoints, next)] });
     this.#stored = next;
   }
 
   /** Empty if the state is too large, even without earlier revisions. */
-  async #seal(mark: Mark): Promise<Buffer> {
-    const { store, cluster, logger } = this.#parts;
+  async #seal(mark: CheckpointMark): Promise<Buffer> {
+    const { store, cluster, logger } = this.#deps;
     for (const recent of [recentRevisions, 1]) {
       const snapshot = await readSnapshot(store, recent);
       const copy = await sealCopy({ mark, history: this.#stored.history, snapshot }, cluster.signingKey);

@@ -1,7 +1,7 @@
 import {
   contentHash,
   isRolloutEnded,
-  parseSpecInTurns,
+  parseSpecAsync,
   type RecoveryResult,
   renamedSince,
   renameNodes,
@@ -15,7 +15,7 @@ import { beginRollout } from '../fleet/rollout/state.js';
 import type { Header } from '../fleet/rollout/stored.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
-import { includes, type Mark, type StateCopy } from './checkpoint.js';
+import { type CheckpointMark, includes, type StateCopy } from './checkpoint.js';
 import { type Merged, merge } from './merge.js';
 import { Snapshot } from './snapshot.js';
 
@@ -28,14 +28,14 @@ export interface NodeAhead {
   /** The revision that it reported. */
   readonly revision: number;
   /** Absent: its report is the only evidence. */
-  readonly mark?: Mark;
+  readonly mark?: CheckpointMark;
 }
 
 /** What an operator can choose. */
 export type Choice = 'adopt' | 'apply' | 'apply-paused';
 
 /** Everything that a decision is based on. */
-export interface Situation {
+export interface RecoverySnapshot {
   readonly local: Snapshot;
   readonly copy: StateCopy | undefined;
   readonly ahead: readonly NodeAhead[];
@@ -50,7 +50,7 @@ interface Decider {
 }
 
 /** Whether the copy includes everything that the nodes have seen. */
-export function isComplete({ copy, ahead }: Situation): boolean {
+export function isComplete({ copy, ahead }: RecoverySnapshot): boolean {
   if (copy === undefined) return false;
   return ahead.every(
     ({ mark, revision }) =>
@@ -64,7 +64,7 @@ export function isComplete({ copy, ahead }: Situation): boolean {
  */
 export async function decide(
   choice: Choice,
-  situation: Situation,
+  situation: RecoverySnapshot,
   decider: Decider,
 ): Promise<{ readonly next: Snapshot; readonly result: RecoveryResult }> {
   const { local, copy } = situation;
@@ -107,7 +107,7 @@ export async function decide(
 }
 
 /** Whether the copy's targets are right for every node: no rollout was in progress, and none has run here. */
-function continuesExactly(situation: Situation, { numbers, snapshot }: Merged): boolean {
+function continuesExactly(situation: RecoverySnapshot, { numbers, snapshot }: Merged): boolean {
   const { copy, local } = situation;
   if (copy === undefined || !isComplete(situation) || !isRolloutEnded(copy.snapshot.status)) return false;
   const newestHere = local.value<RevisionRecord>(keys.revision(local.head.latest));
@@ -117,7 +117,7 @@ function continuesExactly(situation: Situation, { numbers, snapshot }: Merged): 
 }
 
 /** Without a copy, nodes stay drained as they are. */
-function withReportedDrains({ local, reports }: Situation): Merged {
+function withReportedDrains({ local, reports }: RecoverySnapshot): Merged {
   const snapshot = new Snapshot(local);
   for (const [node, report] of reports) {
     const asked = local.value<DrainRequest>(keys.drain(node))?.services ?? [];
@@ -137,7 +137,11 @@ function withReportedDrains({ local, reports }: Situation): Merged {
 }
 
 /** If it isn't certain what nodes should run, they have no target until a rollout reaches them. */
-function setTargets({ snapshot: next, numbers }: Merged, situation: Situation, isExact: boolean): void {
+function setTargets(
+  { snapshot: next, numbers }: Merged,
+  situation: RecoverySnapshot,
+  isExact: boolean,
+): void {
   const { copy, reports } = situation;
   const ahead = new Set(situation.ahead.map(({ node }) => node));
   const trusted = isComplete(situation) ? numbers : new Map<number, number>();
@@ -164,7 +168,7 @@ async function commit(
   from: number,
 ): Promise<void> {
   const { number: revision, createdAt: at } = record;
-  const policy = policyOf((await parseSpecInTurns(record.spec, record.file)).rollout);
+  const policy = policyOf((await parseSpecAsync(record.spec, record.file)).rollout);
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
   next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
   next.set(keys.rollout(revision), { ...begun, status, pausedAt: status === 'paused' ? at : null });

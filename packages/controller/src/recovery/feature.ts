@@ -1,14 +1,14 @@
 import type { RecoveryOperations } from '@shoal/common';
 import { feature } from '../records/feature/feature.js';
 import type { Rows } from '../records/feature/rows.js';
-import { Recovery, type RecoveryComponents } from './recovery.js';
+import { Recovery, type RecoveryDeps } from './recovery.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly recovery: Pick<Recovery, 'view' | 'decide'>;
 }
 
 /** The decision after a restore. */
-const operations: Rows<RecoveryOperations, Used> = {
+const operations: Rows<RecoveryOperations, OperationDeps> = {
   'recovery.get': {
     summary: 'Show which nodes are ahead of the controller, and what its data lacks',
     role: 'operator',
@@ -34,8 +34,8 @@ const operations: Rows<RecoveryOperations, Used> = {
 export const recovery = feature({
   name: 'recovery',
   operations,
-  async open(needs: RecoveryComponents) {
-    const recovery = await Recovery.open(needs);
+  async open(deps: RecoveryDeps) {
+    const recovery = await Recovery.open(deps);
     return { parts: { recovery }, running: recovery };
   },
 });

@@ -22,8 +22,8 @@ import type { Manifests } from '../records/manifests/manifests.js';
 import type { KeySetStore } from '../records/signing-keys/key-set-store.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type StateCopy, verifiedMark } from './checkpoint.js';
-import { Checkpoints, type CheckpointsComponents } from './checkpoints.js';
-import { type Choice, decide, type NodeAhead, type Situation } from './decision.js';
+import { Checkpoints, type CheckpointsDeps } from './checkpoints.js';
+import { type Choice, decide, type NodeAhead, type RecoverySnapshot } from './decision.js';
 import { decisionWrites } from './decision-writes.js';
 import { reportsAhead } from './reports-ahead.js';
 import { readSnapshot, recentRevisions, type Snapshot } from './snapshot.js';
@@ -41,7 +41,7 @@ const allows = [
   'token.revoke',
 ];
 
-export interface RecoveryComponents extends CheckpointsComponents {
+export interface RecoveryDeps extends CheckpointsDeps {
   readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
   readonly targets: Pick<Targets, 'get' | 'load'>;
   readonly drains: Pick<DrainRequests, 'load'>;
@@ -56,7 +56,7 @@ export interface RecoveryComponents extends CheckpointsComponents {
 
 /** Holds the controller back while nodes are ahead of its data, until an operator decides. */
 export class Recovery {
-  readonly #parts: RecoveryComponents;
+  readonly #deps: RecoveryDeps;
   readonly #checkpoints: Checkpoints;
   readonly #ahead = new Map<string, NodeAhead>();
   /**
@@ -65,16 +65,16 @@ export class Recovery {
    */
   readonly #awaited: Set<string>;
 
-  private constructor(parts: RecoveryComponents) {
-    this.#parts = parts;
-    this.#checkpoints = new Checkpoints(parts);
-    this.#awaited = new Set(parts.nodes.places().map(({ name }) => name));
+  private constructor(deps: RecoveryDeps) {
+    this.#deps = deps;
+    this.#checkpoints = new Checkpoints(deps);
+    this.#awaited = new Set(deps.nodes.places().map(({ name }) => name));
   }
 
   /** Continues a hold from before the start. Must be called before agents can connect. */
-  static async open(parts: RecoveryComponents): Promise<Recovery> {
-    const { store, nodes } = parts;
-    const recovery = new Recovery(parts);
+  static async open(deps: RecoveryDeps): Promise<Recovery> {
+    const { store, nodes } = deps;
+    const recovery = new Recovery(deps);
     for (const ahead of await listJson<NodeAhead>(store, keys.nodesAhead)) recovery.#add(ahead);
     await recovery.#checkpoints.start();
     const forgetRemoved = (name: string): void => {
@@ -82,7 +82,7 @@ export class Recovery {
       recovery.#awaited.delete(name);
       recovery.#checkpoints.connecting(name, undefined);
       // In the queue, so that the hold doesn't end in the middle of a decision.
-      if (recovery.#ahead.delete(name)) void parts.queue.run(async () => recovery.#updateHold());
+      if (recovery.#ahead.delete(name)) void deps.queue.run(async () => recovery.#updateHold());
     };
     nodes.onChange(forgetRemoved, ['record']);
     return recovery;
@@ -96,7 +96,7 @@ export class Recovery {
   async compare(node: string, { hello, report }: AgentMessage__Output): Promise<void> {
     if (hello === null || report === null) return;
     const { checkpoint } = hello;
-    const mark = verifiedMark(checkpoint?.mark, this.#parts.cluster.signingKey);
+    const mark = verifiedMark(checkpoint?.mark, this.#deps.cluster.signingKey);
     const isFirst = this.#awaited.delete(node);
     const found = { node, revision: report.runningRevision };
     if (mark !== undefined && !this.#checkpoints.knows(mark)) await this.#found({ ...found, mark });
@@ -110,7 +110,7 @@ export class Recovery {
 
   /** `isMarked`: its checkpoint is known, which is better evidence than hashes and keys. */
   async #reportsAhead(node: string, report: MeasuredState, isMarked: boolean): Promise<boolean> {
-    const { nodes, rollouts, targets, keyStore } = this.#parts;
+    const { nodes, rollouts, targets, keyStore } = this.#deps;
     return reportsAhead(report, {
       latest: rollouts.head.latest,
       target: targets.get(node),
@@ -122,7 +122,7 @@ export class Recovery {
 
   /** Undefined if there is no such revision. */
   async #hashAt(node: string, revision: number): Promise<string | undefined> {
-    const { manifests, nodes } = this.#parts;
+    const { manifests, nodes } = this.#deps;
     const place = nodes.place(node);
     if (place === undefined) return undefined;
     const compiled = await manifests
@@ -134,7 +134,7 @@ export class Recovery {
 
   /** In the queue, because a decision in progress may settle the node's mark. */
   #found(ahead: NodeAhead): Promise<void> {
-    const { store, nodes, queue, timeline, logger, now } = this.#parts;
+    const { store, nodes, queue, timeline, logger, now } = this.#deps;
     const { node, revision, mark } = ahead;
     return queue.run(async () => {
       if (!nodes.has(node) || (mark !== undefined && this.#checkpoints.knows(mark))) return;
@@ -161,7 +161,7 @@ export class Recovery {
   }
 
   #add(ahead: NodeAhead): void {
-    const { logger, rollouts } = this.#parts;
+    const { logger, rollouts } = this.#deps;
     if (!this.#ahead.has(ahead.node))
       logger.error({ node: ahead.node }, noticeText(aheadNotice([ahead], rollouts.head.latest)));
     this.#ahead.set(ahead.node, ahead);
@@ -169,7 +169,7 @@ export class Recovery {
   }
 
   #updateHold(): void {
-    const { nodes, rollouts } = this.#parts;
+    const { nodes, rollouts } = this.#deps;
     if (this.#ahead.size === 0) nodes.holds.release(aheadCode);
     else nodes.holds.set({ notice: aheadNotice([...this.#ahead.values()], rollouts.head.latest), allows });
   }
@@ -179,8 +179,8 @@ export class Recovery {
     return recoveryView(await this.#situation(await this.#checkpoints.fetchNewer()));
   }
 
-  async #situation(copy: StateCopy | undefined): Promise<Situation> {
-    const { store, nodes } = this.#parts;
+  async #situation(copy: StateCopy | undefined): Promise<RecoverySnapshot> {
+    const { store, nodes } = this.#deps;
     const local = await readSnapshot(store, recentRevisions, [...(copy?.snapshot.keys() ?? [])]);
     const reports = new Map<string, MeasuredState>();
     for (const { node } of nodes.sessions()) {
@@ -196,7 +196,7 @@ export class Recovery {
    * @throws ShoalError `failed_precondition` if no node is ahead, or there is nothing to adopt
    */
   async decide(choice: Choice, { name: by }: Pick<Actor, 'name'>): Promise<RecoveryResult> {
-    const { store, queue, timeline, logger, now } = this.#parts;
+    const { store, queue, timeline, logger, now } = this.#deps;
     const copy = await this.#checkpoints.fetchNewer();
     return queue.run(async () => {
       const situation = await this.#situation(copy);
@@ -223,15 +223,15 @@ export class Recovery {
   }
 
   async #reload(next: Snapshot): Promise<void> {
-    const { store, manifests, targets, drains, vault, keyStore, license, nodes, rollouts } = this.#parts;
+    const { store, manifests, targets, drains, vault, keyStore, license, nodes, rollouts } = this.#deps;
     await manifests.prepare(next.head.active);
     for (const { revision } of next.under<Target>(keys.targets)) await manifests.prepare(revision);
     await Promise.all([
       targets.load(store),
       drains.load(),
       vault.load(),
-      this.#parts.certificateStore.load(),
-      this.#parts.keySetStore.load(),
+      this.#deps.certificateStore.load(),
+      this.#deps.keySetStore.load(),
       keyStore.reload(),
       license.readAgain(),
     ]);
@@ -240,7 +240,7 @@ export class Recovery {
   }
 }
 
-function checkPossible(choice: Choice, { copy, ahead }: Situation): void {
+function checkPossible(choice: Choice, { copy, ahead }: RecoverySnapshot): void {
   if (ahead.length === 0) {
     throw new ShoalError(
       'recovery-not-needed',

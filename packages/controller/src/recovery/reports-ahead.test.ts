@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { MeasuredState } from '../fleet/nodes/report.js';
-import { type Expected, reportsAhead } from './reports-ahead.js';
+import { type ExpectedNodeState, reportsAhead } from './reports-ahead.js';
 
 const stored: MeasuredState = {
   runningHash: 'one',
@@ -14,7 +14,7 @@ const stored: MeasuredState = {
 };
 const changed = { ...stored, runningHash: 'two', runningRevision: 2, attempt: 2 };
 
-function expected(revision: number, attempt: number): Expected {
+function expected(revision: number, attempt: number): ExpectedNodeState {
   return {
     latest: 2,
     target: { node: 'a', revision, good: 1, attempt },

@@ -2,7 +2,7 @@ import type { MeasuredState } from '../fleet/nodes/report.js';
 import type { Target } from '../fleet/nodes/targets.js';
 
 /** What the controller's data says about a node. */
-export interface Expected {
+export interface ExpectedNodeState {
   readonly latest: number;
   readonly target: Target | undefined;
   /** Its last stored report. */
@@ -17,13 +17,13 @@ export interface Expected {
  * Whether a report shows something that this controller's data can't have caused. This finds agents that keep
  * no checkpoints, and changes that were faster than their checkpoint.
  */
-export function reportsAhead(report: MeasuredState, expected: Expected): boolean {
+export function reportsAhead(report: MeasuredState, expected: ExpectedNodeState): boolean {
   return runsUnknown(report, expected) || usesUnknownKey(report, expected);
 }
 
 function runsUnknown(
   { runningHash, runningRevision, attempt = 0 }: MeasuredState,
-  { latest, target, stored, hash }: Expected,
+  { latest, target, stored, hash }: ExpectedNodeState,
 ): boolean {
   // A node may still run what it brought from another cluster, or what an earlier version compiled.
   if (runningHash === '' || runningHash === stored?.runningHash) return false;
@@ -33,7 +33,10 @@ function runsUnknown(
   return runningRevision > target.revision && attempt > (target.attempt ?? attempt);
 }
 
-function usesUnknownKey({ gossipKeys: used }: MeasuredState, { stored, gossipKeys }: Expected): boolean {
+function usesUnknownKey(
+  { gossipKeys: used }: MeasuredState,
+  { stored, gossipKeys }: ExpectedNodeState,
+): boolean {
   if (used == null || stored?.gossipKeys == null || gossipKeys.length === 0) return false;
   const known = [...gossipKeys, ...stored.gossipKeys.held];
   return !used.held.some((key) => known.includes(key));

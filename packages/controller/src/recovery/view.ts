@@ -2,7 +2,7 @@ import { createNotice, listed, type Notice, type RecoveryView } from '@shoal/com
 import { keys } from '../base/store/keys.js';
 import type { NodeRecord } from '../records/cluster/node-record.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
-import { isComplete, type NodeAhead, type Situation } from './decision.js';
+import { isComplete, type NodeAhead, type RecoverySnapshot } from './decision.js';
 import { hasSameSecretsKey, merge } from './merge.js';
 
 /** Code of the notice and the hold. */
@@ -31,7 +31,7 @@ export function aheadNotice(ahead: readonly NodeAhead[], latest: number): Notice
 }
 
 /** The situation as operations return it. */
-export function recoveryView(situation: Situation): RecoveryView {
+export function recoveryView(situation: RecoverySnapshot): RecoveryView {
   const { local, copy, ahead } = situation;
   return {
     ahead: ahead.map(({ node, revision, mark }) => ({ node, revision, verified: mark !== undefined })),
@@ -53,7 +53,7 @@ export function recoveryView(situation: Situation): RecoveryView {
   };
 }
 
-function* warnings(situation: Situation): Generator<string> {
+function* warnings(situation: RecoverySnapshot): Generator<string> {
   const { local, copy, ahead, reports } = situation;
   const away = local
     .under<NodeRecord>(keys.nodes)

@@ -1,7 +1,7 @@
 import type { ShoalError } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { Reach } from '../base/callers/reach.js';
+import { ResolvedScope } from '../base/callers/reach.js';
 import { admin, agents, apply, ended, fixture, start } from '../controller.test.support.js';
 import type { FakeAgent } from './link/fake-agent.test.support.js';
 
@@ -71,7 +71,7 @@ t.test('the setting "logs" of a service', async (t) => {
     t.match(await services.logNotes({ node: 'a', source: 'error' }), { length: 1, 0: exported });
     t.same(await services.logNotes({ node: 'b' }), []);
     t.same(await services.logNotes({ service: 'db' }), []);
-    const reach = new Reach(
+    const reach = new ResolvedScope(
       { ...admin, scope: { services: ['db'] } },
       { siteOf: () => 'x', runs: () => true },
     );

@@ -13,7 +13,7 @@ import { Membership } from './nodes/membership.js';
 import type { NodeRecord, NodeStatus } from './nodes/node-record.js';
 import { NodeTable } from './nodes/node-table.js';
 import { Announcements } from './protocol/announcements.js';
-import { Farewell } from './protocol/farewell.js';
+import { GracefulLeave } from './protocol/farewell.js';
 import { PacketSender } from './protocol/packet-sender.js';
 import { Pinger } from './protocol/pinger.js';
 import { Prober } from './protocol/prober.js';
@@ -68,7 +68,7 @@ export class Gossiper {
   readonly #announcements: Announcements;
   readonly #sync: Synchronizer;
   readonly #rejoiner: Rejoiner;
-  readonly #farewell: Farewell;
+  readonly #farewell: GracefulLeave;
   #seqNo = 0;
 
   constructor(host: Host, options: GossiperOptions) {
@@ -93,7 +93,7 @@ export class Gossiper {
     this.#announcements = new Announcements(this.#context, this.#membership);
     this.#sync = new Synchronizer(this.#context, this.#membership, this.#announcements);
     this.#rejoiner = new Rejoiner(this.#context, this.#sync);
-    this.#farewell = new Farewell(this.#context, this.#membership, sender, this.#spreader);
+    this.#farewell = new GracefulLeave(this.#context, this.#membership, sender, this.#spreader);
   }
 
   /** Begins probing and exchanging. Call once. */

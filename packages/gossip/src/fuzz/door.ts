@@ -4,7 +4,7 @@ import { WireError } from '../core/index.js';
  * One way in for bytes from the network. Opening it says what became of them, in few different words: inputs with a
  * new outcome are kept and mutated further. It throws when something must not have happened.
  */
-export interface Door {
+export interface EntryPoint {
   readonly name: string;
   /** Most memory, in bytes, that one input may take. */
   readonly memory: number;

@@ -1,17 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { test } from 'tap';
 import { bytesOfHex, hexOfBytes, knownCases, readCorpus } from './corpus.js';
-import type { Door } from './door.js';
+import type { EntryPoint } from './door.js';
 import { Fuzzer } from './fuzzer.js';
 import { SocketFuzzer } from './socket-fuzzer.js';
-import { DOORS, TARGETS, type Target } from './targets.js';
-import { tryDoor } from './try-door.js';
+import { ENTRY_POINTS, TARGETS, type Target } from './targets.js';
+import { tryEntryPoint } from './try-door.js';
 
 /** So many cases take about a second each. */
 const CASES: Readonly<Record<Target['name'], number>> = { packets: 2000, streams: 400, state: 80 };
 
 /** A target of one door that does this. */
-function targetOf(open: Door['open'], memory = 1 << 30): Target {
+function targetOf(open: EntryPoint['open'], memory = 1 << 30): Target {
   return { name: 'packets', doors: [{ name: 'packet', memory, open }] };
 }
 
@@ -19,8 +19,8 @@ test('the corpus does no harm', async (t) => {
   const entries = readCorpus();
   t.ok(entries.length > 200);
   for (const { door: name, what, hex } of entries) {
-    const door = DOORS.get(name);
-    const trial = door && tryDoor(door, bytesOfHex(hex));
+    const door = ENTRY_POINTS.get(name);
+    const trial = door && tryEntryPoint(door, bytesOfHex(hex));
     if (!trial || 'failure' in trial) t.fail(`${name}, ${what}: ${trial?.failure ?? 'no such door'}`);
   }
 });
@@ -66,7 +66,7 @@ test('a fault is found, told once, and made short', async (t) => {
 
 test('inputs that are kept for mutation take bounded memory', async (t) => {
   let outcomes = 0;
-  const door: Door = { name: 'lzw-back', memory: 1 << 30, open: () => `new ${outcomes++}` };
+  const door: EntryPoint = { name: 'lzw-back', memory: 1 << 30, open: () => `new ${outcomes++}` };
   const fuzzer = new Fuzzer({ name: 'packets', doors: [door] }, 1, []);
   for (let i = 0; i < 3000; i++) fuzzer.step();
   const sizes = [...fuzzer.kept()].map(({ bytes }) => bytes.length);
@@ -76,7 +76,7 @@ test('inputs that are kept for mutation take bounded memory', async (t) => {
 });
 
 test('a door that takes too long or too much memory has failed', async (t) => {
-  const slow = tryDoor(
+  const slow = tryEntryPoint(
     {
       name: 'packet',
       memory: 1 << 30,
@@ -93,7 +93,7 @@ test('a door that takes too long or too much memory has failed', async (t) => {
   t.match(slow, { failure: 'takes more than 200 ms' });
   // Held on to, and more than all that the collector may take away meanwhile: either could hide it.
   const held: Uint8Array[] = [];
-  const hungry = tryDoor(
+  const hungry = tryEntryPoint(
     { name: 'packet', memory: 1 << 20, open: () => `${held.push(new Uint8Array(128 << 20))}` },
     new Uint8Array(0),
   );

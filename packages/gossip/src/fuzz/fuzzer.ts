@@ -1,9 +1,9 @@
 import { Dice } from './dice.js';
-import { type Door, outline } from './door.js';
+import { type EntryPoint, outline } from './door.js';
 import { minimize } from './minimize.js';
 import { mutate } from './mutate.js';
 import { freshInput, type Target } from './targets.js';
-import { type Trial, tryDoor } from './try-door.js';
+import { type Trial, tryEntryPoint } from './try-door.js';
 
 /** An input that a door must stand. */
 export interface Case {
@@ -40,7 +40,7 @@ export class Fuzzer {
   readonly crashes: Crash[] = [];
   readonly #target: Target;
   readonly #dice: Dice;
-  readonly #kept = new Map<Door, Kept>();
+  readonly #kept = new Map<EntryPoint, Kept>();
   readonly #outcomes = new Set<string>();
 
   /** @param known inputs to begin with. */
@@ -66,10 +66,10 @@ export class Fuzzer {
       inputs.length > 0 && this.#dice.chance(0.5)
         ? mutate(this.#dice, this.#dice.pick(inputs), this.#dice.pick(inputs))
         : freshInput(this.#dice, door);
-    return this.#judge(door, bytes, tryDoor(door, bytes));
+    return this.#judge(door, bytes, tryEntryPoint(door, bytes));
   }
 
-  #judge(door: Door, bytes: Uint8Array, trial: Trial): Crash | undefined {
+  #judge(door: EntryPoint, bytes: Uint8Array, trial: Trial): Crash | undefined {
     this.tally.cases++;
     if (trial.ms > this.tally.slowestMs) {
       this.tally.slowestMs = trial.ms;
@@ -111,9 +111,9 @@ class Kept {
 }
 
 /** The shortest input found that fails in the same way. */
-function shortest(door: Door, bytes: Uint8Array, failure: string): Uint8Array {
+function shortest(door: EntryPoint, bytes: Uint8Array, failure: string): Uint8Array {
   return minimize(bytes, door.name === 'state', (candidate) => {
-    const trial = tryDoor(door, candidate);
+    const trial = tryEntryPoint(door, candidate);
     return 'failure' in trial && outline(trial.failure) === failure;
   });
 }

@@ -1,16 +1,16 @@
 import { bytesOfHex, type CorpusEntry, hexOfBytes } from './corpus.js';
-import type { Door } from './door.js';
+import type { EntryPoint } from './door.js';
 import type { Case } from './fuzzer.js';
 import { minimize } from './minimize.js';
-import { DOORS } from './targets.js';
-import { tryDoor } from './try-door.js';
+import { ENTRY_POINTS } from './targets.js';
+import { tryEntryPoint } from './try-door.js';
 
 /** Longest input that is taken into the corpus, in bytes. */
 const MAX_BYTES = 600;
 
 /** The kinds of messages and complaints that an outcome tells of. */
-function partsOf(door: Door, bytes: Uint8Array): string[] {
-  const trial = tryDoor(door, bytes);
+function partsOf(door: EntryPoint, bytes: Uint8Array): string[] {
+  const trial = tryEntryPoint(door, bytes);
   return 'failure' in trial ? [] : trial.outcome.split(' | ');
 }
 
@@ -19,12 +19,12 @@ export function growCorpus(corpus: readonly CorpusEntry[], found: readonly Case[
   const entries = [...corpus];
   const seen = new Set<string>();
   for (const { door: name, hex } of corpus) {
-    const door = DOORS.get(name);
+    const door = ENTRY_POINTS.get(name);
     if (door) for (const part of partsOf(door, bytesOfHex(hex))) seen.add(`${name}: ${part}`);
   }
   const shortFirst = [...found].sort((a, b) => a.bytes.length - b.bytes.length);
   for (const { door: name, bytes } of shortFirst) {
-    const door = DOORS.get(name);
+    const door = ENTRY_POINTS.get(name);
     if (!door || name === 'state' || bytes.length > MAX_BYTES) continue;
     for (const part of partsOf(door, bytes)) {
       if (seen.has(`${name}: ${part}`)) continue;

@@ -8,8 +8,8 @@ import type { Crash } from './fuzzer.js';
 import { growCorpus } from './grow.js';
 import { isTooLarge, Run, type RunOptions, type RunReport } from './run.js';
 import { SocketFuzzer } from './socket-fuzzer.js';
-import { DOORS } from './targets.js';
-import { tryDoor } from './try-door.js';
+import { ENTRY_POINTS } from './targets.js';
+import { tryEntryPoint } from './try-door.js';
 
 const USAGE = `npm run fuzz -- [--seconds 30] [--seed N] [--target packets|streams|state|sockets|all] [--memory 512] [--json]
 npm run fuzz -- --replay FILE   runs one failing case again
@@ -58,7 +58,9 @@ function keep(crash: Crash, seed: number): void {
   const entry: CorpusEntry = { door: crash.door, what: crash.why, hex: hexOfBytes(crash.bytes) };
   writeFileSync(file, `${JSON.stringify(entry, null, 2)}\n`);
   say(`crash at ${crash.door}, ${crash.bytes.length} bytes: ${crash.why}`);
-  say(`  npm run fuzz -- ${DOORS.has(crash.door) ? `--replay ${file}` : `--target sockets --seed ${seed}`}`);
+  say(
+    `  npm run fuzz -- ${ENTRY_POINTS.has(crash.door) ? `--replay ${file}` : `--target sockets --seed ${seed}`}`,
+  );
 }
 
 /** A failing case from its file. Throws UsageError if there is none in it. */
@@ -80,11 +82,13 @@ function isCase(value: unknown): value is CorpusEntry {
 
 function replay(file: string): number {
   const { door: name, hex } = readCase(file);
-  const door = DOORS.get(name);
+  const door = ENTRY_POINTS.get(name);
   if (!door)
-    throw new UsageError(`there is no door '${name}', expected one of ${[...DOORS.keys()].join(', ')}`);
+    throw new UsageError(
+      `there is no door '${name}', expected one of ${[...ENTRY_POINTS.keys()].join(', ')}`,
+    );
   const bytes = bytesOfHex(hex);
-  const trial = tryDoor(door, bytes);
+  const trial = tryEntryPoint(door, bytes);
   say('failure' in trial ? trial.failure : `${trial.outcome}, in ${trial.ms.toFixed(1)} ms`);
   if (!('failure' in trial)) return 0;
   door.open(bytes);

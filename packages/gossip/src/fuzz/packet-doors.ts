@@ -7,7 +7,7 @@ import { encodeMessage } from '../core/wire/message-encoder.js';
 import type { PacketMessage } from '../core/wire/message-types.js';
 import { MsgpackReader } from '../core/wire/msgpack-reader.js';
 import { decodePacket, MAX_PACKET_EXPANSION, MAX_PACKET_MESSAGES } from '../core/wire/packet.js';
-import { type Door, outcome, outline, rule } from './door.js';
+import { type EntryPoint, outcome, outline, rule } from './door.js';
 import { plainEnvelope, sealedEnvelope } from './odd-envelopes.js';
 
 const MIB = 1 << 20;
@@ -108,7 +108,7 @@ const plain = plainEnvelope();
 const sealed = sealedEnvelope();
 
 /** Ways in for what a datagram carries. */
-export const PACKET_DOORS: readonly Door[] = [
+export const PACKET_ENTRY_POINTS: readonly EntryPoint[] = [
   { name: 'packet', memory: 8 * MIB, open: openPacket },
   { name: 'plain-datagram', memory: 8 * MIB, open: (bytes) => openEnvelope(plain, bytes) },
   { name: 'sealed-datagram', memory: 8 * MIB, open: (bytes) => openEnvelope(sealed, bytes) },

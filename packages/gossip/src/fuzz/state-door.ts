@@ -1,5 +1,5 @@
 import { busyMs } from './busy.js';
-import { type Door, outline } from './door.js';
+import { type EntryPoint, outline } from './door.js';
 import { decodeProgram } from './program.js';
 import { SlowStep } from './slow-step.js';
 import { Subject } from './subject.js';
@@ -21,4 +21,6 @@ function openState(bytes: Uint8Array): string {
 }
 
 /** A member's life, as a program of packets, streams, time and its own doings. */
-export const STATE_DOORS: readonly Door[] = [{ name: 'state', memory: 256 << 20, open: openState }];
+export const STATE_ENTRY_POINTS: readonly EntryPoint[] = [
+  { name: 'state', memory: 256 << 20, open: openState },
+];

@@ -5,7 +5,7 @@ import { encodeStream } from '../core/wire/stream-encoder.js';
 import type { Envelope } from '../net/envelope.js';
 import { StreamReader } from '../net/stream-reader.js';
 import { Dice } from './dice.js';
-import { type Door, outcome, outline, rule } from './door.js';
+import { type EntryPoint, outcome, outline, rule } from './door.js';
 import { plainEnvelope, sealedEnvelope } from './odd-envelopes.js';
 import { fingerprint } from './packet-doors.js';
 
@@ -71,7 +71,7 @@ const plain = plainEnvelope();
 const sealed = sealedEnvelope();
 
 /** Ways in for what a stream carries. */
-export const STREAM_DOORS: readonly Door[] = [
+export const STREAM_ENTRY_POINTS: readonly EntryPoint[] = [
   { name: 'stream', memory: 96 * MIB, open: openStream },
   { name: 'framer', memory: 96 * MIB, open: openFramer },
   { name: 'plain-stream', memory: 96 * MIB, open: (bytes) => openReader(plain, true, bytes) },

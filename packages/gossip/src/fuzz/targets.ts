@@ -1,31 +1,31 @@
 import { concatBytes, encodeUtf8 } from '../core/index.js';
 import { lzwCompress } from '../core/wire/lzw.js';
 import type { Dice } from './dice.js';
-import type { Door } from './door.js';
+import type { EntryPoint } from './door.js';
 import { oddDatagram, oddSealedStream } from './odd-envelopes.js';
 import { metaBytes, oddMessage, oddStreamMessage, serfBody } from './odd-messages.js';
 import { oddValue } from './odd-msgpack.js';
 import { oddPacket, oddStream } from './odd-packets.js';
-import { PACKET_DOORS } from './packet-doors.js';
+import { PACKET_ENTRY_POINTS } from './packet-doors.js';
 import { oddProgram } from './program.js';
-import { STATE_DOORS } from './state-door.js';
-import { STREAM_DOORS } from './stream-doors.js';
+import { STATE_ENTRY_POINTS } from './state-door.js';
+import { STREAM_ENTRY_POINTS } from './stream-doors.js';
 
 /** A group of doors that are fuzzed together. */
 export interface Target {
   readonly name: 'packets' | 'streams' | 'state';
-  readonly doors: readonly Door[];
+  readonly doors: readonly EntryPoint[];
 }
 
 /** All targets without sockets. */
 export const TARGETS: readonly Target[] = [
-  { name: 'packets', doors: PACKET_DOORS },
-  { name: 'streams', doors: STREAM_DOORS },
-  { name: 'state', doors: STATE_DOORS },
+  { name: 'packets', doors: PACKET_ENTRY_POINTS },
+  { name: 'streams', doors: STREAM_ENTRY_POINTS },
+  { name: 'state', doors: STATE_ENTRY_POINTS },
 ];
 
 /** Every door by its name. */
-export const DOORS: ReadonlyMap<string, Door> = new Map(
+export const ENTRY_POINTS: ReadonlyMap<string, EntryPoint> = new Map(
   TARGETS.flatMap(({ doors }) => doors.map((door) => [door.name, door])),
 );
 
@@ -55,7 +55,7 @@ const MAKERS: Readonly<Record<string, (dice: Dice) => Uint8Array>> = {
 };
 
 /** Input for a door that nothing but the dice decide. */
-export function freshInput(dice: Dice, door: Door): Uint8Array {
+export function freshInput(dice: Dice, door: EntryPoint): Uint8Array {
   const make = MAKERS[door.name];
   return make && dice.chance(0.95) ? make(dice) : dice.bytes(dice.size(2000));
 }

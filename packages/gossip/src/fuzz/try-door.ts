@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { busyMs } from './busy.js';
-import type { Door } from './door.js';
+import type { EntryPoint } from './door.js';
 import { SlowStep } from './slow-step.js';
 
 /** How opening a door ended: with an outcome in few words, or with a failure. */
@@ -20,7 +20,7 @@ function heldBytes(): number {
   return used_heap_size + external_memory;
 }
 
-function once(door: Door, bytes: Uint8Array): Trial & { taken: number; slow: boolean } {
+function once(door: EntryPoint, bytes: Uint8Array): Trial & { taken: number; slow: boolean } {
   const before = heldBytes();
   const start = busyMs();
   const done = (result: { outcome: string } | { failure: string }, slow: boolean) => {
@@ -40,7 +40,7 @@ function once(door: Door, bytes: Uint8Array): Trial & { taken: number; slow: boo
 }
 
 /** Opens a door, and judges time and memory as well. */
-export function tryDoor(door: Door, bytes: Uint8Array): Trial {
+export function tryEntryPoint(door: EntryPoint, bytes: Uint8Array): Trial {
   const first = once(door, bytes);
   if (!first.slow && first.taken <= door.memory) return first;
   const trials = [first, ...Array.from({ length: TRIALS }, () => once(door, bytes))];

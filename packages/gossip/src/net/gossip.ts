@@ -59,11 +59,11 @@ export class Gossip {
   #left = false;
   #stopping: Promise<void> | undefined;
 
-  private constructor(parts: Parts, options: GossipOptions, advertise: Address) {
-    const { config, meta, envelope, traffic, sockets, listeners } = parts;
-    this.keyring = parts.keyring;
-    this.#logger = parts.logger;
-    this.#log = parts.log;
+  private constructor(deps: Deps, options: GossipOptions, advertise: Address) {
+    const { config, meta, envelope, traffic, sockets, listeners } = deps;
+    this.keyring = deps.keyring;
+    this.#logger = deps.logger;
+    this.#log = deps.log;
     this.#traffic = traffic;
     this.#envelope = envelope;
     this.#sockets = sockets;
@@ -81,13 +81,13 @@ export class Gossip {
       config,
       incarnation: options.incarnation ?? 0,
       packetOverhead: envelope.packetOverhead,
-      repliesReachSender: advertise.host === parts.bind.host && advertise.port === sockets.port,
-      application: new Callbacks(options, parts.refusesHost, parts.log),
+      repliesReachSender: advertise.host === deps.bind.host && advertise.port === sockets.port,
+      application: new Callbacks(options, deps.refusesHost, deps.log),
     });
     this.#joiner = new Joiner({
       self: advertise,
       defaultPort: advertise.port,
-      bound: parts.bind.host,
+      bound: deps.bind.host,
       resolve: options.resolve ?? systemResolver,
       resolveIntervalMs: config.resolveIntervalMs,
       begin: (address) => this.#core.join(address),
@@ -371,7 +371,7 @@ export class Gossip {
   }
 }
 
-interface Parts extends CheckedOptions {
+interface Deps extends CheckedOptions {
   keyring: Keyring;
   envelope: Envelope;
   traffic: Traffic;

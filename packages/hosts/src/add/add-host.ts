@@ -8,7 +8,7 @@ import type { AddCluster } from './options.js';
 import { retryServices, waitForServices } from './serve.js';
 
 /** What the hosts of an addition share. */
-export interface Shared {
+export interface AddHostDeps {
   readonly cluster: AddCluster;
   readonly downloads: Downloads;
   readonly nodes: NodeWatch;
@@ -23,7 +23,7 @@ const mostReconnects = 5;
 export async function addHost(
   job: HostJob,
   check: HostCheckView | undefined,
-  shared: Shared,
+  shared: AddHostDeps,
 ): Promise<Ending> {
   try {
     job.signal.throwIfAborted();
@@ -57,7 +57,7 @@ function passed(job: HostJob, check: HostCheckView | undefined): HostCheckView {
 async function setUp(
   job: HostJob,
   check: HostCheckView,
-  { cluster, downloads, nodes }: Shared,
+  { cluster, downloads, nodes }: AddHostDeps,
 ): Promise<boolean> {
   const join = new Join(job, check, cluster, nodes);
   try {

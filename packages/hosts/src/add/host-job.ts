@@ -4,7 +4,7 @@ import type { Remote, RunOptions, RunResult, Target } from '../ssh/index.js';
 import type { HostProxy, InstallOptions } from './options.js';
 
 /** Asks `HostJob.until` for another try, and reports why unless the text is empty. */
-export class NotYet {
+export class Retry {
   readonly text: string;
 
   constructor(text = '') {
@@ -83,14 +83,14 @@ export class HostJob {
   }
 
   /**
-   * Repeats `look` while it returns `NotYet`.
+   * Repeats `look` while it returns `Retry`.
    * @param wake resolves when another try is worthwhile before the interval has passed
    * @throws ShoalError `host-wait-timeout`, with this hint
    */
   async until<T>(
     what: string,
     hint: string,
-    look: () => Promise<T | NotYet>,
+    look: () => Promise<T | Retry>,
     wake?: () => Promise<void>,
   ): Promise<T> {
     const { timeoutMs = 600_000, intervalMs = 1000 } = this.#options;
@@ -99,7 +99,7 @@ export class HostJob {
     for (;;) {
       const woken = wake === undefined ? [] : [wake()];
       const found = await look();
-      if (!(found instanceof NotYet)) return found;
+      if (!(found instanceof Retry)) return found;
       this.signal.throwIfAborted();
       if (found.text !== reason)
         this.report(this.step, found.text === '' ? 'running' : 'waiting', found.text);
@@ -119,7 +119,7 @@ export class HostJob {
   ask<T>(call: () => Promise<T>): Promise<T> {
     return this.until('the controller', 'Check it with "shoal doctor", then add the host again.', () =>
       call().catch((thrown: unknown) => {
-        if (isTemporary(thrown)) return new NotYet("the controller doesn't answer");
+        if (isTemporary(thrown)) return new Retry("the controller doesn't answer");
         throw thrown;
       }),
     );
@@ -133,7 +133,7 @@ export class HostJob {
       return await this.#requireRunning().catch((thrown: unknown) => {
         if (!ShoalError.is(thrown) || thrown.reason === 'ssh-host-key-changed') throw thrown;
         // This includes refused logins: a host that boots admits only root.
-        return new NotYet(thrown.message);
+        return new Retry(thrown.message);
       });
     });
   }

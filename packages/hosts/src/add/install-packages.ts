@@ -8,7 +8,7 @@ import {
   systemOf,
 } from '@shoal/common';
 import type { Downloads } from './downloads.js';
-import { type HostJob, NotYet } from './host-job.js';
+import { type HostJob, Retry } from './host-job.js';
 import type { AddCluster } from './options.js';
 import { cleanScript, copyScript, installScript, measureScript } from './package-scripts.js';
 
@@ -78,7 +78,7 @@ async function install(job: HostJob, format: 'deb' | 'rpm', packages: readonly P
     };
     const { code, stdout, stderr } = await job.attempt(script, { args, onLine });
     if (code === 0) return;
-    if (isLocked) return new NotYet(`apt is in use by ${await lockHolder(job, stdout)}`);
+    if (isLocked) return new Retry(`apt is in use by ${await lockHolder(job, stdout)}`);
     return await job.fail(`${stdout}\n${stderr}`);
   });
   job.report('install', 'done', packages.map(({ name, version }) => `${name} ${version}`).join(', '));

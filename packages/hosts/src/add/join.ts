@@ -8,7 +8,7 @@ import {
   startScript,
   writeConfigScript,
 } from './agent-scripts.js';
-import { type HostJob, NotYet } from './host-job.js';
+import { type HostJob, Retry } from './host-job.js';
 import type { NodeWatch } from './node-watch.js';
 import type { AddCluster } from './options.js';
 import { setProxy } from './set-proxy.js';
@@ -131,7 +131,7 @@ export class Join {
         if (trouble.failure !== undefined) throw trouble.failure;
         warning = trouble.warning;
       }
-      return new NotYet(warning);
+      return new Retry(warning);
     });
     job.report('join', 'done', address);
   }

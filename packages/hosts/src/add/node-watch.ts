@@ -1,5 +1,5 @@
 import { type NodeView, ShoalError } from '@shoal/common';
-import type { HostJob, NotYet } from './host-job.js';
+import type { HostJob, Retry } from './host-job.js';
 import type { AddCluster } from './options.js';
 
 /** Follows the new nodes at the controller, with one stream of events for all of them. */
@@ -43,7 +43,7 @@ export class NodeWatch {
     job: HostJob,
     what: string,
     hint: string,
-    judge: (node: NodeView | undefined) => Promise<T | NotYet>,
+    judge: (node: NodeView | undefined) => Promise<T | Retry>,
   ): Promise<T> {
     const { name } = job.target;
     const changed = () => new Promise<void>((wake) => this.#waiting.set(name, { job, wake }));

@@ -1,5 +1,5 @@
 import { type NodeView, ShoalError } from '@shoal/common';
-import { type HostJob, NotYet } from './host-job.js';
+import { type HostJob, Retry } from './host-job.js';
 import type { NodeWatch } from './node-watch.js';
 import type { AddCluster } from './options.js';
 
@@ -25,7 +25,7 @@ export async function waitForServices(job: HostJob, cluster: AddCluster, nodes: 
     if (obstacle !== undefined) return obstacle;
     tries += 1;
     if (tries < triesForHealth && node.services.some(({ health }) => health === 'unknown'))
-      return new NotYet();
+      return new Retry();
     const names = node.services.map(({ service }) => service);
     return names.length === 0 ? 'no services are planned for it' : `serves ${names.join(', ')}`;
   });
@@ -33,10 +33,10 @@ export async function waitForServices(job: HostJob, cluster: AddCluster, nodes: 
   return text;
 }
 
-function obstacleOf(node: NodeView, hasSpec: boolean): NotYet | undefined {
-  if (!node.connected) return new NotYet('the node is offline');
-  if (node.retry !== undefined) return new NotYet(node.retry.message);
-  if (node.status === 'converging' || node.status === 'new') return new NotYet();
+function obstacleOf(node: NodeView, hasSpec: boolean): Retry | undefined {
+  if (!node.connected) return new Retry('the node is offline');
+  if (node.retry !== undefined) return new Retry(node.retry.message);
+  if (node.status === 'converging' || node.status === 'new') return new Retry();
   if (node.failed !== null && node.failed.hash === node.desired?.hash) {
     const { service, step, message } = node.failed.failure;
     const where = service === '' ? `Step ${step}` : `Step ${step} of service ${service}`;
@@ -45,9 +45,9 @@ function obstacleOf(node: NodeView, hasSpec: boolean): NotYet | undefined {
     });
   }
   const sick = node.services.find(({ health, process }) => health === 'unhealthy' || process === 'failed');
-  if (sick !== undefined) return new NotYet(`${sick.service} is unhealthy: ${sick.detail}`);
-  if (node.status === 'unreachable') return new NotYet("other members can't reach its gossip port");
+  if (sick !== undefined) return new Retry(`${sick.service} is unhealthy: ${sick.detail}`);
+  if (node.status === 'unreachable') return new Retry("other members can't reach its gossip port");
   const isCurrent =
     (node.status === 'ok' || node.status === 'drifted') && (!hasSpec || node.desired !== null);
-  return isCurrent ? undefined : new NotYet();
+  return isCurrent ? undefined : new Retry();
 }

@@ -7,8 +7,8 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Connect, Remote, Target } from '../ssh/index.js';
-import { type ControllerClock, type Examined, examine } from './examine.js';
-import { judgeHosts, type Measured } from './judge-hosts.js';
+import { type ControllerClock, type ExaminedHost, examine } from './examine.js';
+import { judgeHosts, type MeasuredHost } from './judge-hosts.js';
 import { judgeIdentity, machineOf } from './judge-identity.js';
 import { type CheckCluster, measurePaths, type Participant } from './measure-paths.js';
 import { groupsOf } from './partners.js';
@@ -28,7 +28,7 @@ export interface CheckOptions {
 }
 
 /** A host that can't have its name stays out, because its paths would be mistaken for those of that node. */
-function mayTakePart(host: Examined, { hosts, clusterId }: HostRequirementsView): boolean {
+function mayTakePart(host: ExaminedHost, { hosts, clusterId }: HostRequirementsView): boolean {
   return hosts.some(
     (planned) => planned.name === host.name && judgeIdentity(host, planned, clusterId).status === 'ok',
   );
@@ -39,7 +39,7 @@ async function measureGroup(
   requirements: HostRequirementsView,
   clock: ControllerClock,
   { connect, cluster, controller, signal }: CheckOptions,
-): Promise<Measured[]> {
+): Promise<MeasuredHost[]> {
   const controllers =
     controller === undefined ? requirements.controllers : [[formatAddress(parseAddress(controller, 9898))]];
   const remotes = new Map<Target, Remote>();
@@ -90,7 +90,7 @@ export async function checkHosts(options: CheckOptions): Promise<HostCheckView[]
     earliest: requirements.now + performance.now() - answeredAt,
     latest: requirements.now + performance.now() - askedAt,
   });
-  const byTarget = new Map<Target, Measured>();
+  const byTarget = new Map<Target, MeasuredHost>();
   for (const group of groupsOf(targets)) {
     for (const one of await measureGroup(group, requirements, clock, options)) byTarget.set(one.target, one);
     onProgress?.(byTarget.size, targets.length);

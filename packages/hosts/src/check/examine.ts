@@ -4,7 +4,7 @@ import { type Firewall, firewallScript, parseFirewall } from '../firewall/index.
 import type { Remote } from '../ssh/index.js';
 import { type Facts, parseFacts } from './facts.js';
 import { factsScript } from './facts-script.js';
-import { ask, type Question, scriptTimeoutMs } from './questions.js';
+import { type NetworkProbe, runProbes, scriptTimeoutMs } from './questions.js';
 
 /** Whether a host reaches one controller. */
 export interface ControllerReach {
@@ -14,7 +14,7 @@ export interface ControllerReach {
 }
 
 /** What can be measured on one host alone. */
-export interface Examined {
+export interface ExaminedHost {
   readonly name: string;
   readonly site: string;
   readonly facts: Facts;
@@ -40,25 +40,25 @@ export async function examine(
   controllers: readonly (readonly string[])[],
   clock: ControllerClock,
   signal: AbortSignal | undefined,
-): Promise<Examined> {
+): Promise<ExaminedHost> {
   const parsed = controllers.map((addresses) => addresses.map((address) => parseAddress(address)));
   const names = [...new Set(parsed.flat().map(({ host }) => host))].filter((host) => isIP(host) === 0);
   const questions = [
     ...parsed.map(
-      (addresses, index): Question => [
+      (addresses, index): NetworkProbe => [
         'first',
         String(index),
         ...addresses.flatMap(({ host, port }) => [host, port]),
       ],
     ),
-    ...names.map((name): Question => ['name', name]),
+    ...names.map((name): NetworkProbe => ['name', name]),
   ];
   const before = clock().earliest;
   const [{ facts, after }, answers] = await Promise.all([
     remote
       .run(factsScript, { signal, timeoutMs: scriptTimeoutMs })
       .then(({ stdout }) => ({ facts: parseFacts(stdout), after: clock().latest })),
-    ask(remote, questions, signal),
+    runProbes(remote, questions, signal),
   ]);
   const rules = await remote
     .run(firewallScript, { signal, timeoutMs: scriptTimeoutMs })

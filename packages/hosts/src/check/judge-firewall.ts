@@ -1,6 +1,6 @@
 import { gossipInbound, type HostFinding, type InboundPort, probePort } from '@shoal/common';
 import { blockedPorts } from '../firewall/index.js';
-import type { Examined } from './examine.js';
+import type { ExaminedHost } from './examine.js';
 import { about } from './finding.js';
 
 /**
@@ -8,7 +8,7 @@ import { about } from './finding.js';
  * `members`: addresses of other members of the gossip.
  */
 export function judgeFirewall(
-  { firewall, facts, address = '' }: Examined,
+  { firewall, facts, address = '' }: ExaminedHost,
   services: readonly InboundPort[],
   members: readonly string[],
 ): HostFinding[] {

@@ -8,7 +8,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Target } from '../ssh/index.js';
-import type { Examined } from './examine.js';
+import type { ExaminedHost } from './examine.js';
 import { about } from './finding.js';
 import { judgeFirewall } from './judge-firewall.js';
 import { isMember, judgeIdentity, judgeLicense, judgeTwins } from './judge-identity.js';
@@ -18,19 +18,19 @@ import { judgeClock, judgeDisks, judgePackages, judgeSystem } from './judge-syst
 import type { Path } from './measure-paths.js';
 
 /** Everything that was measured for one target. */
-export interface Measured {
+export interface MeasuredHost {
   readonly target: Target;
   /** An error if it couldn't be examined. */
-  readonly host: Examined | ShoalError;
+  readonly host: ExaminedHost | ShoalError;
   readonly paths: readonly Path[];
 }
 
-interface Surroundings {
+interface JudgeContext {
   readonly requirements: HostRequirementsView;
   readonly pathsOf: PathsOf;
   /** Addresses of some members of the gossip, and of some that will be. */
   readonly members: readonly string[];
-  readonly byMachineId: ReadonlyMap<string, readonly Examined[]>;
+  readonly byMachineId: ReadonlyMap<string, readonly ExaminedHost[]>;
 }
 
 type Judged = Omit<HostCheckView, 'name' | 'site' | 'ready'>;
@@ -41,9 +41,9 @@ function unreachable({ message, hint = 'Check that you can log in with ssh' }: S
 }
 
 function judgeHost(
-  host: Examined,
+  host: ExaminedHost,
   planned: PlannedHostView,
-  { requirements, pathsOf, byMachineId, members }: Surroundings,
+  { requirements, pathsOf, byMachineId, members }: JudgeContext,
 ): Judged {
   const { facts } = host;
   const member = isMember(host, planned, requirements.clusterId);
@@ -79,13 +79,13 @@ function tolerated(finding: HostFinding): HostFinding {
 
 /** Judges all hosts. Problems with a topic in `ignore` become warnings. */
 export function judgeHosts(
-  measured: readonly Measured[],
+  measured: readonly MeasuredHost[],
   requirements: HostRequirementsView,
   ignore: readonly HostCheckTopic[],
 ): HostCheckView[] {
   const plans = new Map(requirements.hosts.map((planned) => [planned.name, planned]));
   const paths = new Map(measured.map(({ target, paths }) => [target.name, paths]));
-  const byMachineId = new Map<string, Examined[]>();
+  const byMachineId = new Map<string, ExaminedHost[]>();
   for (const { host } of measured) {
     if (!ShoalError.is(host))
       byMachineId.set(host.facts.machineId, [...(byMachineId.get(host.facts.machineId) ?? []), host]);

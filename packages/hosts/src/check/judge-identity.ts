@@ -6,26 +6,26 @@ import {
   type PlannedHostView,
   parseAddress,
 } from '@shoal/common';
-import type { Examined } from './examine.js';
+import type { ExaminedHost } from './examine.js';
 import { about } from './finding.js';
 
 const { ok, warning, problem } = about('identity');
 const reset = 'systemctl stop shoal-agent && shoal agent reset';
 
 /** The same for all names and addresses under which one running system is reached. */
-export function machineOf({ name, facts, address }: Examined): string {
+export function machineOf({ name, facts, address }: ExaminedHost): string {
   return facts.boot === '' ? name : `${facts.boot} ${address}`;
 }
 
 /** Whether the node is connected from an address that this host doesn't have. */
-function isElsewhere({ facts }: Examined, node: PlannedHostView['node']): boolean {
+function isElsewhere({ facts }: ExaminedHost, node: PlannedHostView['node']): boolean {
   if (!node?.connected || node.address === '' || facts.advertises) return false;
   const { host } = parseAddress(node.address);
   return isIPv4(host) && facts.addresses.length > 0 && !facts.addresses.includes(host);
 }
 
 /** Whether the host is the node of its name, or was interrupted while it became that node. */
-export function isMember(host: Examined, { node }: PlannedHostView, clusterId: string): boolean {
+export function isMember(host: ExaminedHost, { node }: PlannedHostView, clusterId: string): boolean {
   const { identity, isEnrolling, units } = host.facts;
   if (node === null || isElsewhere(host, node)) return false;
   // A running agent may have joined since the facts were read.
@@ -35,7 +35,7 @@ export function isMember(host: Examined, { node }: PlannedHostView, clusterId: s
 }
 
 /** Whether the host can have this name in this cluster. */
-export function judgeIdentity(host: Examined, planned: PlannedHostView, clusterId: string): HostFinding {
+export function judgeIdentity(host: ExaminedHost, planned: PlannedHostView, clusterId: string): HostFinding {
   const { name, node } = planned;
   const { identity } = host.facts;
   if (name === 'controller') return problem('The name "controller" is reserved', 'Choose another name');
@@ -64,8 +64,8 @@ export function judgeIdentity(host: Examined, planned: PlannedHostView, clusterI
 }
 
 /** Finds one machine under several names, and clones. `alike`: all listed hosts with its machine id, itself too. */
-export function judgeTwins(host: Examined, alike: readonly Examined[]): HostFinding[] {
-  const names = (hosts: readonly Examined[]) =>
+export function judgeTwins(host: ExaminedHost, alike: readonly ExaminedHost[]): HostFinding[] {
+  const names = (hosts: readonly ExaminedHost[]) =>
     listed(
       hosts.map(({ name }) => name),
       5,

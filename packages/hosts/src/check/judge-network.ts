@@ -1,5 +1,5 @@
 import { type HostFinding, listed, probePort } from '@shoal/common';
-import type { Examined } from './examine.js';
+import type { ExaminedHost } from './examine.js';
 import { about } from './finding.js';
 import type { Path } from './measure-paths.js';
 
@@ -20,7 +20,7 @@ function isBlocked(path: Path, protocol: Protocol): boolean {
 }
 
 /** Whether the host reaches the gRPC port of each controller. One is enough to join. */
-export function judgeControllers({ controllers }: Examined): HostFinding[] {
+export function judgeControllers({ controllers }: ExaminedHost): HostFinding[] {
   const { ok, skipped, warning, problem } = about('tcp');
   return controllers.map(({ addresses, reached }) => {
     if (reached === undefined)
@@ -37,7 +37,7 @@ export function judgeControllers({ controllers }: Examined): HostFinding[] {
  * Judges the gossip's paths from and to a host. A new host that fails with all of its partners has the problem
  * alone, so that they can be added without it.
  */
-export function judgePaths(host: Examined, protocol: Protocol, pathsOf: PathsOf): HostFinding[] {
+export function judgePaths(host: ExaminedHost, protocol: Protocol, pathsOf: PathsOf): HostFinding[] {
   const { ok, skipped, problem } = about(protocol);
   const failsWithAll = (path: Path, end: 'from' | 'to') => {
     const measured = pathsOf(path[end]).filter(
@@ -74,7 +74,7 @@ export function judgePaths(host: Examined, protocol: Protocol, pathsOf: PathsOf)
 }
 
 /** Whether the names of the controller and of the host's partners resolve on it. */
-export function judgeNames({ name, unresolved, controllers }: Examined, pathsOf: PathsOf): HostFinding[] {
+export function judgeNames({ name, unresolved, controllers }: ExaminedHost, pathsOf: PathsOf): HostFinding[] {
   const { ok, skipped, warning, problem } = about('names');
   const findings = unresolved.map((controller) =>
     (controllers.some(({ reached }) => reached) ? warning : problem)(

@@ -12,10 +12,10 @@ import {
   probePort,
 } from '@shoal/common';
 import type { Remote } from '../ssh/index.js';
-import type { Examined } from './examine.js';
+import type { ExaminedHost } from './examine.js';
 import { listen } from './listener.js';
 import { partnersOf } from './partners.js';
-import { ask, type Question } from './questions.js';
+import { type NetworkProbe, runProbes } from './questions.js';
 import { Report } from './report.js';
 
 /** The operations of the controller that the check uses. */
@@ -34,7 +34,7 @@ export interface Path extends ProbeView {
 }
 
 /** A host that takes part in the measurement. */
-export interface Participant extends Examined {
+export interface Participant extends ExaminedHost {
   readonly address: string;
   readonly remote: Remote;
 }
@@ -89,7 +89,7 @@ async function pathsFrom(
   partners: readonly CheckPartnerView[],
   signal: AbortSignal | undefined,
 ): Promise<Path[]> {
-  const questions = partners.flatMap(({ name, site, address, ping }): Question[] => {
+  const questions = partners.flatMap(({ name, site, address, ping }): NetworkProbe[] => {
     const { host, port } = parseAddress(address);
     return [
       ['tcp', name, host, port],
@@ -97,7 +97,7 @@ async function pathsFrom(
       ...(site === null ? [] : [['name', name] as const]),
     ];
   });
-  const answers = await ask(remote, questions, signal).catch(() => new Report(''));
+  const answers = await runProbes(remote, questions, signal).catch(() => new Report(''));
   return partners.map(({ name: to, address }) => ({
     from,
     to,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import t from 'tap';
 import type { Remote } from '../ssh/index.js';
-import { ask } from './questions.js';
+import { runProbes } from './questions.js';
 
 t.test('a UDP probe with a line end stays one packet', { skip: process.platform !== 'linux' }, async (t) => {
   // Like Rust's base64, this one writes each line separately.
@@ -22,6 +22,10 @@ t.test('a UDP probe with a line end stays one packet', { skip: process.platform 
   await once(socket, 'listening');
   socket.on('message', (packet, { port, address }) => socket.send(packet, port, address));
   const received = once(socket, 'message');
-  await ask({ run } as Remote, [['udp', 'x', '127.0.0.1', socket.address().port, btoa('a\nb')]], undefined);
+  await runProbes(
+    { run } as Remote,
+    [['udp', 'x', '127.0.0.1', socket.address().port, btoa('a\nb')]],
+    undefined,
+  );
   t.equal(String((await received)[0]), 'a\nb');
 });

@@ -6,7 +6,7 @@ import { Report } from './report.js';
 export const scriptTimeoutMs = 60_000;
 
 /** A question about the network. Its answer is reported under `KIND ID`. */
-export type Question =
+export type NetworkProbe =
   /** A `ProbeOutcome`. */
   | readonly [kind: 'tcp', id: string, host: string, port: number]
   /** A `ProbeOutcome`. The packet is in base64. */
@@ -76,9 +76,9 @@ wait
 `;
 
 /** Asks a host all questions at once. Those that it can't answer are missing in the report. */
-export async function ask(
+export async function runProbes(
   remote: Remote,
-  questions: readonly Question[],
+  questions: readonly NetworkProbe[],
   signal: AbortSignal | undefined,
 ): Promise<Report> {
   const args = [bashScript, 'shoal-check', ...questions.map((question) => question.join(' '))];

@@ -1,9 +1,9 @@
 import { plainText, ShoalError } from '@shoal/common';
-import type { Ending } from './process.js';
+import type { ProcessResult } from './process.js';
 import { destinationOf, type Target } from './target.js';
 
 /** Why ssh ended before a command ran. */
-export function loginFailure(target: Target, { code, stdout, stderr }: Ending): ShoalError {
+export function loginFailure(target: Target, { code, stdout, stderr }: ProcessResult): ShoalError {
   const where = destinationOf(target);
   if (code !== 255) {
     return new ShoalError(
@@ -65,7 +65,7 @@ function hostKeyFailure(where: string, stderr: string): ShoalError {
 }
 
 /** Why sudo didn't start a script. */
-export function sudoFailure(target: Target, { code, stderr }: Ending): ShoalError {
+export function sudoFailure(target: Target, { code, stderr }: ProcessResult): ShoalError {
   if (code === 127) {
     return new ShoalError('ssh-not-root', `sudo isn't installed on ${target.name}`, {
       hint: 'Log in as root, or install sudo and allow the user to use it.',

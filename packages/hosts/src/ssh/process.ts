@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { ShoalError } from '@shoal/common';
 
 /** How an ssh process ended, with the last part of its output. A signal counts as 255, like ssh's own errors. */
-export interface Ending {
+export interface ProcessResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -12,7 +12,7 @@ export interface Ending {
 export class SshProcess {
   readonly child: ChildProcessWithoutNullStreams;
   /** Rejects only if ssh couldn't be started. */
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ProcessResult>;
   readonly output: { stdout: string; stderr: string } = { stdout: '', stderr: '' };
 
   /** Without `terminal`, ssh can't prompt and doesn't receive Ctrl-C, so that the caller can still clean up. */
@@ -76,7 +76,7 @@ export function within<T>(work: Promise<T>, { name, timeoutMs, signal }: Limit):
 }
 
 /** Runs ssh without input until it ends. */
-export async function runSsh(args: readonly string[], limit: Limit): Promise<Ending> {
+export async function runSsh(args: readonly string[], limit: Limit): Promise<ProcessResult> {
   const ssh = new SshProcess(args);
   ssh.child.stdin.end();
   return await within(ssh.ended, limit).finally(() => ssh.stop());

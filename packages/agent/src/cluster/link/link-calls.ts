@@ -2,7 +2,7 @@ import type { CallOptions, requestCallback } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient } from '@shoal/common';
 import type { TaskController } from '../../converge/context/task-controller.js';
 import type { CheckDrain } from '../../converge/drain/progress.js';
-import { PassingError } from '../../host/step-error.js';
+import { TransientError } from '../../host/step-error.js';
 import type { SignCertificate } from '../../trust/certificates/issuer.js';
 
 const timeoutMs = 10_000;
@@ -16,7 +16,7 @@ export function linkCalls(client: () => LinkClient | undefined): {
   const call = <T>(send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown) =>
     new Promise<T>((resolve, reject) => {
       const link = client();
-      if (link === undefined) throw new PassingError("the controller can't be reached");
+      if (link === undefined) throw new TransientError("the controller can't be reached");
       send(link, { deadline: Date.now() + timeoutMs }, (failure, answer) =>
         answer === undefined ? reject(fromServiceError(failure)) : resolve(answer),
       );

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { status } from '@grpc/grpc-js';
 import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
 import type { ControllerPackages } from '../../converge/context/controller-packages.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/download.js';
 
 const findTimeoutMs = 15_000;
@@ -16,13 +16,13 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
     async find(name) {
       const query = { name, ...(await ownPlatform()) };
       const link = client();
-      if (link === undefined) throw new PassingError(unreachable);
+      if (link === undefined) throw new TransientError(unreachable);
       return await new Promise((resolve, reject) => {
         link.FindPackages(query, { deadline: Date.now() + findTimeoutMs }, (failure, found) => {
           if (!failure || failure.code === status.UNIMPLEMENTED) resolve(found?.packages ?? []);
           else
             reject(
-              new PassingError(
+              new TransientError(
                 `the controller didn't list its packages: ${fromServiceError(failure).message}`,
               ),
             );
@@ -55,7 +55,7 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
         if (part?.pending) deadline = Date.now() + patienceMs;
         else if (part !== undefined) return part;
       }
-      throw new PassingError(unreachable);
+      throw new TransientError(unreachable);
     },
     async downloadImage(name, archive, path, signal) {
       const remedy = "Add it again on the controller's host: shoal image add FILE";
@@ -79,7 +79,7 @@ function withPatience(fetchPart: FetchPart): FetchPart {
   return async (sha256, offset) => {
     const part = await fetchPart(sha256, offset);
     if (part !== undefined) answeredAt = performance.now();
-    else if (performance.now() - answeredAt > patienceMs) throw new PassingError(unreachable);
+    else if (performance.now() - answeredAt > patienceMs) throw new TransientError(unreachable);
     return part;
   };
 }

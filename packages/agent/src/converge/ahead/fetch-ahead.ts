@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { type Logger, messageOf } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import { aborted, type StepContext } from '../context/step-handler.js';
-import type { Discretion } from '../model/discretion.js';
+import type { Encryption } from '../model/discretion.js';
 import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';
 import { checkStep } from '../steps/run-step.js';
@@ -10,7 +10,7 @@ import { fetchStep, isFetched } from './fetch-step.js';
 
 export interface FetchAheadOptions {
   readonly host: HostAccess;
-  readonly secrets: Discretion;
+  readonly secrets: Encryption;
   readonly logger: Logger;
   /** Runs a job while no attempt does. */
   readonly enqueue: (job: () => Promise<undefined>) => void;

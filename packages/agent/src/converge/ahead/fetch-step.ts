@@ -6,7 +6,7 @@ import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedDownload, RenderedImage, RenderedStep } from '../model/rendered.js';
 import { downloadSource } from '../steps/download-source.js';
 import { fetchFile } from '../steps/fetch-file.js';
-import { withinTime } from '../steps/limit.js';
+import { withTimeout } from '../steps/limit.js';
 import { readyStep } from '../steps/run-step.js';
 
 type FetchedStep = RenderedDownload | RenderedImage;
@@ -29,7 +29,7 @@ export async function fetchStep(step: FetchedStep, context: StepContext, host: H
   const maxBytes = Math.min(step.maxBytes, Math.floor((bavail * bsize) / 2));
   const partial = join(directory, step.sha256);
   try {
-    await withinTime(step.timeoutMs, context, ({ clock, signal, output }) =>
+    await withTimeout(step.timeoutMs, context, ({ clock, signal, output }) =>
       fetchFile({ source: downloadSource(step, host.packages), partial, maxBytes, clock, signal, output }),
     );
   } catch (thrown) {

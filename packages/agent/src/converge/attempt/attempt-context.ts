@@ -6,12 +6,12 @@ import type { HostAccess } from '../context/host-access.js';
 import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
 import type { CheckDrain } from '../drain/progress.js';
-import type { TriedTimes } from '../gate/tried-times.js';
+import type { RolledBackIntervals } from '../gate/tried-times.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
-import type { Followers } from './followers.js';
+import type { BackgroundUpdates } from './followers.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
 
@@ -25,14 +25,14 @@ export interface AttemptContext {
   /** Ignores a service while it changes; the gate reports its health instead. */
   readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch' | 'replace'>;
   /** Undefined while a service only follows the members, beside the loop's own work. */
-  readonly followers: Followers | undefined;
+  readonly followers: BackgroundUpdates | undefined;
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;
   readonly tasks: NodeTasks;
   readonly ahead: Pick<FetchAhead, 'finish'>;
   readonly traffic: TrafficReader;
-  readonly tried: TriedTimes;
+  readonly tried: RolledBackIntervals;
   readonly supply: Pick<ServiceSupply, 'replacesExpired'>;
   readonly observed: Pick<ObservedChanges, 'follow'>;
   readonly redactor: () => Redactor;

@@ -19,11 +19,11 @@ import { recordClaims } from '../written/claims.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitProxy } from './await-proxy.js';
-import type { Followers } from './followers.js';
+import type { BackgroundUpdates } from './followers.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
-import type { HeldRendering } from './held-rendering.js';
-import { Judgments } from './judgments.js';
+import type { AttemptRendering } from './held-rendering.js';
+import { ValidationCache } from './judgments.js';
 import { serviceInForce } from './new-state.js';
 import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
@@ -35,7 +35,7 @@ import { retireUnits } from './retire-units.js';
 import { runBeforeRollout } from './run-task.js';
 import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
-import { type StepParts, stepContext } from './step-context.js';
+import { type StepDeps, stepContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
 
 /**
@@ -44,16 +44,16 @@ import { staysDown } from './stopped-by-hand.js';
  * Safe to run again with a journal that has entries. Returns what shows that the changes are good.
  */
 export async function runAttempt(
-  held: HeldRendering,
+  held: AttemptRendering,
   attempt: AttemptContext,
-  followers: Followers,
+  followers: BackgroundUpdates,
 ): Promise<ServiceEvidence__Output[]> {
   const { journal, host, progress } = attempt;
   const { begin } = journal;
   const before = host.state.current;
   const removed = servicesToRemove(held.current.services, before, host.supervisor.kind);
   const services = servicesToApply(held.current.services, begin, before);
-  const judgments = new Judgments(host.clock);
+  const validations = new ValidationCache(host.clock);
   // In side attempts, the failure of one service neither holds up nor undoes the others.
   if (begin.purpose === 'facts' && services.length > 1) followers.factsChanged();
 
@@ -73,7 +73,7 @@ export async function runAttempt(
   refuse(outdated, attempt);
   for (const service of services) {
     await followers.within(service.name, 'locked', () =>
-      runPreflight(stepsToApply(held.latest(service), begin, host.state.current), attempt, judgments),
+      runPreflight(stepsToApply(held.latest(service), begin, host.state.current), attempt, validations),
     );
   }
   refuse(unmet[0], attempt);
@@ -87,8 +87,8 @@ export async function runAttempt(
     for (const step of service.steps.filter((one) => isPreparation(one, service))) {
       throwIfStopped(attempt.signals);
       const { digest } = change.service;
-      await runStep(step, change, judgments);
-      if (change.service.digest !== digest) await runStep(step, change, judgments);
+      await runStep(step, change, validations);
+      if (change.service.digest !== digest) await runStep(step, change, validations);
     }
     if (begin.purpose === 'manifest') await noteOldAnswers(service, attempt);
   }
@@ -103,7 +103,7 @@ export async function runAttempt(
     const change = new ServiceChange(service, attempt, begin.purpose);
     change.followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
     await change.recallRefusal();
-    await runService(change, judgments).finally(() => change.close());
+    await runService(change, validations).finally(() => change.close());
     if (journal.hasBegun(service.name) || change.wasRefused) evidence.push(change.seen());
     if (planned === services.at(-1)) break;
     await followers.enter(service.name, 'changed');
@@ -121,14 +121,14 @@ export async function followService(
   service: RenderedService,
   attempt: AttemptContext,
 ): Promise<StepFailed | undefined> {
-  const judgments = new Judgments(attempt.host.clock);
+  const validations = new ValidationCache(attempt.host.clock);
   try {
-    await runPreflight(withoutSupplied(service), attempt, judgments);
+    await runPreflight(withoutSupplied(service), attempt, validations);
   } catch (thrown) {
     if (thrown instanceof StepFailed) return thrown;
     throw thrown;
   }
-  await runService(new ServiceChange(service, attempt, 'facts'), judgments);
+  await runService(new ServiceChange(service, attempt, 'facts'), validations);
   return undefined;
 }
 
@@ -146,7 +146,7 @@ export async function followSteps(
   }
 }
 
-async function runService(change: ServiceChange, judgments: Judgments): Promise<void> {
+async function runService(change: ServiceChange, validations: ValidationCache): Promise<void> {
   const { service, attempt } = change;
   const { journal, host, signals, followers } = attempt;
   const before = host.state.current;
@@ -155,11 +155,11 @@ async function runService(change: ServiceChange, judgments: Judgments): Promise<
     Promise.reject(failed(service, step, thrown, attempt));
   for (const step of steps) {
     throwIfStopped(signals);
-    await runStep(step, change, judgments).catch((thrown: unknown) => {
+    await runStep(step, change, validations).catch((thrown: unknown) => {
       if (step.type === 'file') throw thrown;
       change.tolerate(step.id, thrown);
     });
-    if (change.service !== service) return runService(change, judgments);
+    if (change.service !== service) return runService(change, validations);
     // Its version may have been unknown until now, or an earlier step has installed it.
     if (change.purpose === 'manifest' && step.type === 'package' && step.minVersion !== undefined)
       await requirePackage(step, stepContext(service, step.id, attempt)).catch(failAt(step.id));
@@ -231,21 +231,25 @@ async function reportReplaced(service: RenderedService, attempt: AttemptContext)
 
 async function runPreflight(
   service: RenderedService,
-  attempt: StepParts,
-  judgments: Judgments,
+  attempt: StepDeps,
+  validations: ValidationCache,
 ): Promise<void> {
   throwIfStopped(attempt.signals);
   const context = stepContext(service, 'preflight', attempt);
   const refused = (step: string, line: string) => attempt.progress.event(service.name, step, 'output', line);
   try {
-    judgments.good(service, await preflight('staged', { ...context, refused }, context));
+    validations.good(service, await preflight('staged', { ...context, refused }, context));
   } catch (thrown) {
     throw failed(service, 'preflight', thrown, attempt);
   }
 }
 
 /** Checks, applies and verifies a step. Applies nothing if `change.service` gets other members while it waits. */
-async function runStep(step: RenderedStep, change: ServiceChange, judgments: Judgments): Promise<void> {
+async function runStep(
+  step: RenderedStep,
+  change: ServiceChange,
+  validations: ValidationCache,
+): Promise<void> {
   const { service, attempt, purpose } = change;
   const { journal, host, signals, progress, watcher } = attempt;
   const context = stepContext(service, step.id, attempt);
@@ -263,7 +267,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
     progress.event(service.name, step.id, 'started', before.difference);
     await beginStep(step, context, attempt);
     if (step.type === 'service') watcher.changing(service.name);
-    const isJudged = judgments.isFresh(service, step.id, journal);
+    const isJudged = validations.isFresh(service, step.id, journal);
     const signal = canEndHalfway(step)
       ? AbortSignal.any([context.signal, signals.superseded])
       : context.signal;
@@ -280,7 +284,7 @@ async function runStep(step: RenderedStep, change: ServiceChange, judgments: Jud
 async function beginStep(
   step: RenderedStep,
   context: StepContext,
-  { journal, host, progress }: StepParts,
+  { journal, host, progress }: StepDeps,
 ): Promise<void> {
   const service = context.service.name;
   const { id, type, timeoutMs } = step;
@@ -322,7 +326,7 @@ function isSkipped(step: RenderedStep, purpose: Purpose): boolean {
   return step.type === 'wait' || (step.type === 'exec' && step.check === undefined);
 }
 
-async function verify(step: RenderedStep, service: RenderedService, attempt: StepParts): Promise<void> {
+async function verify(step: RenderedStep, service: RenderedService, attempt: StepDeps): Promise<void> {
   if (step.type === 'exec' && step.check === undefined) return;
   // Needs a new context: the old one still has what the process ran with before.
   const after = await checkStep(step, stepContext(service, step.id, attempt));

@@ -10,7 +10,7 @@ import type { ConvergeListener } from '../context/listener.js';
 import type { Progress } from '../context/progress.js';
 import { attemptSignals, Interrupted, neverSuperseded, Superseded } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
-import { TriedTimes } from '../gate/tried-times.js';
+import { RolledBackIntervals } from '../gate/tried-times.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -26,8 +26,8 @@ import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { cleanUpAfter } from './clean-up.js';
-import { Followers } from './followers.js';
-import { HeldRendering } from './held-rendering.js';
+import { BackgroundUpdates } from './followers.js';
+import { AttemptRendering } from './held-rendering.js';
 import { type AttemptBegin, confidentialServices, Journal } from './journal.js';
 import { keepMigrated } from './keep-migrated.js';
 import { keepOutAgain, releaseKeptOut } from './kept-out.js';
@@ -71,13 +71,16 @@ const mostResumes = 5;
  * manifest is requested.
  */
 export class Attempts {
-  readonly followers: Followers;
+  readonly followers: BackgroundUpdates;
   readonly #options: AttemptsOptions;
-  readonly #tried = new TriedTimes();
+  readonly #tried = new RolledBackIntervals();
 
   constructor(options: AttemptsOptions) {
     this.#options = options;
-    this.followers = new Followers({ ...options, sideAttempt: (...given) => this.#sideAttempt(...given) });
+    this.followers = new BackgroundUpdates({
+      ...options,
+      sideAttempt: (...given) => this.#sideAttempt(...given),
+    });
   }
 
   async begin(given: Omit<AttemptBegin, 'id'>, superseded: AbortSignal): Promise<Outcome> {
@@ -130,7 +133,7 @@ export class Attempts {
   #createJournal(directory: string, begin: AttemptBegin): Promise<Journal> {
     const { secrets, host } = this.#options;
     const services = confidentialServices(begin.manifest, host.state.current.services);
-    return Journal.create(directory, begin, { discretion: secrets, services });
+    return Journal.create(directory, begin, { encryption: secrets, services });
   }
 
   async #sideAttempt(service: RenderedService, all: Rendering, superseded: AbortSignal): Promise<Outcome> {
@@ -142,7 +145,7 @@ export class Attempts {
     const attempt = {
       ...this.#contextOf(journal, superseded),
       followers: undefined,
-      tried: new TriedTimes(),
+      tried: new RolledBackIntervals(),
     };
     const outcome = await runSideAttempt(service, all, attempt, logger);
     const inForce = host.state.current.services.find(({ name }) => name === service.name);
@@ -189,7 +192,7 @@ export class Attempts {
     const limited = begin.later && limitRollback(begin, host.state.current);
     const manifest =
       limited && present ? mixManifests(present, begin.manifest, limited.later) : begin.manifest;
-    const held = await HeldRendering.create(manifest, rendering);
+    const held = await AttemptRendering.create(manifest, rendering);
     await rediscoverServices(held.current.services, attempt);
     supply.applying(held.current.services);
     this.followers.attach(attempt, held);

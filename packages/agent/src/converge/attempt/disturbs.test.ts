@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
-import { disturbs } from './disturbs.js';
+import { isDisruptive } from './disturbs.js';
 
 const drain = { on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 } as const;
 const files = { '/etc/x.conf': { digest: 'new', notify: 'reload' } } as const;
@@ -32,8 +32,12 @@ t.test('a reload only interrupts services that have to restart for it', async (t
   };
   const service = { name: 'x', process, files, drain };
   const reloading = { ...service, process: { ...process, reloadSignal: 'SIGHUP' } } as const;
-  t.equal(await disturbs(service, undefined, hostWith('systemd', true)), false);
-  t.equal(await disturbs(service, undefined, hostWith('systemd', false)), true, 'a unit without ExecReload');
-  t.equal(await disturbs(service, undefined, hostWith('process')), true, 'a process without a signal');
-  t.equal(await disturbs(reloading, undefined, hostWith('process')), false);
+  t.equal(await isDisruptive(service, undefined, hostWith('systemd', true)), false);
+  t.equal(
+    await isDisruptive(service, undefined, hostWith('systemd', false)),
+    true,
+    'a unit without ExecReload',
+  );
+  t.equal(await isDisruptive(service, undefined, hostWith('process')), true, 'a process without a signal');
+  t.equal(await isDisruptive(reloading, undefined, hostWith('process')), false);
 });

@@ -1,7 +1,7 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { NotifyingFiles, RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { type Asked, decideAction, wantedOf } from '../steps/service-action.js';
+import { decideAction, type OperatorCommand, wantedOf } from '../steps/service-action.js';
 
 /** What predicting the effect of a change on a service's process needs. */
 export interface FutureService {
@@ -10,14 +10,14 @@ export interface FutureService {
   /** The files that the process should run with. */
   readonly files: NotifyingFiles;
   readonly drain: RenderedDrain;
-  readonly asked?: Asked;
+  readonly asked?: OperatorCommand;
 }
 
 /**
  * Whether a step (undefined: the whole change), or the restart that it causes, interrupts a running service.
  * Packages and unit steps may restart it themselves. A service that isn't running has no requests to lose.
  */
-export async function disturbs(
+export async function isDisruptive(
   service: FutureService,
   step: RenderedStep | undefined,
   host: Pick<HostAccess, 'state' | 'supervisor'>,

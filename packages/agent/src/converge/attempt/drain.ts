@@ -1,6 +1,6 @@
 import { backendId, formatDuration, listed } from '@shoal/common';
 import { attemptSignals, Interrupted, neverSuperseded, throwIfStopped } from '../context/signals.js';
-import { type Elsewhere, elsewhere } from '../drain/elsewhere.js';
+import { type PeerAvailability, peerAvailability } from '../drain/elsewhere.js';
 import { drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
@@ -128,9 +128,9 @@ export async function isServedElsewhere(
 }
 
 /** While this node is rejoining, others may run the service unseen. */
-function elsewhereNow(service: string, facts: AttemptContext['facts']): Elsewhere {
+function elsewhereNow(service: string, facts: AttemptContext['facts']): PeerAvailability {
   const { members, node, isRejoining = false } = facts();
-  const found = elsewhere(members, node.name, service);
+  const found = peerAvailability(members, node.name, service);
   return found === 'nowhere' && isRejoining ? 'runs' : found;
 }
 
@@ -145,9 +145,9 @@ async function waitForSilence(
     throwIfStopped(signals);
     const seen = traffic.lastSeen(service);
     const sinceRequestMs = seen === undefined ? undefined : clock.now() - seen;
-    const sight = { elapsedMs: clock.elapsed() - begun, sinceRequestMs };
-    const state = drainProgress(drain, sight);
-    const after = `after ${formatDuration(Math.round(sight.elapsedMs / 100) * 100)}`;
+    const snapshot = { elapsedMs: clock.elapsed() - begun, sinceRequestMs };
+    const state = drainProgress(drain, snapshot);
+    const after = `after ${formatDuration(Math.round(snapshot.elapsedMs / 100) * 100)}`;
     if (state === 'drained') return `drained ${after}`;
     if (state === 'timeout') return `requests still arrive ${after}; continuing anyway`;
     await clock.sleep(lookMs, signals.wakes);

@@ -1,6 +1,6 @@
 import type { GateRules, TrafficWindow } from '@shoal/common';
 import type { OpenTally } from '../../observe/traffic/window.js';
-import { proves } from '../gate/proof.js';
+import { provesWithinLimits } from '../gate/proof.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 
@@ -9,16 +9,16 @@ const oldAnswersMs = { brief: 100, usual: 2000 } as const;
 /** How often to look for new evidence, milliseconds. */
 const lookMs = 20;
 
-type Parts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'traffic'>;
+type Deps = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'traffic'>;
 
 /** The requests that a changed service answers, which can end the waiting of its gate. Must be closed. */
-export class Evidence {
+export class TrafficEvidence {
   readonly #service: Pick<RenderedService, 'name' | 'health'>;
-  readonly #attempt: Parts;
+  readonly #attempt: Deps;
   #tally: OpenTally | undefined;
   #since: number | undefined;
 
-  constructor(service: Pick<RenderedService, 'name' | 'health'>, attempt: Parts) {
+  constructor(service: Pick<RenderedService, 'name' | 'health'>, attempt: Deps) {
     this.#service = service;
     this.#attempt = attempt;
   }
@@ -45,7 +45,7 @@ export class Evidence {
   proof(rules: GateRules): TrafficWindow | undefined {
     const after = this.#since === undefined ? undefined : this.#tally?.counted();
     const before = this.#attempt.journal.trafficBefore(this.#service.name);
-    return after !== undefined && proves(before, after, rules) ? after : undefined;
+    return after !== undefined && provesWithinLimits(before, after, rules) ? after : undefined;
   }
 
   /** Waits for that many milliseconds, or until there is proof. */

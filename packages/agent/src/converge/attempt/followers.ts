@@ -13,7 +13,7 @@ import { notifyingFiles } from '../steps/service-action.js';
 import { followService, followSteps } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import { interrupts } from './disturbs.js';
-import type { HeldRendering } from './held-rendering.js';
+import type { AttemptRendering } from './held-rendering.js';
 
 /**
  * How far the running attempt is with a service. That decides how the service follows the members:
@@ -25,7 +25,7 @@ import type { HeldRendering } from './held-rendering.js';
  */
 export type Stage = 'untouched' | 'restored' | 'observed' | 'changed' | 'changing' | 'locked';
 
-export interface FollowersOptions {
+export interface BackgroundUpdatesOptions {
   readonly host: HostAccess;
   readonly rendering: Pick<HostRendering, 'render'>;
   readonly logger: Logger;
@@ -40,7 +40,7 @@ export interface FollowersOptions {
 /** The attempt of the loop's task. `held`: absent until it has rendered. */
 interface Running {
   readonly attempt: AttemptContext;
-  readonly held: HeldRendering | undefined;
+  readonly held: AttemptRendering | undefined;
   readonly stages: Map<string, Stage>;
   /** The lists of local proxies that it has passed, as `service/step`. */
   readonly proxyLists: Set<string>;
@@ -54,8 +54,8 @@ const graceMs = 10_000;
  * Updates services to changed members, leases and certificates while the loop is busy. Services don't wait for each
  * other. A change that would interrupt one is left to the loop, where nodes take turns.
  */
-export class Followers {
-  readonly #options: FollowersOptions;
+export class BackgroundUpdates {
+  readonly #options: BackgroundUpdatesOptions;
   readonly #updates = new Map<string, Promise<void>>();
   /** Services that need another update after the one in progress. */
   readonly #due = new Set<string>();
@@ -68,7 +68,7 @@ export class Followers {
   #isOpen = false;
   #hasChanged = false;
 
-  constructor(options: FollowersOptions) {
+  constructor(options: BackgroundUpdatesOptions) {
     this.#options = options;
   }
 
@@ -94,7 +94,7 @@ export class Followers {
   }
 
   /** Call it before an attempt changes anything. */
-  attach(attempt: AttemptContext, held?: HeldRendering): void {
+  attach(attempt: AttemptContext, held?: AttemptRendering): void {
     this.#running = { attempt, held, stages: new Map(), proxyLists: new Set() };
     this.#isOpen = true;
     if (this.#renderings !== undefined) this.factsChanged();

@@ -2,8 +2,8 @@ import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { disturbs, type FutureService } from './disturbs.js';
-import { type StepParts, undoContext } from './step-context.js';
+import { type FutureService, isDisruptive } from './disturbs.js';
+import { type StepDeps, undoContext } from './step-context.js';
 
 /** Name of the step in events. */
 const step = 'hand-over';
@@ -17,7 +17,7 @@ export async function handOver(
   service: string,
   { handOver: command }: Pick<RenderedDrain, 'handOver'>,
   change: 'restart' | 'removal',
-  attempt: StepParts,
+  attempt: StepDeps,
 ): Promise<void> {
   if (command === undefined) return;
   const { progress } = attempt;
@@ -48,12 +48,12 @@ export async function handOverGuards(
   service: Omit<FutureService, 'drain'>,
   next: RenderedStep | undefined,
   change: 'restart' | 'removal',
-  attempt: StepParts,
+  attempt: StepDeps,
 ): Promise<boolean> {
   const { host } = attempt;
   const guards = guardsOf(service.name, host.state.current.services);
   const drain: RenderedDrain = change === 'removal' ? { ...inPlace, on: 'change' } : inPlace;
-  if (guards.length === 0 || !(await disturbs({ ...service, drain }, next, host))) return false;
+  if (guards.length === 0 || !(await isDisruptive({ ...service, drain }, next, host))) return false;
   for (const guard of guards) {
     if ((await host.supervisor.status(guard.process)).state !== 'running') continue;
     await handOver(guard.name, guard.drain ?? {}, change, attempt);

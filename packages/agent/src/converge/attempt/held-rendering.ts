@@ -4,7 +4,7 @@ import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
 
 /** The desired state of an attempt: as rendered at its start, and updated when members change. */
-export class HeldRendering {
+export class AttemptRendering {
   readonly manifest: Manifest;
   #rendering: Rendering;
 
@@ -14,8 +14,8 @@ export class HeldRendering {
   }
 
   /** Throws StepFailed. */
-  static async create(manifest: Manifest, renderer: HostRendering): Promise<HeldRendering> {
-    return new HeldRendering(manifest, await renderer.render(manifest));
+  static async create(manifest: Manifest, renderer: HostRendering): Promise<AttemptRendering> {
+    return new AttemptRendering(manifest, await renderer.render(manifest));
   }
 
   get current(): Rendering {

@@ -1,13 +1,13 @@
 import { listed } from '@shoal/common';
 import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
 import { throwIfStopped } from '../context/signals.js';
-import { elsewhere } from '../drain/elsewhere.js';
+import { peerAvailability } from '../drain/elsewhere.js';
 import { inPlace } from '../drain/guards.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
-import { disturbs, type FutureService } from './disturbs.js';
+import { type FutureService, isDisruptive } from './disturbs.js';
 
 /** Name of the step in events. */
 const step = 'hold';
@@ -40,7 +40,8 @@ export function announceChange(
 export async function holdRequests(service: Omit<FutureService, 'drain'>, attempt: Holding): Promise<void> {
   const { host, signals, progress, drains } = attempt;
   const { name } = service;
-  if (!needsHold(name, attempt) || !(await disturbs({ ...service, drain: inPlace }, undefined, host))) return;
+  if (!needsHold(name, attempt) || !(await isDisruptive({ ...service, drain: inPlace }, undefined, host)))
+    return;
   drains.phases.enter(name, 'finishing');
   const end = host.clock.elapsed() + confirmMs;
   while (answersTo(name, attempt).silent.length > 0 && host.clock.elapsed() < end) {
@@ -74,7 +75,11 @@ function needsHold(service: string, { journal, host, drains, facts, followers }:
   const handsOver = host.state.current.services.some(
     ({ name, drain }) => drain?.handOver !== undefined && (name === service || drain.guards === service),
   );
-  return !handsOver && balancersOf(facts()).length > 0 && elsewhere(members, node.name, service) !== 'serves';
+  return (
+    !handsOver &&
+    balancersOf(facts()).length > 0 &&
+    peerAvailability(members, node.name, service) !== 'serves'
+  );
 }
 
 /** Outside the gossip, only a load balancer on this node follows the phases in time. */

@@ -13,7 +13,7 @@ import {
 import { bucketCount } from '@shoal/common/latency-buckets';
 import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
-import { type Discretion, isConfidential, openly } from '../model/discretion.js';
+import { type Encryption, isConfidential, noEncryption } from '../model/discretion.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
@@ -76,7 +76,7 @@ export interface StartedSurge {
 
 /** What has to be encrypted in a journal. */
 export interface JournalPrivacy {
-  readonly discretion: Discretion;
+  readonly encryption: Encryption;
   /** Services with secrets, in the new manifest or in force. */
   readonly services: ReadonlySet<string>;
 }
@@ -92,7 +92,7 @@ export function confidentialServices(
   ]);
 }
 
-const nothingPrivate: JournalPrivacy = { discretion: openly, services: new Set() };
+const nothingPrivate: JournalPrivacy = { encryption: noEncryption, services: new Set() };
 
 type Entry =
   | ({ readonly kind: 'begin' } & BegunStep)
@@ -166,7 +166,7 @@ export class Journal {
     const privacy = privacyOf(begin);
     const entries = parseEntries(
       (await readIfExists(journalFiles(directory).entries)) ?? '',
-      privacy.discretion,
+      privacy.encryption,
     );
     const file = await open(journalFiles(directory).entries, 'a', 0o600);
     const journal = new Journal(begin, directory, file, entries, privacy);
@@ -180,7 +180,7 @@ export class Journal {
   }
 
   async #append(given: Entry): Promise<void> {
-    const entry = redactedFailure(given, this.#privacy.discretion);
+    const entry = redactedFailure(given, this.#privacy.encryption);
     const path = journalFiles(this.directory).entries;
     const text = `${this.#torn ? '\n' : ''}${lineOf(entry, this.#privacy)}\n`;
     try {
@@ -320,12 +320,12 @@ export function journalFiles(directory: string): { readonly begin: string; reado
 }
 
 /** Skips torn lines. Throws if an entry can't be decrypted. */
-export function parseEntries(text: string, discretion: Discretion): Entry[] {
+export function parseEntries(text: string, encryption: Encryption): Entry[] {
   return text.split('\n').flatMap((line) => {
     const entry = parseLine(line);
     if (entry?.kind !== 'sealed') return entry === undefined ? [] : [entry];
     // This isn't a torn line. Ignoring it could leave a change that is never undone.
-    return [JSON.parse(discretion.open(entry.sealed, 'an entry of the journal')) as Entry];
+    return [JSON.parse(encryption.open(entry.sealed, 'an entry of the journal')) as Entry];
   });
 }
 
@@ -338,17 +338,17 @@ function parseLine(line: string): Entry | SealedEntry | undefined {
 }
 
 /** Process definitions and undo data may contain secrets. */
-function lineOf(entry: Entry, { discretion, services }: JournalPrivacy): string {
+function lineOf(entry: Entry, { encryption, services }: JournalPrivacy): string {
   const line = JSON.stringify(entry);
   const isPrivate =
     entry.kind === 'begin'
       ? services.has(entry.service)
       : entry.kind === 'removing' && services.has(entry.service.name);
   if (!isPrivate) return line;
-  const sealed: SealedEntry = { kind: 'sealed', sealed: discretion.seal(line) };
+  const sealed: SealedEntry = { kind: 'sealed', sealed: encryption.seal(line) };
   return JSON.stringify(sealed);
 }
 
-function redactedFailure(entry: Entry, { redactor }: Discretion): Entry {
+function redactedFailure(entry: Entry, { redactor }: Encryption): Entry {
   return entry.kind === 'undoing' ? { ...entry, failure: redactTexts(entry.failure, redactor) } : entry;
 }

@@ -9,7 +9,7 @@ const freshMs = 2000;
  * Files that the preflight has just validated. As long as the attempt hasn't changed the host, the first one
  * needn't be validated again before it is installed.
  */
-export class Judgments {
+export class ValidationCache {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #judgedAt = new Map<string, number>();
 

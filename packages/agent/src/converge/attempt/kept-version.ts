@@ -1,5 +1,5 @@
 import { type Manifest, manifestHash } from '@shoal/common';
-import type { ConvergeState, Failure, Kept } from '../model/state.js';
+import type { ConvergeState, Failure, KeptVersions } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
 
 // After a migration, the old version of a service may harm the data. So where a rollback would start it, the node keeps
@@ -27,7 +27,7 @@ export function runningMix(manifest: Manifest): Pick<ConvergeState, 'manifest' |
 }
 
 /** The failure of a node that keeps a version. As it isn't undone, the next rollout gives the node a turn. */
-export function withKept(failure: Failure, { migrated, refused }: Kept): Failure {
+export function withKept(failure: Failure, { migrated, refused }: KeptVersions): Failure {
   const { untouched: _, ...rest } = failure;
   const sentences = [
     failure.message.replace(/\.$/, ''),
@@ -41,7 +41,7 @@ export function withKept(failure: Failure, { migrated, refused }: Kept): Failure
 export interface LimitedRollback {
   /** The services that stay as they are. */
   readonly later: readonly string[];
-  readonly kept: Kept;
+  readonly kept: KeptVersions;
   /** It has the offer's hash, so that the controller doesn't wait any longer, but names the revision that failed. */
   readonly failed: NonNullable<ConvergeState['failed']>;
 }

@@ -3,7 +3,7 @@ import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { HostAccess } from '../context/host-access.js';
 import { change, goodMinute, scene } from '../drain/scene.test.support.js';
-import { TriedTimes } from '../gate/tried-times.js';
+import { RolledBackIntervals } from '../gate/tried-times.js';
 import type { ServiceInForce } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { trafficBefore } from './observe.js';
@@ -34,7 +34,7 @@ function before(
     host,
     journal: { begin: {} },
     traffic: { window: () => counted, lastSeen: () => undefined },
-    tried: new TriedTimes(),
+    tried: new RolledBackIntervals(),
   } as unknown as AttemptContext;
   return trafficBefore({ name: 'web', logs }, attempt);
 }

@@ -17,7 +17,7 @@ import type { RenderedService } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { AttemptContext } from './attempt-context.js';
-import type { Evidence } from './evidence.js';
+import type { TrafficEvidence } from './evidence.js';
 import { healthOf, requireSameProcess } from './gate.js';
 import { serviceInForce } from './new-state.js';
 
@@ -100,13 +100,13 @@ export interface HealthyChange {
   readonly isRestarted: boolean;
   /** Since when requests reach the healthy service, by `Clock.elapsed`; undefined: from now on. */
   readonly usedSince: number | undefined;
-  readonly evidence: Evidence;
+  readonly evidence: TrafficEvidence;
   /** A rehearsal has shown all that waiting for requests would. */
   readonly isRehearsed: boolean;
 }
 
 /** The traffic of a change that passed. */
-export interface Observed {
+export interface ObservedTraffic {
   /** The figures, as a sentence. */
   readonly text: string;
   readonly isEnough: boolean;
@@ -126,7 +126,7 @@ export async function observe(
     'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'observed' | 'watcher' | 'followers'
   >,
   { isRestarted, usedSince, evidence, isRehearsed }: HealthyChange,
-): Promise<Observed | undefined> {
+): Promise<ObservedTraffic | undefined> {
   const { journal, host, signals, progress, drains, observed, watcher, followers } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
@@ -157,7 +157,7 @@ export async function observe(
     if (unhealthyChecks > 1) throw new StepError(`no longer healthy: ${health.detail}`);
     const judgment = judgeSince(since, name, before, attempt, rules);
     if (judgment.verdict === 'fail') throw new StepError(judgment.reason);
-    const passed = (text: string, requests: number): Observed => {
+    const passed = (text: string, requests: number): ObservedTraffic => {
       progress.event(name, gateStep, 'done', text);
       const ms = Math.round(clock.elapsed() - since);
       return { text, ms, isEnough: requests >= Math.max(1, rules.minRequests), warning: judgment.warning };

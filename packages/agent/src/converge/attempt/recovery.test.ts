@@ -8,7 +8,7 @@ import { systemClock } from '../../host/clock.js';
 import { noteOf, readNote } from '../../supervise/launch.js';
 import { convergePaths } from '../context/paths.js';
 import { ConvergeLoop } from '../loop/converge-loop.js';
-import { openly } from '../model/discretion.js';
+import { noEncryption } from '../model/discretion.js';
 import { StateFile } from '../model/state-file.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import { fetchText, manifestOf, notesOf, startHost, toyService } from '../testing/harness.test.support.js';
@@ -258,7 +258,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
       paths: convergePaths(t.testdir()),
       clock: systemClock,
     },
-    secrets: openly,
+    secrets: noEncryption,
     logger: createLogger({ name: 'test', level: 'silent' }),
     factsDelayMs: 500,
     followers: { during: (task) => task(), factsChanged: () => {} },

@@ -15,7 +15,7 @@ import {
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
 import { send } from '../rehearsal/send.js';
-import { Visitor } from '../rehearsal/visitor.js';
+import { PageLoader } from '../rehearsal/visitor.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** How the old version of a service answered. */
@@ -33,12 +33,12 @@ const longestMs = 10_000;
 const patienceMs = { drained: 8000, usual: 1500, slow: 10_000 } as const;
 const againMs = 500;
 
-type Parts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
+type Deps = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
 
 /** What the controller wants rehearsed, and where; undefined: nothing, or the service serves no HTTP. */
 export function rehearsalOf(
   service: RenderedService,
-  { journal, host, facts }: Pick<Parts, 'journal' | 'host' | 'facts'>,
+  { journal, host, facts }: Pick<Deps, 'journal' | 'host' | 'facts'>,
 ): (Rehearsal & { readonly stages: readonly Stage[] }) | undefined {
   const rehearsal = journal.begin.gate?.rehearsals?.find((one) => one.service === service.name);
   if (rehearsal === undefined) return undefined;
@@ -48,13 +48,13 @@ export function rehearsalOf(
 }
 
 /** Records how the old version answers, once. Call it before the service is touched. */
-export async function noteOldAnswers(service: RenderedService, attempt: Parts): Promise<void> {
+export async function noteOldAnswers(service: RenderedService, attempt: Deps): Promise<void> {
   const { journal, host } = attempt;
   const { stages = [], paths = [], excluded } = rehearsalOf(service, attempt) ?? {};
   if (stages.length === 0 || journal.oldAnswers(service.name) !== undefined) return;
   const old = host.state.current.services.find(({ name }) => name === service.name);
   const wanted = paths.flatMap((path) => stages.map((stage) => ({ stage, ...path })));
-  const visitor = new Visitor(excluded);
+  const visitor = new PageLoader(excluded);
   const requests = await inTurns(wanted, longestMs, attempt, async ({ stage, pending, ...request }) => {
     const given = { host: '', path: '/', ...request, origin: stage.before };
     // Whatever answers in the place of a new service isn't its old version.
@@ -72,7 +72,7 @@ export async function noteOldAnswers(service: RenderedService, attempt: Parts): 
  */
 export async function rehearse(
   service: RenderedService,
-  attempt: Parts,
+  attempt: Deps,
   atCopy?: (origin: string) => string | undefined,
 ): Promise<RehearsalResult> {
   const { journal, progress } = attempt;
@@ -101,11 +101,11 @@ async function compare(
   requests: readonly Rehearsed[],
   service: string,
   isDrained: boolean,
-  attempt: Parts,
+  attempt: Deps,
 ): Promise<Compared[]> {
   const { journal, host, signals } = attempt;
   const rules = gateRules(journal.begin.gate, false, service);
-  const visitor = new Visitor(
+  const visitor = new PageLoader(
     journal.begin.gate?.rehearsals?.find((one) => one.service === service)?.excluded,
   );
   const begun = host.clock.elapsed();
@@ -126,7 +126,7 @@ async function compare(
 async function checkBackends(
   { metrics }: RenderedService,
   before: Backends,
-  { host, signals }: Parts,
+  { host, signals }: Deps,
 ): Promise<string | undefined> {
   for (const end = host.clock.elapsed() + 2 * patienceMs.usual; ; ) {
     const after = await readBackends(metrics);
@@ -142,7 +142,7 @@ async function checkBackends(
 }
 
 /** Clients that don't come through a load balancer don't follow a service to another port. */
-async function closedPort(service: RenderedService, attempt: Parts): Promise<string | undefined> {
+async function closedPort(service: RenderedService, attempt: Deps): Promise<string | undefined> {
   const { stages = [], backendPorts = [] } = rehearsalOf(service, attempt) ?? {};
   const rules = gateRules(attempt.journal.begin.gate);
   const before = attempt.journal.trafficBefore(service.name);
@@ -158,7 +158,7 @@ async function closedPort(service: RenderedService, attempt: Parts): Promise<str
 async function inTurns<Item, Result>(
   items: readonly Item[],
   ms: number,
-  { host: { clock }, signals }: Parts,
+  { host: { clock }, signals }: Deps,
   work: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
   const end = clock.elapsed() + ms;

@@ -4,10 +4,10 @@ import { type ServiceInForce, setApplied } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
-import { disturbs } from './disturbs.js';
+import { isDisruptive } from './disturbs.js';
 import { drainService } from './drain.js';
 import { handOver, handOverGuards } from './hand-over.js';
-import { type StepParts, undoContext } from './step-context.js';
+import { type StepDeps, undoContext } from './step-context.js';
 
 /** Name of a removal in events and failures. */
 const step = 'remove';
@@ -67,13 +67,13 @@ async function drainFor(service: ServiceInForce, attempt: AttemptContext): Promi
   const { drain } = service;
   if (drain === undefined) return;
   const future = { ...service, drain: { ...drain, on: 'change' as const } };
-  if (!(await disturbs(future, undefined, attempt.host))) return;
+  if (!(await isDisruptive(future, undefined, attempt.host))) return;
   await handOver(service.name, drain, 'removal', attempt);
   await drainService(service.name, drain, attempt);
 }
 
 /** Journaled like a unit step, so that a rollback restores it. */
-export async function disableUnit(service: string, unit: string, attempt: StepParts): Promise<void> {
+export async function disableUnit(service: string, unit: string, attempt: StepDeps): Promise<void> {
   const { ask, run } = undoContext(service, step, attempt);
   const state = await showUnit(ask, unit);
   if (!state.found) return;

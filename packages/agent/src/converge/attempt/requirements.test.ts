@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { PackageStep, Step } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
-import { PassingError } from '../../host/step-error.js';
+import { TransientError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
 import { testContext } from '../steps/context.test.support.js';
 import { packageHandler } from '../steps/package.js';
@@ -126,7 +126,7 @@ t.test(
 
 t.test("the controller's packages count, and without its answer nothing is refused", { skip }, async (t) => {
   const { apt, plan, problems } = await setUp(t, async (name) => {
-    if (name === 'away') throw new PassingError('no controller');
+    if (name === 'away') throw new TransientError('no controller');
     return name === 'web' ? [{ name, version: '2', bytes: 1, sha256: '', control: '' }] : [];
   });
   t.same(await problems(wants('web', { minVersion: '2' })), []);

@@ -1,12 +1,12 @@
 import { changeUnit } from '../../supervise/systemctl.js';
 import type { RenderedService } from '../model/rendered.js';
-import { type StepParts, undoContext } from './step-context.js';
+import { type StepDeps, undoContext } from './step-context.js';
 
 /** Restarts those of these units that the restart of the service's process leaves running, such as its local proxies. */
 export async function restartHelpers(
   { name, process }: RenderedService,
   units: readonly string[],
-  attempt: StepParts,
+  attempt: StepDeps,
 ): Promise<void> {
   const { ask, run } = undoContext(name, 'restart', attempt);
   for (const unit of units) {

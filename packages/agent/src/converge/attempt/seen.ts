@@ -3,19 +3,19 @@ import type { RenderedService } from '../model/rendered.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { originsOf } from '../rehearsal/origins.js';
 import type { AttemptContext } from './attempt-context.js';
-import { type Observed, reportsRequests } from './observe.js';
+import { type ObservedTraffic, reportsRequests } from './observe.js';
 
 /** What the gate has seen of a change that passed. */
-export interface Seen {
+export interface GateSummary {
   readonly isRestarted: boolean;
   readonly rehearsal: RehearsalResult;
-  readonly observed: Observed | undefined;
+  readonly observed: ObservedTraffic | undefined;
 }
 
 /** The evidence for the controller. */
-export function seenOf(
+export function gateSummaryOf(
   service: RenderedService,
-  { isRestarted, rehearsal, observed }: Seen,
+  { isRestarted, rehearsal, observed }: GateSummary,
   { journal, drains }: Pick<AttemptContext, 'journal' | 'drains'>,
 ): ServiceEvidence__Output {
   const { name, health } = service;

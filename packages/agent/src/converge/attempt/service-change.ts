@@ -10,19 +10,19 @@ import { hasNewPrimary, isInForce } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { readyStep } from '../steps/run-step.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { stillAsked } from './asked.js';
+import { pendingCommand } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
-import { disturbs } from './disturbs.js';
+import { isDisruptive } from './disturbs.js';
 import { drainService, endSurge, undrainService, waitForReturn } from './drain.js';
-import { Evidence } from './evidence.js';
+import { TrafficEvidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { announceChange, holdRequests, releaseRequests } from './hold.js';
-import { type Observed, observe, refuseWorse, trafficBefore } from './observe.js';
+import { type ObservedTraffic, observe, refuseWorse, trafficBefore } from './observe.js';
 import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { restartHelpers } from './restart-helpers.js';
-import { seenOf } from './seen.js';
+import { gateSummaryOf } from './seen.js';
 import { needsSurge, surgeService } from './surge.js';
 
 /** After a reload, old workers may accept connections for this long, milliseconds. */
@@ -50,14 +50,14 @@ export class ServiceChange implements BetweenChecks {
   /** Somebody has stopped its process on the host, so only its files change. */
   isLeftDown = false;
   readonly #ready = new Set<string>();
-  readonly #evidence: Evidence;
+  readonly #evidence: TrafficEvidence;
   #isDrainDecided = false;
   #needsSurge: boolean | undefined;
   #isAllowed = false;
   #isGuarded = false;
   #isRestarted = false;
   #rehearsal: RehearsalResult | undefined;
-  #observed: Observed | undefined;
+  #observed: ObservedTraffic | undefined;
   /**
    * The old process: when it started (milliseconds since the epoch), and when it was last certainly available
    * (`Clock.elapsed`).
@@ -68,7 +68,7 @@ export class ServiceChange implements BetweenChecks {
     this.service = service;
     this.attempt = attempt;
     this.purpose = purpose;
-    this.#evidence = new Evidence(service, attempt);
+    this.#evidence = new TrafficEvidence(service, attempt);
   }
 
   /** It replaces an expired certificate. Only a refused file stops that, because a rollback would restore the old one. */
@@ -103,7 +103,7 @@ export class ServiceChange implements BetweenChecks {
     await this.#moveClients(step);
     if (step.type !== 'service') return;
     const { name, process } = this.service;
-    const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
+    const asked = pendingCommand(name, this.attempt.host.state.current, this.attempt.journal.begin);
     if (this.purpose === 'manifest') announceChange(name, 'changing', this.attempt);
     await holdRequests({ name, process, files: notifyingFiles(this.service), asked }, this.attempt);
     if (asked === 'restart' && this.#helpers) await restartHelpers(this.service, this.#helpers, this.attempt);
@@ -128,12 +128,12 @@ export class ServiceChange implements BetweenChecks {
     const isGuarded = guardsOf(name, this.attempt.host.state.current.services).length > 0;
     // Hashing the files is only worth it if something may have to wait or hand over.
     if (drain === undefined && !isGuarded && this.purpose === 'facts') return;
-    const asked = stillAsked(name, this.attempt.host.state.current, this.attempt.journal.begin);
+    const asked = pendingCommand(name, this.attempt.host.state.current, this.attempt.journal.begin);
     const future = { name, process, files: notifyingFiles(this.service), asked };
     if (
       this.purpose !== 'facts' &&
       !this.#isAllowed &&
-      (await disturbs({ ...future, drain: inPlace }, step, this.attempt.host))
+      (await isDisruptive({ ...future, drain: inPlace }, step, this.attempt.host))
     ) {
       await this.#whileFollowing(() => awaitDisruption(name, this.attempt));
       this.#isAllowed = true;
@@ -145,11 +145,11 @@ export class ServiceChange implements BetweenChecks {
     if (isLast && this.#isDrainDecided && drain?.guards !== undefined)
       await handOver(name, drain, 'restart', this.attempt);
     if (drain === undefined || this.#isDrainDecided) return;
-    if (!(await disturbs({ ...future, drain }, step, this.attempt.host))) return;
+    if (!(await isDisruptive({ ...future, drain }, step, this.attempt.host))) return;
     this.#needsSurge ??= await needsSurge(this.service, this.attempt);
     const surge = this.#needsSurge ? drain.surge : undefined;
     // The copy needs the new files, and a reload needs no copy.
-    if (surge && !(isLast && (await disturbs({ ...future, drain: inPlace }, step, this.attempt.host))))
+    if (surge && !(isLast && (await isDisruptive({ ...future, drain: inPlace }, step, this.attempt.host))))
       return;
     this.#isDrainDecided = true;
     await handOver(name, drain, 'restart', this.attempt);
@@ -300,7 +300,7 @@ export class ServiceChange implements BetweenChecks {
       rehearsal: this.#rehearsal ?? {},
       observed: this.#observed,
     };
-    return seenOf(this.service, seen, this.attempt);
+    return gateSummaryOf(this.service, seen, this.attempt);
   }
 
   /** The node had the service, but no process of it: it had crashed, or was stopped. The new one is slow at first. */

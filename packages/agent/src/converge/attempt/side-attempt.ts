@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Logger, listIfExists } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import { Interrupted, Superseded } from '../context/signals.js';
-import type { Discretion } from '../model/discretion.js';
+import type { Encryption } from '../model/discretion.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';
@@ -52,7 +52,7 @@ export async function runSideAttempt(
 /** Those of an earlier agent aren't resumed. Their services count as outdated, so they are applied again. */
 export async function dropSideAttempts(
   { state, paths }: Pick<HostAccess, 'state' | 'paths'>,
-  discretion: Discretion,
+  encryption: Encryption,
   logger: Logger,
 ): Promise<void> {
   for (const name of await listIfExists(paths.sideAttempts)) {
@@ -60,7 +60,7 @@ export async function dropSideAttempts(
     await state.remember(({ services }) => ({
       services: services.map((one) => (one.name === name ? { ...one, digest: '' } : one)),
     }));
-    const journal = await Journal.open(directory, () => ({ discretion, services: new Set() })).catch(
+    const journal = await Journal.open(directory, () => ({ encryption, services: new Set() })).catch(
       () => {},
     );
     if (journal) await cleanUpAfter(journal, logger);

@@ -4,14 +4,14 @@ import type { StepContext, UndoContext } from '../context/step-handler.js';
 import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedService } from '../model/rendered.js';
 import { setApplied } from '../model/state.js';
-import { stillAsked } from './asked.js';
+import { pendingCommand } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** The parts of an attempt that steps need. */
-export type StepParts = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress'>;
+export type StepDeps = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress'>;
 
 /** Creates what one step of an attempt works with. */
-export function stepContext(service: RenderedService, step: string, attempt: StepParts): StepContext {
+export function stepContext(service: RenderedService, step: string, attempt: StepDeps): StepContext {
   const { state, supervisor, probe, paths } = attempt.host;
   return {
     ...undoContext(service.name, step, attempt),
@@ -24,7 +24,7 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     guard: paths.guard(service.name),
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],
-    asked: stillAsked(service.name, state.current, attempt.journal.begin),
+    asked: pendingCommand(service.name, state.current, attempt.journal.begin),
     saveApplied: (applied) => {
       const { id, asked } = attempt.journal.begin;
       return state.update(setApplied(service.name, { ...applied, ...(asked && { askedIn: id }) }));
@@ -33,7 +33,7 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
 }
 
 /** Creates what one undo works with. */
-export function undoContext(service: string, step: string, attempt: StepParts): UndoContext {
+export function undoContext(service: string, step: string, attempt: StepDeps): UndoContext {
   const { host, signals, progress } = attempt;
   const output = (line: string) => progress.event(service, step, 'output', line);
   return {
@@ -47,7 +47,7 @@ export function undoContext(service: string, step: string, attempt: StepParts): 
 }
 
 /** Reports output as it arrives, and journals the process so that the next agent waits for it. */
-function observedRun(output: (line: string) => void, { journal, host, signals }: StepParts): RunCommand {
+function observedRun(output: (line: string) => void, { journal, host, signals }: StepDeps): RunCommand {
   return async (command, options) => {
     let noted: Promise<unknown> | undefined;
     const observed: CommandOptions = {

@@ -8,7 +8,7 @@ import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
-import { disturbs } from './disturbs.js';
+import { isDisruptive } from './disturbs.js';
 import { drainService, endSurge, undrainService, uninterrupted } from './drain.js';
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
@@ -155,7 +155,7 @@ function touchedInForce(journal: Journal, { state }: HostAccess): readonly Servi
 async function drainAgain(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
   const { drain } = service;
   if (drain === undefined || attempt.journal.draining().includes(service.name)) return;
-  if (await disturbs({ ...service, drain }, undefined, attempt.host)) {
+  if (await isDisruptive({ ...service, drain }, undefined, attempt.host)) {
     await uninterrupted(() => drainService(service.name, drain, attempt));
   }
 }

@@ -3,7 +3,7 @@ import { get as getHttps } from 'node:https';
 import { isMapping, messageOf } from '@shoal/common';
 
 /** The kids of a JWKS, or why they are unknown. */
-export type Served = { readonly kids: readonly string[] } | { readonly unknown: string };
+export type ServedKeyIds = { readonly kids: readonly string[] } | { readonly unknown: string };
 
 const timeoutMs = 5000;
 const largestBytes = 1024 * 1024;
@@ -11,7 +11,7 @@ const mostKids = 200;
 const longestKid = 200;
 
 /** Fetches a JWKS like a health check: on a new connection, without verifying certificates. Never rejects. */
-export async function fetchKids(url: string, stopping: AbortSignal): Promise<Served> {
+export async function fetchKids(url: string, stopping: AbortSignal): Promise<ServedKeyIds> {
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
     return { kids: kidsIn(await bodyOf(url, AbortSignal.any([stopping, timeout]))) };

@@ -2,15 +2,15 @@ import type { Logger, SupplyReport } from '@shoal/common';
 import { crlFileName } from '../../trust/certificates/certificate-files.js';
 import { CertificateKeeper, type KeeperOptions } from '../../trust/certificates/certificate-keeper.js';
 import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js';
-import { heldOf, type Supply } from '../../trust/certificates/supply.js';
+import { type CredentialBundle, heldOf } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { keySetReport, usedKeySets } from './key-set-report.js';
 import { PublishedWatch } from './published-watch.js';
-import { type Borrowed, ServiceSupply, type ServiceSupplyOptions } from './service-supply.js';
+import { type DryRunCredentials, ServiceSupply, type ServiceSupplyOptions } from './service-supply.js';
 import { supplyReport } from './supply-report.js';
-import { Trials } from './trials.js';
+import { CandidateSelector } from './trials.js';
 
 export interface NodeSupplyOptions extends Pick<KeeperOptions, 'dataDir' | 'secrets'> {
   readonly host: HostAccess;
@@ -38,7 +38,7 @@ export class NodeSupply {
     const keeper = new CertificateKeeper({ ...options, directory: host.paths.certificates });
     const issuer = new Issuer({ ...options, keeper, clock: host.clock, changed: () => this.#changed() });
     this.#options = options;
-    this.#parts = { host, keeper, issuer, trials: new Trials() };
+    this.#parts = { host, keeper, issuer, trials: new CandidateSelector() };
     this.#published = new PublishedWatch(options.reportChanged);
     this.services = new ServiceSupply(this.#parts);
   }
@@ -57,7 +57,7 @@ export class NodeSupply {
   }
 
   /** Replaces the previous supply. Throws if a chain can't be read. */
-  accept(supply: Supply): void {
+  accept(supply: CredentialBundle): void {
     const isNew = this.#parts.keeper.accept(supply);
     this.#parts.issuer.update();
     if (isNew) this.#changed();
@@ -70,8 +70,8 @@ export class NodeSupply {
 
   /** Runs a dry run with those of the certificates that the node doesn't have, and deletes them afterwards. */
   async borrowing<T>(
-    { pairs, orders, ca, keySets = [] }: Supply,
-    check: (borrowed: Borrowed) => Promise<T>,
+    { pairs, orders, ca, keySets = [] }: CredentialBundle,
+    check: (borrowed: DryRunCredentials) => Promise<T>,
   ): Promise<T> {
     const { keeper, issuer } = this.#parts;
     const isMissing = ({ name }: { name: string }): boolean => keeper.newest(name) === undefined;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { doubledWait } from '@shoal/common';
-import { fetchKids, type Served } from './fetch-kids.js';
+import { fetchKids, type ServedKeyIds } from './fetch-kids.js';
 
 /** A URL at which a service should serve a version of a set. */
 export interface Publication {
@@ -17,7 +17,7 @@ const longestMs = 10_000;
 export class PublishedWatch {
   readonly #changed: () => void;
   #publications: readonly Publication[] = [];
-  #served: ReadonlyMap<string, Served> = new Map();
+  #served: ReadonlyMap<string, ServedKeyIds> = new Map();
   #watching = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -37,7 +37,7 @@ export class PublishedWatch {
   }
 
   /** The last answer since this version came into force. */
-  served(publication: Publication): Served {
+  served(publication: Publication): ServedKeyIds {
     return this.#served.get(keyOf(publication)) ?? { unknown: `GET ${publication.url}: no answer yet` };
   }
 

@@ -12,23 +12,23 @@ import { StepError } from '../../host/step-error.js';
 import type { CertificateKeeper } from '../../trust/certificates/certificate-keeper.js';
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
 import type { Issuer } from '../../trust/certificates/issuer.js';
-import { type Held, isKeySet } from '../../trust/certificates/supply.js';
+import { isKeySet, type VersionedCredential } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { SuppliedVersions } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
-import { type Choice, type Supplied, suppliedWith } from './supplied.js';
-import type { Candidate, Trials } from './trials.js';
+import { type CredentialSelection, type SuppliedCredentials, suppliedWith } from './supplied.js';
+import type { Candidate, CandidateSelector } from './trials.js';
 
 export interface ServiceSupplyOptions {
   readonly host: Pick<HostAccess, 'state' | 'clock'>;
   readonly keeper: CertificateKeeper;
   readonly issuer: Issuer;
-  readonly trials: Trials;
+  readonly trials: CandidateSelector;
 }
 
 /** What a dry run has in addition to what the node keeps. */
-export interface Borrowed {
-  readonly certificates: readonly Held[];
+export interface DryRunCredentials {
+  readonly certificates: readonly VersionedCredential[];
   readonly ca: string;
 }
 
@@ -51,15 +51,15 @@ export class ServiceSupply {
    */
   async prepare(
     service: ManifestService,
-    borrowed?: Borrowed,
-  ): Promise<(Supplied & { readonly againInMs: number }) | undefined> {
+    borrowed?: DryRunCredentials,
+  ): Promise<(SuppliedCredentials & { readonly againInMs: number }) | undefined> {
     const { host, keeper, trials } = this.#options;
     const known = this.#inForce(service.name);
     const hasChallenges = (keeper.challenges ?? known?.supplied?.challenges) !== undefined;
     const answers = hasChallenges && answersChallenges(service);
     if (service.certificates === undefined && service.signingKeys === undefined && !answers) return undefined;
     const ca = keeper.ca || (borrowed?.ca ?? '');
-    const newest: Choice = {
+    const newest: CredentialSelection = {
       certificates: [...(await this.#newest(service, borrowed)), ...this.#newestKeySets(service, borrowed)],
       ca,
       trust: { ca, crl: usesCrl(service) ? keeper.crl : undefined },
@@ -72,7 +72,7 @@ export class ServiceSupply {
     const { chosen, againInMs } = trials.choose(this.#withoutExpired(candidates), host.clock.elapsed());
     const isHeldBack = (name: string): boolean =>
       candidates.some((one) => one.name === name && !chosen.includes(one));
-    const choice: Choice = {
+    const choice: CredentialSelection = {
       certificates: newest.certificates.map((held) => {
         const used = isHeldBack(held.name) ? this.#used(service.name, held.name) : undefined;
         return used !== undefined && isEnoughFor(service, used) ? used : held;
@@ -125,7 +125,7 @@ export class ServiceSupply {
   }
 
   /** Until when it can be used, ms since the epoch. */
-  #endOf(held: Held | undefined): number {
+  #endOf(held: VersionedCredential | undefined): number {
     if (held === undefined || isKeySet(held)) return Number.POSITIVE_INFINITY;
     return this.#options.keeper.isRevoked(held) ? 0 : held.notAfter;
   }
@@ -158,9 +158,12 @@ export class ServiceSupply {
     });
   }
 
-  async #newest(service: ManifestService, borrowed: Borrowed | undefined): Promise<Held[]> {
+  async #newest(
+    service: ManifestService,
+    borrowed: DryRunCredentials | undefined,
+  ): Promise<VersionedCredential[]> {
     const { keeper, issuer } = this.#options;
-    const found: Held[] = [];
+    const found: VersionedCredential[] = [];
     for (const name of new Set(service.certificates?.map((reference) => reference.name))) {
       const look = () =>
         keeper.newest(name) ??
@@ -178,7 +181,7 @@ export class ServiceSupply {
     return found;
   }
 
-  #newestKeySets(service: ManifestService, borrowed: Borrowed | undefined): Held[] {
+  #newestKeySets(service: ManifestService, borrowed: DryRunCredentials | undefined): VersionedCredential[] {
     return keySetNeeds(service.signingKeys ?? []).map(({ name: set }) => {
       const name = heldNameOf(set);
       const held = [
@@ -193,7 +196,7 @@ export class ServiceSupply {
     });
   }
 
-  #used(service: string, name: string): Held | undefined {
+  #used(service: string, name: string): VersionedCredential | undefined {
     return this.#options.keeper.find(name, this.#inForce(service)?.supplied?.certificates[name]);
   }
 
@@ -208,7 +211,7 @@ export function trustId({ ca, crl = '' }: NonNullable<SuppliedVersions['trust']>
 }
 
 /** False for public keys, if the service signs with that set. */
-function isEnoughFor({ signingKeys = [] }: ManifestService, held: Held): boolean {
+function isEnoughFor({ signingKeys = [] }: ManifestService, held: VersionedCredential): boolean {
   if (!isKeySet(held) || held.hasPrivateKeys) return true;
   return signingKeys.every(({ name, isPublic }) => isPublic || name !== held.set);
 }

@@ -6,15 +6,15 @@ import {
   fileOf,
 } from '../../trust/certificates/certificate-files.js';
 import { heldNameOf } from '../../trust/certificates/held-key-set.js';
-import { type Held, isCertificate, isKeySet } from '../../trust/certificates/supply.js';
+import { isCertificate, isKeySet, type VersionedCredential } from '../../trust/certificates/supply.js';
 import { withTexts } from '../../trust/secrets/with-values.js';
 import type { RenderedFile, RenderedService, SuppliedVersions } from '../model/rendered.js';
 import { keySetVariable } from './key-set-variable.js';
 
 /** What a service is rendered with. */
-export interface Choice {
+export interface CredentialSelection {
   /** Also its sets of signing keys. */
-  readonly certificates: readonly Held[];
+  readonly certificates: readonly VersionedCredential[];
   /** The cluster's CA for services, as PEM; empty: unknown. */
   readonly ca: string;
   /** What templates get. It is older than `ca` while the service refuses the change. */
@@ -22,8 +22,8 @@ export interface Choice {
   readonly challenges: Challenges | undefined;
 }
 
-/** A `Choice` as rendering needs it. */
-export interface Supplied {
+/** A `CredentialSelection` as rendering needs it. */
+export interface SuppliedCredentials {
   /** With the paths of files instead of the references. */
   readonly service: ManifestService;
   /** The template variables `certificates`, `signingKeys` and `acme`, if the service has them. */
@@ -45,7 +45,11 @@ export function withoutSupplied(service: RenderedService): RenderedService {
 }
 
 /** Prepares a service for rendering. `directory`: where the files of certificates are. */
-export function suppliedWith(service: ManifestService, choice: Choice, directory: string): Supplied {
+export function suppliedWith(
+  service: ManifestService,
+  choice: CredentialSelection,
+  directory: string,
+): SuppliedCredentials {
   const { certificates, ca, trust, challenges } = choice;
   const caFile = ca === '' || !certificates.some(isCertificate) ? undefined : caFileOf(directory, ca);
   const crlFile = trust?.crl === undefined ? undefined : crlFileOf(directory, trust.crl);

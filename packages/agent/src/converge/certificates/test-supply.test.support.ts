@@ -1,5 +1,5 @@
 import { CertificateAuthority, type Challenges, createKeyAndCsr } from '@shoal/common';
-import type { KeyPair, Supply } from '../../trust/certificates/supply.js';
+import type { CredentialBundle, KeyPair } from '../../trust/certificates/supply.js';
 
 let authority: Promise<CertificateAuthority> | undefined;
 let versions = 0;
@@ -21,11 +21,11 @@ export async function testPair(name: string, hosts: readonly string[], days = 30
 
 /** Supplies a test's host like a controller does. */
 export class TestSupply {
-  readonly #send: (supply: Supply) => void;
+  readonly #send: (supply: CredentialBundle) => void;
   readonly #pairs = new Map<string, KeyPair>();
   #ca = '';
 
-  constructor(send: (supply: Supply) => void) {
+  constructor(send: (supply: CredentialBundle) => void) {
     this.#send = send;
   }
 

@@ -23,7 +23,7 @@ interface Suspect {
  * changes of members. New ones are tried together; after a failure, one at a time. A refused one is retried
  * after a minute, then less and less often. Times are in ms, by `Clock.elapsed`.
  */
-export class Trials {
+export class CandidateSelector {
   readonly #suspects = new Map<string, Suspect>();
 
   /** The candidates of one service to use now, and the time until another one is due (infinity: none). */

@@ -14,7 +14,7 @@ import type { Claim } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { findUser } from '../steps/accounts.js';
 import { forgetMissingClaims, recordedClaims, writableClaims } from '../written/claims.js';
-import { type Leftover, sortOut } from './why-kept.js';
+import { classifyLeftovers, type Leftover } from './why-kept.js';
 
 export interface ServiceLeftoversOptions {
   readonly host: HostAccess;
@@ -78,7 +78,7 @@ export class ServiceLeftovers {
     if (chosen.some(isUnitFile)) await mustRun(run, ['systemctl', 'daemon-reload'], { timeoutMs: deleteMs });
   }
 
-  async #find(service: string): Promise<ReturnType<typeof sortOut>> {
+  async #find(service: string): Promise<ReturnType<typeof classifyLeftovers>> {
     const { host, loop, rendering } = this.#options;
     const { manifest, claims: all = {} } = host.state.current;
     if (!/^[a-z][a-z0-9-]*$/.test(service)) throw refusal(`"${service}" isn't the name of a service`);
@@ -99,7 +99,7 @@ export class ServiceLeftovers {
     }
     const running = manifest === null ? [] : (await rendering.render(manifest)).services;
     found.sort((a, b) => (a.name < b.name ? -1 : 1));
-    return sortOut(found, { running, claims, mountPoints: await mountPoints() });
+    return classifyLeftovers(found, { running, claims, mountPoints: await mountPoints() });
   }
 
   async #volumes(service: string): Promise<Leftover[]> {

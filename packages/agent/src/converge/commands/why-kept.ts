@@ -17,7 +17,7 @@ export interface Leftover extends Pick<LeftoverView, 'kind' | 'name'> {
 }
 
 /** What else is on the host. */
-export interface Surroundings {
+export interface LeftoverContext {
   /** The services in force. */
   readonly running: readonly Pick<RenderedService, 'name' | 'steps' | 'process'>[];
   /** Of all other services, also removed ones. */
@@ -26,9 +26,9 @@ export interface Surroundings {
 }
 
 /** Adds the reason to those that must stay, and leaves out what is deleted with its directory. */
-export function sortOut(
+export function classifyLeftovers(
   found: readonly Leftover[],
-  around: Surroundings,
+  around: LeftoverContext,
 ): (Leftover & Pick<LeftoverView, 'kept'>)[] {
   const judged = found.map((one) => ({ one, kept: whyKept(one, around) }));
   return judged.flatMap(({ one, kept }) => {
@@ -41,7 +41,7 @@ export function sortOut(
   });
 }
 
-function whyKept(one: Leftover, around: Surroundings): string | undefined {
+function whyKept(one: Leftover, around: LeftoverContext): string | undefined {
   const { origin, path } = one;
   if (origin === 'found') return "Shoal didn't create it, or has no record of that";
   if (origin === 'shared') return "it isn't named after the service, so others may use it";
@@ -52,9 +52,9 @@ function whyKept(one: Leftover, around: Surroundings): string | undefined {
   return mountPoint ? `a file system is mounted at ${mountPoint}` : undefined;
 }
 
-function otherUser({ name, path }: Leftover, { running, claims }: Surroundings): string | undefined {
+function otherUser({ name, path }: Leftover, { running, claims }: LeftoverContext): string | undefined {
   const isTaken = ({ name: other }: Claim) => other === name || (path !== undefined && isWithin(other, path));
-  const uses = ({ steps, process }: Surroundings['running'][number]) => {
+  const uses = ({ steps, process }: LeftoverContext['running'][number]) => {
     const mounts = steps.flatMap((step) => (step.type === 'file' ? (step.mounts ?? []) : []));
     const [, ...afterMentions] = JSON.stringify([steps, process]).split(path ?? name);
     return (

@@ -1,6 +1,6 @@
 import type { StepEvent } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
-import type { Discretion } from '../model/discretion.js';
+import type { Encryption } from '../model/discretion.js';
 import type { ConvergeListener } from './listener.js';
 
 /** What the converger is doing now. */
@@ -10,11 +10,11 @@ export type Phase = 'idle' | 'converging' | 'gating' | 'undoing';
 export class Progress {
   readonly #clock: Clock;
   readonly #listener: ConvergeListener;
-  readonly #secrets: Discretion;
+  readonly #secrets: Encryption;
   #phase: Phase = 'idle';
   #hash = '';
 
-  constructor(options: { clock: Clock; listener: ConvergeListener; secrets: Discretion }) {
+  constructor(options: { clock: Clock; listener: ConvergeListener; secrets: Encryption }) {
     this.#clock = options.clock;
     this.#listener = options.listener;
     this.#secrets = options.secrets;

@@ -14,7 +14,7 @@ import {
   toyService,
 } from '../testing/harness.test.support.js';
 import { Drains } from './drains.js';
-import { elsewhere } from './elsewhere.js';
+import { peerAvailability } from './elsewhere.js';
 import { drainProgress } from './progress.js';
 import { balancer, change, goodMinute, other, scene } from './scene.test.support.js';
 
@@ -34,13 +34,13 @@ t.test('when a service may be disturbed', (t) => {
     t.equal(drainProgress(drain, { elapsedMs, sinceRequestMs }), expected, `${elapsedMs} ${sinceRequestMs}`);
   }
   t.equal(drainProgress({ ...drain, timeoutMs: 0 }, { elapsedMs: 2000, sinceRequestMs: 0 }), 'waiting');
-  t.equal(elsewhere([other('toy:u'), other()], 'one', 'toy'), 'serves');
+  t.equal(peerAvailability([other('toy:u'), other()], 'one', 'toy'), 'serves');
   for (const absent of [other('toy:u'), other('toy:h', 'toy'), other('toy:h', '*')]) {
-    t.equal(elsewhere([absent], 'one', 'toy'), 'runs', JSON.stringify(absent.tags));
+    t.equal(peerAvailability([absent], 'one', 'toy'), 'runs', JSON.stringify(absent.tags));
   }
   for (const nobody of [[other('api:h')], [other('')], []])
-    t.equal(elsewhere(nobody, 'one', 'toy'), 'nowhere');
-  t.equal(elsewhere([other()], 'two', 'toy'), 'nowhere', 'oneself is nobody else');
+    t.equal(peerAvailability(nobody, 'one', 'toy'), 'nowhere');
+  t.equal(peerAvailability([other()], 'two', 'toy'), 'nowhere', 'oneself is nobody else');
   t.end();
 });
 

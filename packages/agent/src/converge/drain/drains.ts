@@ -1,5 +1,5 @@
 import type { SurgePorts } from '@shoal/common';
-import { Phases } from './phases.js';
+import { ReleasePhases } from './phases.js';
 
 /** Means all services of the node. */
 export const everyService = '*';
@@ -9,7 +9,7 @@ export const everyService = '*';
  * operator drained them, or their version was refused. All are announced with the gossip tag `drain`.
  */
 export class Drains {
-  readonly phases: Phases;
+  readonly phases: ReleasePhases;
   readonly #changing = new Set<string>();
   readonly #surges = new Map<string, SurgePorts>();
   readonly #changed: () => void;
@@ -23,7 +23,7 @@ export class Drains {
   constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
     this.#findStandby = findStandby;
     this.#changed = changed;
-    this.phases = new Phases(changed);
+    this.phases = new ReleasePhases(changed);
   }
 
   /** Names for the tag, sorted; `*` alone means all. */

@@ -5,11 +5,15 @@ import { runsRefused } from '../../membership/refused-tag.js';
  * Whether other living members run a service: `serves`: at least one is available for requests; `runs`: all
  * are draining or unhealthy; `nowhere`: none runs it.
  */
-export type Elsewhere = 'serves' | 'runs' | 'nowhere';
+export type PeerAvailability = 'serves' | 'runs' | 'nowhere';
 
 /** How the members other than `self` run the service. */
-export function elsewhere(members: readonly MemberView[], self: string, service: string): Elsewhere {
-  let found: Elsewhere = 'nowhere';
+export function peerAvailability(
+  members: readonly MemberView[],
+  self: string,
+  service: string,
+): PeerAvailability {
+  let found: PeerAvailability = 'nowhere';
   for (const { name, tags } of members) {
     const services = servicesOfTags(tags);
     if (name === self || !Object.hasOwn(services, service)) continue;

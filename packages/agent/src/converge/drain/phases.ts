@@ -4,7 +4,7 @@ import { isHolding, type ReleasePhase } from '../../membership/release-tags.js';
 const longestDrainingMs = 10_000;
 
 /** The phases that this node announces for the services of the running attempt. */
-export class Phases {
+export class ReleasePhases {
   readonly #phases = new Map<string, { readonly phase: ReleasePhase }>();
   readonly #changed: () => void;
 

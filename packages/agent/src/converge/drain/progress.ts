@@ -2,7 +2,7 @@ import type { DrainAnswer__Output, DrainQuestion } from '@shoal/common';
 import type { RenderedDrain } from '../model/rendered.js';
 
 /** State of a service that is being drained. */
-export interface DrainSight {
+export interface DrainSnapshot {
   /** Milliseconds since load balancers were asked. */
   readonly elapsedMs: number;
   /** Milliseconds since the last request; undefined if there was none or requests aren't reported. */
@@ -16,8 +16,8 @@ export type DrainProgress = 'waiting' | 'drained' | 'timeout';
  * Whether a service can be interrupted now. Before `settle`, load balancers may not know of the drain yet, so
  * silence doesn't count.
  */
-export function drainProgress(drain: RenderedDrain, sight: DrainSight): DrainProgress {
-  const { elapsedMs, sinceRequestMs } = sight;
+export function drainProgress(drain: RenderedDrain, snapshot: DrainSnapshot): DrainProgress {
+  const { elapsedMs, sinceRequestMs } = snapshot;
   const silent = sinceRequestMs === undefined || sinceRequestMs >= drain.quietMs;
   if (elapsedMs >= drain.settleMs && silent) return 'drained';
   return elapsedMs >= Math.max(drain.timeoutMs, drain.settleMs) ? 'timeout' : 'waiting';

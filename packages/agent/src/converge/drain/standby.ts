@@ -1,7 +1,7 @@
 import { servicesOfTags } from '@shoal/common';
 import { runsRefused } from '../../membership/refused-tag.js';
 import type { TemplateFacts } from '../model/facts.js';
-import { elsewhere } from './elsewhere.js';
+import { peerAvailability } from './elsewhere.js';
 
 /**
  * Whether this node's refused version of a service should be drained: another instance serves, or this one can't. Other
@@ -13,5 +13,8 @@ export function isStandby(
 ): boolean {
   const { tags = {} } = members.find(({ name }) => name === node.name) ?? {};
   const trusted = members.filter((member) => !runsRefused(member.tags, service));
-  return servicesOfTags(tags)[service] === 'unhealthy' || elsewhere(trusted, node.name, service) === 'serves';
+  return (
+    servicesOfTags(tags)[service] === 'unhealthy' ||
+    peerAvailability(trusted, node.name, service) === 'serves'
+  );
 }

@@ -3,7 +3,7 @@ import { messageOf } from '@shoal/common';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { checkStep } from '../steps/run-step.js';
-import { fingerprintOf, watchingOf } from './watched.js';
+import { checkTriggerOf, fingerprintOf } from './watched.js';
 
 /** Names a step of a service. */
 export interface StepName {
@@ -79,7 +79,7 @@ async function lookAt(
   context: StepContext,
   options: LookOptions,
 ): Promise<string> {
-  const watching = await watchingOf(step, context.service, context.supervisor.kind);
+  const watching = await checkTriggerOf(step, context.service, context.supervisor.kind);
   if (watching === 'never') return '';
   const key = keyOf({ service: context.service.name, step: step.id });
   const fingerprint = watching === 'each-look' ? undefined : await fingerprintOf(watching, options.now());

@@ -6,26 +6,26 @@ import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { rpmDatabase } from '../steps/dnf.js';
 
 /** A path that the result of a step's check depends on. */
-export interface Watched {
+export interface WatchedPath {
   readonly path: string;
   /** For a directory: its entries matter too. Default: only its existence, mode and owner. */
   readonly entries?: true;
 }
 
 /** When to run a step's check: if one of these paths changed, at every check, or never. */
-export type Watching = readonly Watched[] | 'each-look' | 'never';
+export type CheckTrigger = readonly WatchedPath[] | 'each-look' | 'never';
 
 /** The host's user and group files. */
-const names: readonly Watched[] = [{ path: '/etc/passwd' }, { path: '/etc/group' }];
+const names: readonly WatchedPath[] = [{ path: '/etc/passwd' }, { path: '/etc/group' }];
 const podmanImages = '/var/lib/containers/storage/overlay-images/images.json';
 const systemdUnits = '/etc/systemd/system';
 
 /** What the check of a step depends on. `kind`: the supervisor of this host. */
-export async function watchingOf(
+export async function checkTriggerOf(
   step: RenderedStep,
   service: RenderedService,
   kind: 'systemd' | 'process',
-): Promise<Watching> {
+): Promise<CheckTrigger> {
   switch (step.type) {
     case 'adopted':
       return step.files.map(({ path }) => ({ path }));
@@ -75,8 +75,8 @@ export async function watchingOf(
  * if the unit isn't active (tested on Debian 12). Enabled units are links below /etc. Without the first link,
  * systemd has to be asked.
  */
-async function watchingUnit(unit: string): Promise<Watching> {
-  const run: Watched = { path: `/run/systemd/units/invocation:${unit}` };
+async function watchingUnit(unit: string): Promise<CheckTrigger> {
+  const run: WatchedPath = { path: `/run/systemd/units/invocation:${unit}` };
   if ((await statOf(run.path)) === undefined) return 'each-look';
   const fragments = [systemdUnits, '/run/systemd/system', '/lib/systemd/system'];
   return [
@@ -101,7 +101,10 @@ const tickNs = 100_000_000n;
  * Returns a text that changes when anything at these paths changes. It uses the ctime, which nobody can set.
  * Undefined if something changed too recently to be certain.
  */
-export async function fingerprintOf(watched: readonly Watched[], nowMs: number): Promise<string | undefined> {
+export async function fingerprintOf(
+  watched: readonly WatchedPath[],
+  nowMs: number,
+): Promise<string | undefined> {
   const newest = BigInt(Math.round(nowMs)) * 1_000_000n - tickNs;
   const parts: string[] = [];
   for (const { path, entries } of watched) {

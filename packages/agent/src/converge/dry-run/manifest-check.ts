@@ -1,8 +1,8 @@
 import { type Manifest, redactTexts, SerialQueue, type StepDifference } from '@shoal/common';
-import { noSupply, type Supply } from '../../trust/certificates/supply.js';
+import { type CredentialBundle, noSupply } from '../../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
-import type { Borrowed } from '../certificates/service-supply.js';
+import type { DryRunCredentials } from '../certificates/service-supply.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -35,7 +35,7 @@ export class ManifestCheck {
   run(
     manifest: Manifest,
     values: readonly SecretValue[],
-    certificates: Supply = noSupply,
+    certificates: CredentialBundle = noSupply,
   ): Promise<readonly StepDifference[]> {
     return this.#borrowing(values, certificates, async (borrowed) =>
       redactTexts(await this.#check(manifest, values, borrowed), this.#options.secrets.redactor),
@@ -46,7 +46,7 @@ export class ManifestCheck {
   render(
     manifest: Manifest,
     values: readonly SecretValue[],
-    certificates: Supply = noSupply,
+    certificates: CredentialBundle = noSupply,
   ): Promise<readonly RenderedService[]> {
     return this.#borrowing(values, certificates, (borrowed) =>
       this.#options.rendering.render(manifest, values, borrowed).then(
@@ -58,8 +58,8 @@ export class ManifestCheck {
 
   #borrowing<T>(
     values: readonly SecretValue[],
-    certificates: Supply,
-    use: (borrowed: Borrowed) => Promise<T>,
+    certificates: CredentialBundle,
+    use: (borrowed: DryRunCredentials) => Promise<T>,
   ): Promise<T> {
     const { secrets, supply } = this.#options;
     secrets.remember(values);
@@ -69,7 +69,7 @@ export class ManifestCheck {
   async #check(
     manifest: Manifest,
     values: readonly SecretValue[],
-    borrowed: Borrowed,
+    borrowed: DryRunCredentials,
   ): Promise<readonly StepDifference[]> {
     const { host, rendering, stop } = this.#options;
     let rendered: Rendering;

@@ -3,7 +3,7 @@ import { type GateRules, gateRules, judge } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import t from 'tap';
 import { ServiceTraffic } from '../../observe/traffic/service-traffic.js';
-import { TriedTimes, together } from './tried-times.js';
+import { RolledBackIntervals, together } from './tried-times.js';
 
 /** `latencies`: share of the requests to seconds. */
 function traffic(
@@ -166,7 +166,7 @@ t.test('the reason is one sentence with both figures', (t) => {
 });
 
 t.test('time in which something was tried and taken back is left out of the minute before', (t) => {
-  const tried = new TriedTimes();
+  const tried = new RolledBackIntervals();
   const good = (now: number): readonly (readonly [number, number])[] =>
     tried.goodTime('web', now).map(({ from, until }) => [from / 1000, until / 1000] as const);
   t.strictSame(good(1_000_000), [[940, 1000]], 'nothing was');
@@ -210,7 +210,7 @@ t.test('several stretches are judged as one', (t) => {
 /** Tries a change whose requests fail by this share, at 10 requests a second, until the gate has judged it; how it did each time. */
 function tryAgain(times: number, share: (attempt: number) => number, rules: GateRules): string[] {
   const traffic = new ServiceTraffic();
-  const tried = new TriedTimes();
+  const tried = new RolledBackIntervals();
   let now = 1_000_000;
   let due = 0;
   const serve = (ms: number, failing: number): void => {

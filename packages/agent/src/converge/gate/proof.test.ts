@@ -3,7 +3,7 @@ import { gateRules } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import { seededRandom } from '@shoal/gossip/sim';
 import { t } from 'tap';
-import { proves } from './proof.js';
+import { provesWithinLimits } from './proof.js';
 
 /** Requests of 2 ms, of which `slow` took 200 ms. */
 function traffic(ms: number, requests: number, { errors = 0, slow = 0 } = {}): TrafficWindow {
@@ -18,43 +18,48 @@ const usual = gateRules(undefined);
 const minute = traffic(60_000, 60_000);
 
 t.test('500 good requests prove a change', (t) => {
-  t.ok(proves(minute, traffic(500, 500), usual));
-  t.ok(proves(undefined, traffic(300, 500), usual), 'also if the traffic before is unknown');
-  t.notOk(proves(minute, traffic(499, 499), usual));
-  t.notOk(proves(minute, traffic(100, 5000), usual), 'not within a moment');
-  t.notOk(proves(minute, traffic(500, 500), gateRules({ minRequests: 501 })));
+  t.ok(provesWithinLimits(minute, traffic(500, 500), usual));
+  t.ok(provesWithinLimits(undefined, traffic(300, 500), usual), 'also if the traffic before is unknown');
+  t.notOk(provesWithinLimits(minute, traffic(499, 499), usual));
+  t.notOk(provesWithinLimits(minute, traffic(100, 5000), usual), 'not within a moment');
+  t.notOk(provesWithinLimits(minute, traffic(500, 500), gateRules({ minRequests: 501 })));
   t.end();
 });
 
 t.test('each failed request asks for more good ones', (t) => {
-  t.notOk(proves(minute, traffic(500, 500, { errors: 1 }), usual));
-  t.ok(proves(minute, traffic(800, 800, { errors: 1 }), usual));
-  t.notOk(proves(minute, traffic(9000, 9000, { errors: 90 }), usual), 'at the limit, nothing is enough');
+  t.notOk(provesWithinLimits(minute, traffic(500, 500, { errors: 1 }), usual));
+  t.ok(provesWithinLimits(minute, traffic(800, 800, { errors: 1 }), usual));
+  t.notOk(
+    provesWithinLimits(minute, traffic(9000, 9000, { errors: 90 }), usual),
+    'at the limit, nothing is enough',
+  );
   const failing = traffic(60_000, 60_000, { errors: 60_000 });
-  t.ok(proves(failing, traffic(500, 500, { errors: 5 }), usual), 'a repair');
-  t.notOk(proves(failing, traffic(500, 500, { errors: 500 }), gateRules({ maxErrorRateIncrease: 0 })));
+  t.ok(provesWithinLimits(failing, traffic(500, 500, { errors: 5 }), usual), 'a repair');
+  t.notOk(
+    provesWithinLimits(failing, traffic(500, 500, { errors: 500 }), gateRules({ maxErrorRateIncrease: 0 })),
+  );
   t.end();
 });
 
 t.test('a stricter limit asks for more requests', (t) => {
   const strict = gateRules({ maxErrorRateIncrease: 0.001 });
-  t.notOk(proves(minute, traffic(4000, 4000), strict));
-  t.ok(proves(minute, traffic(5000, 5000), strict));
-  t.notOk(proves(minute, traffic(9000, 9000), gateRules({ maxErrorRateIncrease: 0 })));
+  t.notOk(provesWithinLimits(minute, traffic(4000, 4000), strict));
+  t.ok(provesWithinLimits(minute, traffic(5000, 5000), strict));
+  t.notOk(provesWithinLimits(minute, traffic(9000, 9000), gateRules({ maxErrorRateIncrease: 0 })));
   t.end();
 });
 
 t.test('slow requests count against it, unless the process is new', (t) => {
-  t.ok(proves(minute, traffic(500, 500, { slow: 5 }), usual));
-  t.notOk(proves(minute, traffic(500, 500, { slow: 20 }), usual));
-  t.ok(proves(minute, traffic(500, 500, { slow: 500 }), gateRules(undefined, true)));
+  t.ok(provesWithinLimits(minute, traffic(500, 500, { slow: 5 }), usual));
+  t.notOk(provesWithinLimits(minute, traffic(500, 500, { slow: 20 }), usual));
+  t.ok(provesWithinLimits(minute, traffic(500, 500, { slow: 500 }), gateRules(undefined, true)));
   t.end();
 });
 
 t.test('fewer answers than before prove nothing, because the others may hang', (t) => {
-  t.notOk(proves(minute, traffic(1000, 900), usual));
-  t.notOk(proves(minute, traffic(1000, 900), gateRules(undefined, true)));
-  t.ok(proves(minute, traffic(1000, 990), usual));
+  t.notOk(provesWithinLimits(minute, traffic(1000, 900), usual));
+  t.notOk(provesWithinLimits(minute, traffic(1000, 900), gateRules(undefined, true)));
+  t.ok(provesWithinLimits(minute, traffic(1000, 990), usual));
   t.end();
 });
 
@@ -67,7 +72,7 @@ t.test('however often the gate looks, it hardly ever proves a change beyond the 
       for (let requests = 1; requests <= 5000; requests += 1) {
         if (random() < errorRate) errors += 1;
         if (requests % 25 > 0) continue;
-        if (!proves(undefined, { ms: requests, requests, errors, latency: [] }, usual)) continue;
+        if (!provesWithinLimits(undefined, { ms: requests, requests, errors, latency: [] }, usual)) continue;
         proved += 1;
         break;
       }

@@ -19,7 +19,11 @@ const doubt = 0.01;
  * Whether the requests since a change prove that it is within the limits, so that watching longer would add little.
  * `before`: undefined if unknown.
  */
-export function proves(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): boolean {
+export function provesWithinLimits(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  rules: GateRules,
+): boolean {
   const { ms, requests, errors, latency } = after;
   if (ms < leastMs || requests < Math.max(leastRequests, rules.minRequests)) return false;
   // A request that hangs isn't in the log yet. It only shows as one that is missing.

@@ -1,7 +1,7 @@
 import { sumOfWindows, type TrafficWindow } from '@shoal/common';
 
 /** A period, milliseconds since the epoch. */
-export interface Stretch {
+export interface Interval {
   readonly from: number;
   readonly until: number;
 }
@@ -17,10 +17,10 @@ const lateMs = 1000;
  * Remembers when services ran a configuration that was rolled back. Traffic from these periods isn't typical,
  * so it is left out of comparisons. Kept in memory only, like the traffic.
  */
-export class TriedTimes {
+export class RolledBackIntervals {
   readonly #begun = new Map<string, number>();
   readonly #changed = new Map<string, number>();
-  readonly #tried = new Map<string, readonly Stretch[]>();
+  readonly #tried = new Map<string, readonly Interval[]>();
 
   /** An attempt starts to change the service; 0: it did so at an unknown earlier time. */
   begins(service: string, at: number): void {
@@ -45,15 +45,15 @@ export class TriedTimes {
     this.#begun.clear();
   }
 
-  #add(service: string, stretch: Stretch): void {
+  #add(service: string, stretch: Interval): void {
     const known = this.#tried.get(service) ?? [];
     const kept = known.filter(({ until }) => stretch.until - until < keptMs);
     this.#tried.set(service, [...kept, stretch]);
   }
 
   /** The last minute of regular service, latest period first, in whole seconds except for `now`. */
-  goodTime(service: string, now: number): readonly Stretch[] {
-    const good: Stretch[] = [];
+  goodTime(service: string, now: number): readonly Interval[] {
+    const good: Interval[] = [];
     let left = enoughMs;
     let until = now;
     const add = (from: number): void => {

@@ -8,7 +8,7 @@ import {
   isDiskFull,
   messageOf,
 } from '@shoal/common';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { StepContext } from '../context/step-handler.js';
 import { statOf } from '../files/disk.js';
@@ -163,7 +163,7 @@ async function podmanPull(args: readonly string[], fetch: Fetch, signal: AbortSi
   const { ask, output: onLine, downloads: directory, temporary } = fetch;
   const options = { timeoutMs: pullMs, signal, onLine, directory, environment: { TMPDIR: temporary } };
   const id = await podman(['pull', ...args], ask, options);
-  if (id === '') throw new PassingError(`podman was terminated while it pulled image ${fetch.image}`);
+  if (id === '') throw new TransientError(`podman was terminated while it pulled image ${fetch.image}`);
   return `sha256:${id}`;
 }
 

@@ -1,5 +1,5 @@
 import type { CommandResult } from '../../host/command.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import { noRoom } from './disk-guard.js';
 import { ownArchitecture } from './podman.js';
 
@@ -30,7 +30,7 @@ const lasting: readonly (readonly [RegExp, string])[] = [
   [/Digest did not match/, "a layer doesn't match its digest"],
 ];
 
-/** Explains why `podman pull` failed. Temporary causes give a PassingError. */
+/** Explains why `podman pull` failed. Temporary causes give a TransientError. */
 export function pullFailure(
   image: string,
   { lines, timedOut }: Pick<CommandResult, 'lines' | 'timedOut'>,
@@ -41,9 +41,10 @@ export function pullFailure(
   const text = last.join('\n');
   const failed = `pulling image ${image} failed`;
   if (/no space left|quota exceeded/i.test(text)) return noRoom(image, 'the disk is full');
-  if (timedOut) return new PassingError(`${failed}: it took too long`, last);
-  if (/\bEOF\b/.test(text)) return new PassingError(`${failed}: the download was cut short`, last);
-  if (away.test(text)) return new PassingError(`${failed}: the registry is unreachable or overloaded`, last);
+  if (timedOut) return new TransientError(`${failed}: it took too long`, last);
+  if (/\bEOF\b/.test(text)) return new TransientError(`${failed}: the download was cut short`, last);
+  if (away.test(text))
+    return new TransientError(`${failed}: the registry is unreachable or overloaded`, last);
   const [, cause] = lasting.find(([words]) => words.test(text)) ?? [];
   return new StepError(cause === undefined ? failed : `${failed}: ${cause}`, last);
 }

@@ -12,9 +12,9 @@ import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { forgetMissingClaims } from '../written/claims.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
-import type { Postponed } from './postponement.js';
+import type { ScheduledRetry } from './postponement.js';
 
-interface Parts {
+interface Deps {
   readonly host: HostAccess;
   readonly secrets: SecretStore;
   readonly supply: NodeSupply;
@@ -32,23 +32,23 @@ interface Parts {
  * undefined if there was nothing to do. `offered`: the last offered manifest. `postponed`: what will be retried.
  */
 export async function afterAttempt(
-  parts: Parts,
+  deps: Deps,
   outcome: Outcome | undefined,
   offered: Manifest | undefined,
-  postponed: Postponed | undefined,
+  postponed: ScheduledRetry | undefined,
 ): Promise<void> {
-  const { host, secrets, supply, drains, images, watcher, progress, listener, logger } = parts;
+  const { host, secrets, supply, drains, images, watcher, progress, listener, logger } = deps;
   progress.end();
   if (outcome?.kind === 'interrupted') return;
   drains.endAll();
   drains.stop(host.state.current.stopped ?? []);
-  parts.tasks.watch();
-  if (!host.state.current.isLost) await deleteSecrets(parts, offered);
+  deps.tasks.watch();
+  if (!host.state.current.isLost) await deleteSecrets(deps, offered);
   if (outcome?.kind === 'done') await forgetMissingClaims(host, true);
   if (outcome?.kind === 'failed') {
     logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');
   }
-  if (outcome?.kind === 'postponed' && postponed !== undefined) reportRetry(parts, postponed);
+  if (outcome?.kind === 'postponed' && postponed !== undefined) reportRetry(deps, postponed);
   const { services, running } = host.state.current;
   if (outcome?.kind === 'done') logger.info(running, 'configuration applied');
   await supply.tidy();
@@ -62,8 +62,8 @@ export async function afterAttempt(
 
 /** Reports the reason for a retry and its time to everyone who follows the rollout. */
 function reportRetry(
-  { host, secrets, progress, logger }: Parts,
-  { offer, failure, attempt, nextAt }: Postponed,
+  { host, secrets, progress, logger }: Deps,
+  { offer, failure, attempt, nextAt }: ScheduledRetry,
 ): void {
   const { service, step, message } = redactTexts(failure, secrets.redactor);
   const waitMs = Math.ceil((nextAt - host.clock.now()) / 1000) * 1000;
@@ -74,7 +74,7 @@ function reportRetry(
 }
 
 /** Deletes the secret files of removed services, and values that neither the manifest in force nor the last offered one needs. */
-async function deleteSecrets({ host, secrets, logger }: Parts, offered: Manifest | undefined): Promise<void> {
+async function deleteSecrets({ host, secrets, logger }: Deps, offered: Manifest | undefined): Promise<void> {
   await deleteSecretFiles(host).catch((error: unknown) => {
     logger.error({ err: error }, 'files with secrets of a removed service could not be deleted');
   });

@@ -1,5 +1,5 @@
 import type { Logger, Manifest } from '@shoal/common';
-import { disturbs } from '../attempt/disturbs.js';
+import { isDisruptive } from '../attempt/disturbs.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
@@ -9,7 +9,7 @@ import type { RenderedService } from '../model/rendered.js';
 import { hasNewPrimary } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { RestartTurns } from './restart-turns.js';
+import { RestartScheduler } from './restart-turns.js';
 
 /** The effect of changed members or a changed lease. */
 export interface FactsChange {
@@ -35,7 +35,7 @@ export interface ChangedFactsOptions {
 /** Decides whether changed members or a changed lease require changes on this host. */
 export class ChangedFacts {
   readonly #options: ChangedFactsOptions;
-  readonly #turns = new RestartTurns();
+  readonly #turns = new RestartScheduler();
 
   constructor(options: ChangedFactsOptions) {
     this.#options = options;
@@ -69,7 +69,8 @@ export class ChangedFacts {
     for (const service of changed) {
       const { name, process, drain = inPlace } = service;
       const future = { name, process, drain, files: notifyingFiles(service) };
-      if (hasNewPrimary(service, host.state.current) || !(await disturbs(future, undefined, host))) continue;
+      if (hasNewPrimary(service, host.state.current) || !(await isDisruptive(future, undefined, host)))
+        continue;
       const ca = host.state.current.services.find((one) => one.name === name)?.supplied?.trust?.ca;
       const isCaRenewed = ca !== undefined && ca !== service.supplied?.trust?.ca;
       const isSlow = isCaRenewed && drain.handOver !== undefined && !supply.services.hasExpired();

@@ -1,33 +1,33 @@
 import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
 import { cleanUpAfter } from '../attempt/clean-up.js';
-import type { Followers } from '../attempt/followers.js';
+import type { BackgroundUpdates } from '../attempt/followers.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
 import { dropSideAttempts } from '../attempt/side-attempt.js';
 import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import { neverSuperseded } from '../context/signals.js';
-import type { Discretion } from '../model/discretion.js';
+import type { Encryption } from '../model/discretion.js';
 import type { Outcome } from '../model/outcome.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { ChangedFacts } from './changed-facts.js';
 import { FactsSchedule } from './facts-schedule.js';
 import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
-import { type Postponed, Postponement } from './postponement.js';
+import { RetrySchedule, type ScheduledRetry } from './postponement.js';
 
 export interface LoopOptions {
   readonly host: Pick<HostAccess, 'state' | 'paths' | 'clock'>;
-  readonly secrets: Discretion;
+  readonly secrets: Encryption;
   readonly logger: Logger;
   /** Waits between retries after temporary failures. Default: 5 s to 2 minutes. */
   readonly retry?: BackoffLimits | undefined;
   /** How long to collect changed facts, in milliseconds. */
   readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
-  readonly followers: Pick<Followers, 'during' | 'factsChanged'>;
+  readonly followers: Pick<BackgroundUpdates, 'during' | 'factsChanged'>;
   readonly supply: Pick<ServiceSupply, 'hasExpired'>;
   readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
-  readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: Postponed) => Promise<void>;
+  readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: ScheduledRetry) => Promise<void>;
 }
 
 /** A task of another part. `superseded` aborts when another manifest is requested. */
@@ -43,12 +43,12 @@ const supplyDelayMs = 100;
 
 /**
  * Runs one task at a time: first an unfinished attempt of an earlier agent, then the latest offer, a due
- * retry, changed facts, and finally other jobs. `Followers` applies the facts that change during a task.
+ * retry, changed facts, and finally other jobs. `BackgroundUpdates` applies the facts that change during a task.
  */
 export class ConvergeLoop {
   readonly #options: LoopOptions;
   /** Holds an offer that will be retried. */
-  readonly #postponement: Postponement;
+  readonly #retrySchedule: RetrySchedule;
   readonly #factsSchedule: FactsSchedule;
   /** An attempt of an earlier agent. */
   #unfinished: Journal | undefined;
@@ -71,7 +71,7 @@ export class ConvergeLoop {
 
   constructor(options: LoopOptions) {
     this.#options = options;
-    this.#postponement = new Postponement(options.host.clock, () => this.run(), options.retry);
+    this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.run(), options.retry);
     this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
       this.#factsDue = true;
       options.followers.factsChanged();
@@ -85,7 +85,7 @@ export class ConvergeLoop {
     const { state, paths } = host;
     await dropSideAttempts(host, secrets, logger);
     const journal = await Journal.open(paths.attempt, (begin) => ({
-      discretion: secrets,
+      encryption: secrets,
       services: confidentialServices(begin.manifest, state.current.services),
     }));
     if (journal === undefined) return undefined;
@@ -171,8 +171,8 @@ export class ConvergeLoop {
   }
 
   /** The attempt that will be retried because its failure is temporary; undefined if none. */
-  get postponed(): Postponed | undefined {
-    return this.#postponement.current;
+  get postponed(): ScheduledRetry | undefined {
+    return this.#retrySchedule.current;
   }
 
   /** Changes after every task; undefined while one is running. */
@@ -184,9 +184,9 @@ export class ConvergeLoop {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#factsSchedule.stop();
-    this.#postponement.clear();
+    this.#retrySchedule.clear();
     await this.#working;
-    this.#postponement.clear();
+    this.#retrySchedule.clear();
     await this.#unfinished?.close();
   }
 
@@ -255,14 +255,14 @@ export class ConvergeLoop {
     const offer = this.#offer;
     if (offer !== undefined) {
       this.#offer = undefined;
-      this.#postponement.clear();
+      this.#retrySchedule.clear();
       const superseded = this.#startTask(offer.hash);
       return () =>
         this.#take(offer, superseded).finally(() => {
           this.#processedAttempt = offer.attempt;
         });
     }
-    const again = this.#postponement.take();
+    const again = this.#retrySchedule.take();
     if (again !== undefined) {
       const superseded = this.#startTask(again.hash);
       return () => this.#take({ ...again, retryFailed: true }, superseded);
@@ -309,8 +309,8 @@ export class ConvergeLoop {
 
   /** Schedules a retry for a temporary failure. Any other outcome cancels it. */
   #ended(offer: PendingOffer, outcome: Outcome): Outcome {
-    if (outcome.kind === 'postponed' && !this.#stopped) this.#postponement.failed(offer, outcome.failure);
-    else this.#postponement.clear();
+    if (outcome.kind === 'postponed' && !this.#stopped) this.#retrySchedule.failed(offer, outcome.failure);
+    else this.#retrySchedule.clear();
     return outcome;
   }
 

@@ -7,7 +7,7 @@ import type { PendingOffer } from './pending-offer.js';
 const defaultLimits: BackoffLimits = { first: 5000, longest: 120_000 };
 
 /** A manifest that will be retried. */
-export interface Postponed {
+export interface ScheduledRetry {
   readonly offer: PendingOffer;
   readonly failure: Failure;
   /** Number of the next attempt: 2 after the first. */
@@ -20,11 +20,11 @@ export interface Postponed {
  * Holds an offer after a temporary failure until its retry is due. Retries are unlimited: only another offer
  * or a lasting failure ends them.
  */
-export class Postponement {
+export class RetrySchedule {
   readonly #clock: Clock;
   readonly #due: () => void;
   readonly #backoff: Backoff;
-  #current: Postponed | undefined;
+  #current: ScheduledRetry | undefined;
   #waiting = new AbortController();
   #isDue = false;
 
@@ -36,7 +36,7 @@ export class Postponement {
   }
 
   /** What is waiting for a retry or being retried; undefined if nothing. */
-  get current(): Postponed | undefined {
+  get current(): ScheduledRetry | undefined {
     return this.#current;
   }
 

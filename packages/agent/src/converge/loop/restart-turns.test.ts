@@ -2,11 +2,11 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { change, other, scene } from '../drain/scene.test.support.js';
 import { notesOf } from '../testing/harness.test.support.js';
-import { degradedWithinMs, RestartTurns } from './restart-turns.js';
+import { degradedWithinMs, RestartScheduler } from './restart-turns.js';
 
 interface Node {
   readonly name: string;
-  readonly turns: RestartTurns;
+  readonly turns: RestartScheduler;
   /** Seconds until it serves again; null: it hasn't begun. */
   left: number | null;
   /** What the others know of its tags, since a second at most. */
@@ -20,7 +20,7 @@ function simulate(
   signs: 'drain' | 'none' | 'ill' | 'frozen',
 ) {
   const nodes = Array.from({ length: count }, (_, index): Node => {
-    return { name: `g${index}`, turns: new RestartTurns(), left: null, tags: { svc: 'gw:h' } };
+    return { name: `g${index}`, turns: new RestartScheduler(), left: null, tags: { svc: 'gw:h' } };
   });
   let most = 0;
   for (let second = 0; second < 10_000; second += 1) {
@@ -84,14 +84,14 @@ t.test(
 );
 
 t.test('a node that stays out holds nobody up for ever', (t) => {
-  const turns = new RestartTurns();
+  const turns = new RestartScheduler();
   const asked = { service: 'gw', node: 'b', membersFrozen: false };
   const members = [{ name: 'a', tags: { svc: 'gw:h', drain: 'gw' } }];
   const at = (now: number): boolean => turns.mayRestartNow({ ...asked, members, now });
   t.same([at(0), at(30_000), at(59_999), at(60_000)], [false, false, false, true]);
   turns.keep([]);
   t.notOk(at(70_000), 'the next change begins anew');
-  t.ok(new RestartTurns().mayRestartNow({ ...asked, members: [], now: 0 }), 'nobody else runs it');
+  t.ok(new RestartScheduler().mayRestartNow({ ...asked, members: [], now: 0 }), 'nobody else runs it');
   t.end();
 });
 
@@ -131,7 +131,7 @@ t.test('changed members restart a service in its turn, and what need not wait do
 });
 
 t.test('a slow turn leaves the previous node time to hand over before its drain shows', async (t) => {
-  const turns = new RestartTurns();
+  const turns = new RestartScheduler();
   const members = ['a', 'b'].map((name) => ({ name, tags: { svc: 'db:h' } }));
   const question = { service: 'db', node: 'b', members, membersFrozen: false, isSlow: true };
   const answers = [0, 30_000, 60_000].map((now) => turns.mayRestartNow({ ...question, now }));

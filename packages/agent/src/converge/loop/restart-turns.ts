@@ -13,7 +13,7 @@ const degradedTurnMs = 10_000;
 /** By then the last of such nodes starts, in milliseconds; if there are many, several start together. */
 export const degradedWithinMs: number = 60_000;
 /** What deciding about a restart for changed members or a changed lease needs. */
-export interface TurnQuestion extends GossipView {
+export interface RestartRequest extends GossipView {
   /** This node has left the gossip, so the members' tags may be outdated. */
   readonly membersFrozen: boolean;
   /** The restart can wait, and two nodes must not be out together. */
@@ -34,11 +34,11 @@ interface Waiting {
  * no other node is draining the service or unhealthy, and at the latest after half a minute for each node
  * before it. Nodes outside of the gossip only use the time. A quorum always holds.
  */
-export class RestartTurns {
+export class RestartScheduler {
   readonly #waiting = new Map<string, Waiting>();
 
   /** Whether the service may restart now. */
-  mayRestartNow({ membersFrozen, isSlow, now, ...view }: TurnQuestion): boolean {
+  mayRestartNow({ membersFrozen, isSlow, now, ...view }: RestartRequest): boolean {
     const { service } = view;
     const living = disruptionOf({ ...view, definition: undefined }, 'changing');
     const { others } = living;

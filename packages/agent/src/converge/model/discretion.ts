@@ -1,7 +1,7 @@
 import { type ManifestService, noRedactor, type Redactor } from '@shoal/common';
 
 /** Encrypts stored data of services with secrets, and removes secrets from texts. */
-export interface Discretion {
+export interface Encryption {
   /** Removes secret values from texts for people. */
   readonly redactor: Redactor;
   seal(text: string): string;
@@ -10,7 +10,7 @@ export interface Discretion {
 }
 
 /** For places without secrets: nothing is encrypted. */
-export const openly: Discretion = {
+export const noEncryption: Encryption = {
   redactor: noRedactor,
   seal: (text) => text,
   open: (sealed) => sealed,

@@ -1,4 +1,4 @@
-import type { Enrolled } from '../../membership/enrolled.js';
+import type { EnrolledNodes } from '../../membership/enrolled.js';
 import type { PoolMember } from '../../membership/pool.js';
 import type { Grant } from '../../trust/lease/lease-states.js';
 
@@ -15,7 +15,7 @@ export interface TemplateFacts {
   /** Living members including this node, sorted by name; never empty. */
   readonly members: readonly PoolMember[];
   /** Limits remembered pools and proxies. Absent: this node has no list. */
-  readonly enrolled?: Enrolled | undefined;
+  readonly enrolled?: EnrolledNodes | undefined;
   /** This node has left the gossip, so the members' tags may be outdated. Default false. */
   readonly membersFrozen?: boolean;
   /** This node has started and hasn't found any of the members yet that it knew before. Default false. */

@@ -1,6 +1,6 @@
 import { readIfExists, redactTexts, SerialQueue, ShoalError } from '@shoal/common';
 import { writeMirrored } from '../../host/mirrored-file.js';
-import { type Discretion, openly } from './discretion.js';
+import { type Encryption, noEncryption } from './discretion.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
 
 const nothing: ConvergeState = {
@@ -38,14 +38,14 @@ type Change = Fields | ((state: ConvergeState) => Fields);
 /** Keeps the state in memory and on disk (mode 0600). Parts that may contain secrets are encrypted. */
 export class StateFile {
   readonly #path: string;
-  readonly #discretion: Discretion;
+  readonly #encryption: Encryption;
   /** Drains and fetched images are noted while an attempt runs. */
   readonly #updates = new SerialQueue();
   #state: ConvergeState = nothing;
 
-  constructor(path: string, discretion: Discretion = openly) {
+  constructor(path: string, encryption: Encryption = noEncryption) {
     this.#path = path;
-    this.#discretion = discretion;
+    this.#encryption = encryption;
   }
 
   get current(): ConvergeState {
@@ -56,7 +56,7 @@ export class StateFile {
     const text = await readIfExists(this.#path);
     if (text === undefined) return;
     const { serial: _, ...stored } = parseState(text, this.#path);
-    this.#state = openServices(stored, this.#discretion);
+    this.#state = openServices(stored, this.#encryption);
   }
 
   /** Saved when it resolves. On failure the old state stays, also in memory. */
@@ -83,7 +83,7 @@ export class StateFile {
 
   #with(change: Change): ConvergeState {
     const fields = typeof change === 'function' ? change(this.#state) : change;
-    return { ...this.#state, ...redactedFailure(fields, this.#discretion) };
+    return { ...this.#state, ...redactedFailure(fields, this.#encryption) };
   }
 
   async #save(next: ConvergeState): Promise<void> {
@@ -94,7 +94,7 @@ export class StateFile {
   #sealed(state: ConvergeState): StoredState {
     const services = state.services.map((service) =>
       service.confidential === true
-        ? { name: service.name, sealed: this.#discretion.seal(JSON.stringify(service)) }
+        ? { name: service.name, sealed: this.#encryption.seal(JSON.stringify(service)) }
         : service,
     );
     return { ...state, services };
@@ -102,17 +102,17 @@ export class StateFile {
 }
 
 /** Throws if a service can't be decrypted. */
-export function openServices(stored: StoredState, discretion: Discretion): ConvergeState {
+export function openServices(stored: StoredState, encryption: Encryption): ConvergeState {
   const services = stored.services.map((service) => {
     if (!('sealed' in service)) return service;
     return JSON.parse(
-      discretion.open(service.sealed, `service "${service.name}" in the agent's state`),
+      encryption.open(service.sealed, `service "${service.name}" in the agent's state`),
     ) as ServiceInForce;
   });
   return { ...stored, services };
 }
 
-function redactedFailure(change: Fields, { redactor }: Discretion): Fields {
+function redactedFailure(change: Fields, { redactor }: Encryption): Fields {
   return change.failed == null ? change : { ...change, failed: redactTexts(change.failed, redactor) };
 }
 

@@ -133,7 +133,7 @@ export interface Claim {
 }
 
 /** What a failed change has left in force, because it can't be undone after its tasks. */
-export interface Kept {
+export interface KeptVersions {
   /** Services that must not return to their old version. */
   readonly migrated: readonly string[];
   /** Those of them that didn't pass their checks. They only get requests while no other instance serves. */
@@ -173,7 +173,7 @@ export interface ConvergeState {
   /** Services that operators stopped. Absent: none. */
   readonly stopped?: readonly string[];
   /** Absent: nothing. It ends when a revision succeeds. */
-  readonly kept?: Kept | undefined;
+  readonly kept?: KeptVersions | undefined;
   /** Services that version 0.2 put in `stopped`, because their change failed after a task. Absent: none. */
   readonly keptOut?: readonly string[];
   /** The images that Shoal fetched, and hasn't removed yet. Absent: none. */

@@ -11,7 +11,7 @@ import { otherHolder, type PortHolder } from './port-holder.js';
 export const portsStep = 'ports';
 
 /** What distinguishing a service's processes from others needs. */
-export interface PortQuestion {
+export interface PortContext {
   readonly run: RunCommand;
   readonly supervisor: Supervisor;
 }
@@ -33,7 +33,7 @@ export async function refuseTakenPorts(
   service: RenderedService,
   services: readonly RenderedService[],
   state: ConvergeState,
-  question: PortQuestion,
+  question: PortContext,
 ): Promise<void> {
   if (service.ports === undefined || isInForce(service, state)) return;
   const earlier = services.slice(
@@ -62,7 +62,7 @@ export async function refuseTakenPorts(
  * Throws a StepError if another process uses a port of a running service: the answers there aren't the
  * service's.
  */
-export async function refuseForeignAnswers(service: PortUser, question: PortQuestion): Promise<void> {
+export async function refuseForeignAnswers(service: PortUser, question: PortContext): Promise<void> {
   for (const port of service.ports ?? []) {
     const holder = await foreignHolder(service, port, question);
     if (holder !== undefined) throw new StepError(inUse(port, holder));
@@ -101,7 +101,7 @@ function isFreedBefore(
 async function foreignHolder(
   service: PortUser,
   port: ListeningPort,
-  { run, supervisor }: PortQuestion,
+  { run, supervisor }: PortContext,
 ): Promise<PortHolder | undefined> {
   const own = processesOf(service, supervisor);
   const holder = await otherHolder(port, (pid) => isOneOf(own, pid, supervisor));
@@ -138,7 +138,7 @@ async function runs(specs: readonly ProcessSpec[], supervisor: Supervisor): Prom
 async function serviceOf(
   { pid }: PortHolder,
   { services }: ConvergeState,
-  { supervisor }: PortQuestion,
+  { supervisor }: PortContext,
 ): Promise<string | undefined> {
   for (const service of services) {
     if (pid !== null && (await isOneOf(processesOf(service, supervisor), pid, supervisor)))

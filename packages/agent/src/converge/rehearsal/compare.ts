@@ -10,11 +10,11 @@ import {
   rehearsalAddress,
 } from '@shoal/common';
 import { type Defect, defectsOf } from './defects.js';
-import type { Question, Reply } from './send.js';
+import type { RehearsalRequest, Reply } from './send.js';
 
 /** A request of a rehearsal, with the old version's reply. */
 export interface Rehearsed {
-  readonly question: Question;
+  readonly question: RehearsalRequest;
   readonly before: Reply;
   /** See `RehearsedPath.pending`. */
   readonly isPending: boolean;
@@ -133,7 +133,7 @@ function replies(all: readonly Compared[]): string[] {
   ];
 }
 
-function nameOf({ host, path }: Question): string {
+function nameOf({ host, path }: RehearsalRequest): string {
   return `GET ${host}${path}`;
 }
 

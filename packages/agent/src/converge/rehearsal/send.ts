@@ -5,7 +5,7 @@ import { type ProxiedRoute, type RequestHeaders, rehearsalAddress } from '@shoal
 import { type Body, readBody } from './read-body.js';
 
 /** A request of a rehearsal. */
-export interface Question {
+export interface RehearsalRequest {
   /** `http://10.0.0.5:8080` */
   readonly origin: string;
   /** Empty: the origin's. */
@@ -66,7 +66,7 @@ const readMs = { usual: 2000, expected: 5000 } as const;
  * GET on a new connection, without credentials, and without following redirects. It comes from `rehearsalAddress`
  * where that address can connect, and where the service believes its headers. `before`: the old version's reply.
  */
-export async function send(question: Question, before?: Reply): Promise<Answer> {
+export async function send(question: RehearsalRequest, before?: Reply): Promise<Answer> {
   const bodyMs = readMs[before?.body?.end === 'complete' ? 'expected' : 'usual'];
   const isSecure = question.headers?.['x-forwarded-proto'] === 'https';
   let result = await get(question, rehearsalAddress, bodyMs);
@@ -80,7 +80,7 @@ export async function send(question: Question, before?: Reply): Promise<Answer> 
 }
 
 function get(
-  { origin, host, path, publicPath = path, headers = {} }: Question,
+  { origin, host, path, publicPath = path, headers = {} }: RehearsalRequest,
   localAddress: string | undefined,
   bodyMs: number,
 ): Promise<{ readonly reply: Answer; readonly isConnected: boolean }> {

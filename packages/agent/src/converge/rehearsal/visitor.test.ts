@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { type GatePolicy, gateRules } from '@shoal/common';
 import t from 'tap';
 import { type Compared, judgeRehearsal } from './compare.js';
-import type { Question } from './send.js';
-import { Visitor } from './visitor.js';
+import type { RehearsalRequest } from './send.js';
+import { PageLoader } from './visitor.js';
 
 /** By path; `*` for all others. */
 type Version = Readonly<Record<string, RequestListener>>;
@@ -35,7 +35,7 @@ const good = { '/': home, '/s/a.css': style, '/s/a.js?v=1&w=2': script };
 async function rehearse(
   old: Version,
   next: Version,
-  questions: readonly Partial<Question>[] = [{}],
+  questions: readonly Partial<RehearsalRequest>[] = [{}],
   policy: GatePolicy = {},
 ) {
   let version = old;
@@ -49,14 +49,14 @@ async function rehearse(
   const all: Compared[] = [];
   for (const given of questions) {
     version = old;
-    const { question, reply } = await new Visitor(['/costly']).explore({
+    const { question, reply } = await new PageLoader(['/costly']).explore({
       origin,
       host: 'shop.example',
       path: '/',
       ...given,
     });
     version = next;
-    const after = await new Visitor(['/costly']).visit(question, reply);
+    const after = await new PageLoader(['/costly']).visit(question, reply);
     all.push({ question, before: reply, after: { ...after, ms: 0 }, isPending: false });
   }
   server.close();

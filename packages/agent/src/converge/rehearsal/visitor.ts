@@ -1,6 +1,6 @@
 import { backendPath, isBelowAny } from '@shoal/common';
 import { assetLinks, styleLinks } from './page-assets.js';
-import { type Answer, type Asset, type Question, type Reply, send } from './send.js';
+import { type Answer, type Asset, type RehearsalRequest, type Reply, send } from './send.js';
 
 /** Of one page, so many scripts and styles are requested, and so many names are kept. */
 const mostAssets = 40;
@@ -10,7 +10,7 @@ const atOnce = 4;
 const assetsMs = 5000;
 
 /** Loads pages with their scripts and styles from one version of a service. It only connects to a question's origin. */
-export class Visitor {
+export class PageLoader {
   readonly #excluded: readonly string[];
   /** Pages share most of their files. */
   readonly #loaded = new Map<string, Promise<Answer>>();
@@ -21,7 +21,9 @@ export class Visitor {
   }
 
   /** Asks the old version. Returns the question in the form that it accepts, which the new version then gets too. */
-  async explore(given: Question): Promise<{ readonly question: Question; readonly reply: Reply }> {
+  async explore(
+    given: RehearsalRequest,
+  ): Promise<{ readonly question: RehearsalRequest; readonly reply: Reply }> {
     const first = { question: given, reply: await this.visit(given) };
     for (const question of alternatives(given, first.reply)) {
       const reply = await this.visit(question);
@@ -31,7 +33,7 @@ export class Visitor {
   }
 
   /** `before`: the old version's reply. */
-  async visit(question: Question, before?: Reply): Promise<Reply> {
+  async visit(question: RehearsalRequest, before?: Reply): Promise<Reply> {
     const { text, location: _, ...reply } = await send(question, before);
     const page = publicUrl(question);
     if (!text || !reply.body?.type.includes('html') || reply.status !== 200 || page === null) return reply;
@@ -65,7 +67,7 @@ export class Visitor {
   }
 
   /** What the service gets for a URL in one of its pages; undefined if that leads elsewhere, or is excluded. */
-  #ownPath(url: URL | null, page: URL, { routes = [], headers }: Question): string | undefined {
+  #ownPath(url: URL | null, page: URL, { routes = [], headers }: RehearsalRequest): string | undefined {
     if (url === null || !/^https?:$/.test(url.protocol) || url.hostname !== page.hostname) return undefined;
     if (url.port !== page.port && url.port !== headers?.['x-forwarded-port']) return undefined;
     const target = url.pathname + url.search;
@@ -73,7 +75,7 @@ export class Visitor {
     return path === undefined || isBelowAny(this.#excluded, path) ? undefined : path;
   }
 
-  async #load(question: Question, kind: string): Promise<Answer> {
+  async #load(question: RehearsalRequest, kind: string): Promise<Answer> {
     const key = `${question.origin} ${question.host} ${question.path}`;
     const loading = this.#loaded.get(key) ?? send(question);
     this.#loaded.set(key, loading);
@@ -83,7 +85,7 @@ export class Visitor {
   }
 }
 
-function alternatives(question: Question, { status, wantsHttps }: Reply): Question[] {
+function alternatives(question: RehearsalRequest, { status, wantsHttps }: Reply): RehearsalRequest[] {
   const { headers, ...direct } = question;
   if (headers?.['x-forwarded-proto'] === undefined) return [];
   // Some programs refuse these headers from addresses that they don't know.
@@ -99,7 +101,7 @@ function alternatives(question: Question, { status, wantsHttps }: Reply): Questi
 }
 
 /** The page's URL in a browser. */
-function publicUrl({ origin, host, path, publicPath, headers = {} }: Question): URL | null {
+function publicUrl({ origin, host, path, publicPath, headers = {} }: RehearsalRequest): URL | null {
   const [scheme, address] = origin.split('://');
   const name = headers['x-forwarded-host'] ?? (host || address);
   return URL.parse(`${headers['x-forwarded-proto'] ?? scheme}://${name}${publicPath || path}`);

@@ -16,7 +16,7 @@ import { templateMember } from '../template/context.js';
 import { AssetFinder, type AssetRequest } from './asset-finder.js';
 
 /** A request that a load balancer asks about. `path` is empty unless it is for an asset. */
-export interface RouteQuestion extends AssetRequest {
+export interface RouteRequest extends AssetRequest {
   /** How long a restart may hold requests. */
   readonly holdMs: number;
   /** How many requests may wait. */
@@ -89,7 +89,7 @@ export class ReleaseRouter {
   }
 
   /** Resolves when the request can continue. Abort `wait` when its client is gone. */
-  async route(question: RouteQuestion, wait: AbortController): Promise<Route> {
+  async route(question: RouteRequest, wait: AbortController): Promise<Route> {
     const { service, port, path } = question;
     const { ports = {} } = this.#deps.inForce();
     if (!Object.hasOwn(ports, service) || !ports[service]?.includes(port)) return undefined;
@@ -103,7 +103,7 @@ export class ReleaseRouter {
     return this.#finder.find(question, sources);
   }
 
-  async #hold(question: RouteQuestion, hold: Hold, wait: AbortController): Promise<Route> {
+  async #hold(question: RouteRequest, hold: Hold, wait: AbortController): Promise<Route> {
     const { service, port, holdMs, mostHeld } = question;
     const leftMs = hold.since + holdMs - clock.elapsed();
     if (leftMs > 0 && this.#held < mostHeld) {

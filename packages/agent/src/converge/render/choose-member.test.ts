@@ -1,7 +1,7 @@
 import t from 'tap';
 import { maxTagBytes, nodeTags } from '../../membership/tags.js';
 import { templateMember } from '../template/context.js';
-import { type AddressQuestion, chooseMember } from './choose-member.js';
+import { type AddressQuery, chooseMember } from './choose-member.js';
 
 const lease = { state: 'active', leftMs: 1 } as const;
 const facts = { clusterId: 'c', site: 's', version: '1', tier: 'free', lease, revision: 1 };
@@ -14,7 +14,7 @@ function member(name: string, health?: string, since?: number, draining: string[
   return templateMember({ name, address: '192.0.2.1:1', state: 'alive', tags, incarnation: 1, since: 0 });
 }
 
-const chosen = (members: AddressQuestion['members'], last?: string, more: object = { primary: true }) =>
+const chosen = (members: AddressQuery['members'], last?: string, more: object = { primary: true }) =>
   chooseMember({
     address: { service: 'db', nodes: ['a', 'b'], ...more },
     members,

@@ -2,7 +2,7 @@ import { type ManifestAddress, runsOn, servingMembers, sha256, type TemplateMemb
 import { primarySince } from '../../membership/primary-tag.js';
 
 /** What the choice of a node for an address depends on. */
-export interface AddressQuestion {
+export interface AddressQuery {
   readonly address: Pick<ManifestAddress, 'service' | 'nodes' | 'primary'>;
   readonly members: readonly TemplateMember[];
   /** This node's name. */
@@ -15,7 +15,7 @@ export interface AddressQuestion {
  * The node that an address leads to; undefined if there is none to try. A new choice restarts the service that uses it,
  * so the last one stays until there is a better one.
  */
-export function chooseMember({ address, members, self, last }: AddressQuestion): TemplateMember | undefined {
+export function chooseMember({ address, members, self, last }: AddressQuery): TemplateMember | undefined {
   const { service, primary = false } = address;
   const able = primary ? newestPrimary(members, service) : servingMembers(members, service);
   const chosen = able.find(({ name }) => name === last?.name) ?? nearest(able, self) ?? last;

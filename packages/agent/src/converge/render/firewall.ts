@@ -6,7 +6,7 @@ import {
   sha256,
   type TemplateMember,
 } from '@shoal/common';
-import type { Enrolled } from '../../membership/enrolled.js';
+import type { EnrolledNodes } from '../../membership/enrolled.js';
 
 type Step = ManifestService['steps'][number];
 
@@ -20,7 +20,7 @@ export const firewallUnit = (service: string): string => `shoal-firewall-${servi
 export function admittedAddresses(
   { nodes, services }: Pick<ManifestFirewall, 'nodes' | 'services'>,
   members: readonly Pick<TemplateMember, 'name' | 'site' | 'host' | 'services'>[],
-  enrolled: Enrolled = new Map(),
+  enrolled: EnrolledNodes = new Map(),
 ): string[] {
   const isMeant = (node: { name: string; site: string }) => nodes.some((one) => runsOn({ nodes: one }, node));
   const listed = [...enrolled].map(([name, node]) => ({ name, ...node })).filter(isMeant);

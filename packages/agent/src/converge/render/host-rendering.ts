@@ -1,7 +1,7 @@
 import type { Manifest, ManifestService } from '@shoal/common';
 import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
-import type { Borrowed } from '../certificates/service-supply.js';
+import type { DryRunCredentials } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import { withFollowed } from '../follow/followed.js';
 import type { HostAddresses } from '../follow/host-addresses.js';
@@ -61,7 +61,7 @@ export class HostRendering {
   async render(
     manifest: Manifest,
     values: readonly SecretValue[] = [],
-    borrowed?: Borrowed,
+    borrowed?: DryRunCredentials,
   ): Promise<Rendering> {
     const { host, secrets, supply, addresses } = this.#options;
     const { state, paths } = host;

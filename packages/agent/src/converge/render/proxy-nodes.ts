@@ -1,9 +1,9 @@
 import { type NodeSelector, runsOn, type TemplateMember } from '@shoal/common';
-import type { Enrolled } from '../../membership/enrolled.js';
+import type { EnrolledNodes } from '../../membership/enrolled.js';
 import type { ProxyNode } from '../model/state.js';
 
 /** What finding a service's load balancers needs. */
-export interface ProxyQuestion {
+export interface ProxyQuery {
   /** Where the spec places them. */
   readonly selectors: readonly NodeSelector[];
   /** The living members. */
@@ -11,7 +11,7 @@ export interface ProxyQuestion {
   /** The nodes that templates last received. */
   readonly known: readonly ProxyNode[];
   /** Limits the known nodes. Absent: this node has no list. */
-  readonly enrolled?: Enrolled | undefined;
+  readonly enrolled?: EnrolledNodes | undefined;
   /** By `Clock.elapsed`. */
   readonly now: number;
 }
@@ -27,7 +27,7 @@ export const goneMs: number = 24 * 60 * 60_000;
 export class ProxyNodes {
   readonly #awaySince = new Map<string, number>();
 
-  ask({ selectors, members, known, enrolled, now }: ProxyQuestion): ProxyNode[] {
+  ask({ selectors, members, known, enrolled, now }: ProxyQuery): ProxyNode[] {
     const isMeant = (node: Pick<ProxyNode, 'name' | 'site'>) =>
       selectors.some((nodes) => runsOn({ nodes }, node));
     const living = new Set(members.map(({ name }) => name));

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import type { Manifest, ManifestService, PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
-import type { Supplied } from '../certificates/supplied.js';
+import type { SuppliedCredentials } from '../certificates/supplied.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -30,7 +30,7 @@ export async function renderManifest(
     readonly sizeOf: SizeOf;
     readonly proxiesOn: ProxiesOn;
     /** The certificates and challenges of a service; default none. Throws StepFailed. */
-    readonly suppliedOf?: (service: ManifestService) => Promise<Supplied | undefined>;
+    readonly suppliedOf?: (service: ManifestService) => Promise<SuppliedCredentials | undefined>;
   },
 ): Promise<readonly RenderedService[]> {
   const services: RenderedService[] = [];

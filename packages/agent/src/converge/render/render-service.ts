@@ -21,7 +21,7 @@ import {
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
-import type { Supplied } from '../certificates/supplied.js';
+import type { SuppliedCredentials } from '../certificates/supplied.js';
 import { containerHealth } from '../container/container-health.js';
 import { renderSettings } from '../container/container-settings.js';
 import { renderContainer } from '../container/render-container.js';
@@ -60,7 +60,7 @@ export class RenderError extends StepError {
 export async function renderService(
   service: ManifestService,
   context: TemplateContext,
-  supplied?: Omit<Supplied, 'service'>,
+  supplied?: Omit<SuppliedCredentials, 'service'>,
   runsDirectory: string = context.service.directory,
 ): Promise<RenderedService> {
   const renderer = new Renderer({ ...context, ...supplied?.variables });
@@ -152,7 +152,7 @@ async function containerSettings(
   service: ManifestService,
   renderer: Renderer,
   context: TemplateContext,
-  supplied: Pick<Supplied, 'variables'> | undefined,
+  supplied: Pick<SuppliedCredentials, 'variables'> | undefined,
 ): Promise<ContainerSettings | undefined> {
   const { container } = service.process;
   if (container === undefined) return undefined;
@@ -220,7 +220,7 @@ async function renderFollows(
   definition: ManifestService['follows'],
   renderer: Renderer,
   steps: readonly RenderedStep[],
-  managed: Supplied['steps'],
+  managed: SuppliedCredentials['steps'],
 ): Promise<Follows | undefined> {
   if (definition === undefined) return undefined;
   const lines = async (template: string | undefined, name: string): Promise<string[]> => {

@@ -1,5 +1,5 @@
 import type { PoolMemory, TemplateMember } from '@shoal/common';
-import { type Enrolled, stillEnrolled } from '../../membership/enrolled.js';
+import { type EnrolledNodes, stillEnrolled } from '../../membership/enrolled.js';
 import type { BackendPorts } from '../../membership/offline-backends.js';
 import { templateMember } from '../template/context.js';
 
@@ -8,11 +8,11 @@ type Pools = Readonly<Record<string, readonly TemplateMember[]>>;
 /** The pools that templates receive in one rendering, and those in the rendering in force. */
 export class RenderedPools implements PoolMemory {
   readonly #inForce: Pools;
-  readonly #enrolled: Enrolled | undefined;
+  readonly #enrolled: EnrolledNodes | undefined;
   readonly #received: Record<string, readonly TemplateMember[]> = {};
   readonly #ports: Record<string, readonly number[]> = {};
 
-  constructor(inForce: Pools, enrolled?: Enrolled) {
+  constructor(inForce: Pools, enrolled?: EnrolledNodes) {
     this.#enrolled = enrolled;
     this.#inForce = inForce;
   }

@@ -1,8 +1,8 @@
 import { t } from 'tap';
-import { ServiceSizes, type SizeQuestion, settleMs, staggerMs } from './service-sizes.js';
+import { ServiceSizes, type SizeQuery, settleMs, staggerMs } from './service-sizes.js';
 
 /** Members that run the gateway; `d`: it is being drained there. */
-function members(names: string): SizeQuestion['members'] {
+function members(names: string): SizeQuery['members'] {
   return names.split(' ').map((word) => {
     const [name = '', mark] = word.split(':');
     return { name, tags: { svc: 'gateway:h', drain: mark === 'd' ? 'gateway' : '' } };

@@ -9,7 +9,7 @@ export const staggerMs: number = 60_000;
 const retryMs = 5_000;
 
 /** What counting a service's nodes needs. */
-export interface SizeQuestion extends GossipView {
+export interface SizeQuery extends GossipView {
   /** The number that templates last received; undefined if none yet. */
   readonly known: number | undefined;
   readonly now: number;
@@ -30,7 +30,7 @@ export interface SizeAnswer {
 export class ServiceSizes {
   readonly #changed = new Map<string, { readonly size: number; readonly since: number }>();
 
-  ask({ known, now, ...view }: SizeQuestion): SizeAnswer {
+  ask({ known, now, ...view }: SizeQuery): SizeAnswer {
     const { service } = view;
     const disruption = disruptionOf(view, 'changing');
     const size = disruption.others.length + 1;

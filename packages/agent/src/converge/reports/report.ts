@@ -6,14 +6,14 @@ import { type Drains, everyService } from '../drain/drains.js';
 import type { DriftRecord } from '../drift/drift-record.js';
 import type { FollowWatch } from '../follow/follow-watch.js';
 import type { ConvergeLoop } from '../loop/converge-loop.js';
-import type { Postponed } from '../loop/postponement.js';
-import type { Discretion } from '../model/discretion.js';
+import type { ScheduledRetry } from '../loop/postponement.js';
+import type { Encryption } from '../model/discretion.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 
 /** The parts that know something for the report. */
-export interface ReportParts {
+export interface ReportDeps {
   readonly host: HostAccess;
-  readonly secrets: Discretion;
+  readonly secrets: Encryption;
   readonly progress: Progress;
   readonly loop: ConvergeLoop;
   readonly watcher: ServiceWatcher;
@@ -26,8 +26,8 @@ export interface ReportParts {
 const names = { converging: 'CONVERGING', gating: 'GATING', undoing: 'UNDOING' } as const;
 
 /** The node's full report, without secrets. */
-export function buildReport(parts: ReportParts): NodeReport {
-  const { host, secrets, progress, loop, watcher, drains, drift, follow, supply } = parts;
+export function buildReport(deps: ReportDeps): NodeReport {
+  const { host, secrets, progress, loop, watcher, drains, drift, follow, supply } = deps;
   const { running, failed, evidence = [], services, recalled } = host.state.current;
   const { awaits, completes, lastOffer, postponed } = loop;
   // With work waiting, the node isn't idle: that work may replace what is running.
@@ -61,7 +61,7 @@ export function buildReport(parts: ReportParts): NodeReport {
   return redactTexts(report, secrets.redactor);
 }
 
-function retryOf({ failure, attempt, nextAt }: Postponed): NonNullable<NodeReport['retry']> {
+function retryOf({ failure, attempt, nextAt }: ScheduledRetry): NonNullable<NodeReport['retry']> {
   const { service, step, message } = failure;
   return { service, step, message, attempt, nextAtMs: nextAt };
 }

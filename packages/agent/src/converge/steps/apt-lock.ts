@@ -1,5 +1,5 @@
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
-import { PassingError } from '../../host/step-error.js';
+import { TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 
 /** The lock files of apt and dpkg. */
@@ -22,7 +22,7 @@ const askEveryMs = 1000;
 export type Waiter = Pick<StepContext, 'clock' | 'signal' | 'output'>;
 
 /**
- * Waits until no other process uses apt, and reports which one does. Rejects with a PassingError if it takes
+ * Waits until no other process uses apt, and reports which one does. Rejects with a TransientError if it takes
  * too long.
  */
 export function waitForApt(waiter: Waiter, mostWaitMs?: number): Promise<void> {
@@ -42,7 +42,7 @@ export async function waitForLock(
     const holder = await findHolder();
     if (holder === undefined) return;
     if (clock.elapsed() >= deadline || signal.aborted) {
-      throw new PassingError(`${manager} is in use by ${holder}`);
+      throw new TransientError(`${manager} is in use by ${holder}`);
     }
     if (holder !== reported)
       output(`${manager} is in use by ${holder}; waiting up to ${mostWaitMs / 1000} s`);

@@ -1,7 +1,7 @@
 import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../model/rendered.js';
-import { isPassing } from './passing.js';
+import { isTransient } from './passing.js';
 
 /** How apt-get ended. */
 export type AptResult = CommandResult;
@@ -78,8 +78,8 @@ export function mustSucceed(result: AptResult, wanted: Wanted, update?: AptResul
   const [output, updating] = [result.lines.join('\n'), update?.lines.join('\n') ?? ''];
   const reason = reasonOf(output, wanted, updating) ?? `package ${wanted.name}: ${failure}`;
   // With outdated lists, a missing package may only be a temporary problem.
-  const passes = isPassing({ text: output, timedOut: result.timedOut }) || isPassing({ text: updating });
-  throw passes ? new PassingError(reason, result.lines) : new StepError(reason, result.lines);
+  const passes = isTransient({ text: output, timedOut: result.timedOut }) || isTransient({ text: updating });
+  throw passes ? new TransientError(reason, result.lines) : new StepError(reason, result.lines);
 }
 
 const noSpace = /No space left on device|don't have enough free space/;

@@ -5,7 +5,7 @@ import { privateAptOption, setUpPrivateApt } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
 import { type RunCommand, runCommand } from '../../host/command.js';
-import { PassingError } from '../../host/step-error.js';
+import { TransientError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
 import { testContext } from './context.test.support.js';
 import { chooseSource, sourceOf } from './controller-source.js';
@@ -99,7 +99,7 @@ t.test("without a dependency or the version, the host's sources are used", { ski
 t.test('a step without any source names the remedy, and is retried if the controller is away', async (t) => {
   const cases = [
     [async () => [], { passing: false, message: /shoal package fetch test-web$/ }],
-    [() => Promise.reject(new PassingError('away')), { passing: true, message: /unavailable, too/ }],
+    [() => Promise.reject(new TransientError('away')), { passing: true, message: /unavailable, too/ }],
   ] as const;
   for (const [find, expected] of cases) {
     const { context } = await host(t, { find });

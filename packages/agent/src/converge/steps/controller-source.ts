@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { diskError, listed, privateAptOption, setUpPrivateApt, writeFileAtomic } from '@shoal/common';
 import { type RunCommand, wrapping } from '../../host/command.js';
-import { PassingError } from '../../host/step-error.js';
-import type { ControllerPackages, Offered } from '../context/controller-packages.js';
+import { TransientError } from '../../host/step-error.js';
+import type { ControllerPackages, OfferedPackage } from '../context/controller-packages.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
 import { apt, mustSucceed, simulate, wordOf } from './apt.js';
@@ -34,7 +34,7 @@ export async function chooseSource(step: RenderedPackage, context: StepContext):
     await rm(directory, { recursive: true, force: true });
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const kind = await download(step, packages, context).catch((error: unknown) => {
-      if (!(error instanceof PassingError)) throw error;
+      if (!(error instanceof TransientError)) throw error;
       context.output(`${error.message}; using this host's apt sources`);
       return 'host-for-now';
     });
@@ -104,7 +104,7 @@ function plannedVersions(lines: readonly string[]): Map<string, string> {
 /** Uses the lists that the host already has, because its sources may be unreachable. */
 async function warnIfOutdated(
   step: RenderedPackage,
-  needed: readonly Offered[],
+  needed: readonly OfferedPackage[],
   context: StepContext,
 ): Promise<void> {
   const own = plannedVersions((await simulate(step, context.ask)).lines);
@@ -123,12 +123,12 @@ async function warnIfOutdated(
   );
 }
 
-function fileOf({ name, sha256 }: Offered): string {
+function fileOf({ name, sha256 }: OfferedPackage): string {
   return `${name}_${sha256.slice(0, 12)}.deb`;
 }
 
 /** The source needs no signature: its list came over the link, and only root can write here. */
-async function writeSource(directory: string, offered: readonly Offered[]): Promise<void> {
+async function writeSource(directory: string, offered: readonly OfferedPackage[]): Promise<void> {
   const entries = offered.map(
     (one) => `${one.control}\nFilename: ./${fileOf(one)}\nSize: ${one.bytes}\nSHA256: ${one.sha256}\n\n`,
   );

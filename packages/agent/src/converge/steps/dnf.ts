@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import { lockHolder, type Waiter, waitForLock } from './apt-lock.js';
 import { dnfProblem, readTransaction, type Transaction } from './dnf-output.js';
 
@@ -18,7 +18,7 @@ const pidFiles = [
   '/var/cache/dnf/download_lock.pid',
 ];
 
-/** Waits until no other process uses dnf or rpm. Rejects with a PassingError if it takes too long. */
+/** Waits until no other process uses dnf or rpm. Rejects with a TransientError if it takes too long. */
 export function waitForDnf(waiter: Waiter, mostWaitMs?: number): Promise<void> {
   return waitForLock('dnf', dnfUser, waiter, mostWaitMs);
 }
@@ -92,5 +92,5 @@ function errorOf(program: string, subject: string, result: CommandResult): StepE
   const problem = dnfProblem(result.lines);
   const reason =
     problem?.reason ?? failureOf(program, result, options.timeoutMs) ?? `unexpected output of ${program}`;
-  return new (problem?.passes ? PassingError : StepError)(`${subject}: ${reason}`, result.lines);
+  return new (problem?.passes ? TransientError : StepError)(`${subject}: ${reason}`, result.lines);
 }

@@ -2,7 +2,7 @@ import { bypassesProxy, shortUpload } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
 import type { RenderedDownload } from '../model/rendered.js';
-import { ask, shownUrl, Unanswered } from './http-get.js';
+import { httpGet, RetryableHttpError, shownUrl } from './http-get.js';
 
 /** The rest of a file, or all of it. */
 export interface Body {
@@ -44,7 +44,7 @@ function withFallback(direct: DownloadSource, fallback: DownloadSource | undefin
     name: direct.name,
     open: (from, signal, output) =>
       direct.open(from, signal, output).catch(async (failure: unknown) => {
-        if (!(failure instanceof Unanswered) || signal.aborted) throw failure;
+        if (!(failure instanceof RetryableHttpError) || signal.aborted) throw failure;
         if (fallback === undefined) throw failure.and(advice);
         if (refusal === undefined) {
           output(`${failure.message}; downloading through the controller`);
@@ -63,12 +63,12 @@ function urlSource({ url, headers }: RenderedDownload): DownloadSource {
   return {
     name: shownUrl(url),
     async open(from, signal) {
-      const response = await ask(url, from, signal, headers);
+      const response = await httpGet(url, from, signal, headers);
       async function* chunks(): AsyncGenerator<Buffer> {
         try {
           yield* response;
         } catch (thrown) {
-          throw Unanswered.of(url, thrown);
+          throw RetryableHttpError.of(url, thrown);
         }
       }
       const length = Number(response.headers['content-length']);

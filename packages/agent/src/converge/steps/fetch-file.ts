@@ -4,9 +4,9 @@ import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { diskError } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import type { Body, DownloadSource } from './download-source.js';
-import { Unanswered } from './http-get.js';
+import { RetryableHttpError } from './http-get.js';
 
 /** What to download, where to, and with which limits. */
 export interface FetchOptions {
@@ -49,11 +49,11 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
         await file.sync();
         return gathered.result();
       } catch (thrown) {
-        if (!(thrown instanceof Unanswered) || options.signal.aborted)
+        if (!(thrown instanceof RetryableHttpError) || options.signal.aborted)
           throw diskError(thrown, options.partial);
         failures = gathered.size > before ? 1 : failures + 1;
         if (failures >= mostFailures) {
-          throw thrown.passing ? new PassingError(thrown.message) : new StepError(thrown.message);
+          throw thrown.passing ? new TransientError(thrown.message) : new StepError(thrown.message);
         }
         options.output(`${thrown.message}; retrying`);
         await options.clock.sleep(retryMs * failures, options.signal);

@@ -1,31 +1,31 @@
 import { get as getHttp, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { get as getHttps } from 'node:https';
-import { wayOut } from '@shoal/common';
+import { egressOptions } from '@shoal/common';
 import { proxyFor } from '../../host/node-proxy.js';
 import { StepError } from '../../host/step-error.js';
-import { type Ending, isPassing } from './passing.js';
+import { type FailureCause, isTransient } from './passing.js';
 
 /** The request failed, but a retry may succeed. */
-export class Unanswered extends Error {
+export class RetryableHttpError extends Error {
   /** The cause may last longer than a few retries. */
   readonly passing: boolean;
 
-  constructor(message: string, ending: Ending, options?: ErrorOptions) {
+  constructor(message: string, ending: FailureCause, options?: ErrorOptions) {
     super(message, options);
-    this.passing = isPassing(ending);
+    this.passing = isTransient(ending);
   }
 
   /** The same error with a further sentence. */
-  and(sentence: string, passing = false): Unanswered {
-    return new Unanswered(`${this.message}. ${sentence}`, { timedOut: this.passing || passing });
+  and(sentence: string, passing = false): RetryableHttpError {
+    return new RetryableHttpError(`${this.message}. ${sentence}`, { timedOut: this.passing || passing });
   }
 
   /** Creates the error for a failed connection, with a URL that is safe to show. */
-  static of(url: string, thrown: unknown, note = ''): Unanswered {
+  static of(url: string, thrown: unknown, note = ''): RetryableHttpError {
     const { code, message } = thrown as NodeJS.ErrnoException;
     // Without a code, it is a timeout or an incomplete response.
     const ending = code === undefined ? { timedOut: true } : { code };
-    return new Unanswered(`${shownUrl(url)}: ${code ?? message}${note}`, ending, { cause: thrown });
+    return new RetryableHttpError(`${shownUrl(url)}: ${code ?? message}${note}`, ending, { cause: thrown });
   }
 }
 
@@ -38,7 +38,7 @@ const idleMs = 30_000;
  * redirects, but never from https to http. Rejects with Unanswered if a retry may help, otherwise with a
  * StepError. `headers` are dropped once a redirect leaves the URL's origin.
  */
-export async function ask(
+export async function httpGet(
   url: string,
   from: number,
   signal: AbortSignal,
@@ -58,9 +58,9 @@ export async function ask(
     } else if (status === 416 || status === 206) {
       // The part on disk isn't the beginning of the present file.
       if (from === 0) throw new StepError(`${shownUrl(url)} answered ${status}`);
-      return ask(url, 0, signal, headers);
+      return httpGet(url, 0, signal, headers);
     } else if (status === 429 || status >= 500) {
-      throw new Unanswered(`${shownUrl(url)} answered ${status}`, { status });
+      throw new RetryableHttpError(`${shownUrl(url)} answered ${status}`, { status });
     } else {
       throw new StepError(`${shownUrl(url)} answered ${status}`);
     }
@@ -89,17 +89,17 @@ async function once(
   };
   const proxy = proxyFor(url);
   const through = proxy ? ` (through the proxy ${new URL(proxy).host})` : '';
-  const way = await wayOut(url, proxy, signal);
+  const way = await egressOptions(url, proxy, signal);
   return new Promise((resolve, reject) => {
     const request = get(url, { ...way, headers, signal, timeout: idleMs }, (response) => {
       const status = response.statusCode ?? 0;
       const mayBeRefusal = [401, 403, 407].includes(status) || status >= 500;
       if (!proxy || !mayBeRefusal) return resolve(response);
       response.destroy();
-      reject(new Unanswered(`${shownUrl(url)} answered ${status}${through}`, { status }));
+      reject(new RetryableHttpError(`${shownUrl(url)} answered ${status}${through}`, { status }));
     });
     request.on('timeout', () => request.destroy(new Error(`no data received for ${idleMs / 1000} s`)));
-    request.on('error', (error) => reject(Unanswered.of(url.href, error, through)));
+    request.on('error', (error) => reject(RetryableHttpError.of(url.href, error, through)));
   });
 }
 

@@ -1,6 +1,6 @@
 import { formatDuration, LongTimer } from '@shoal/common';
 import { type RunCommand, wrapping } from '../../host/command.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 
 /** What can be stopped. */
 interface Limited {
@@ -17,7 +17,7 @@ const endGraceMs = 10_000;
  * explains it. If `act` doesn't stop within ten seconds, it is abandoned. Without `timeoutMs` there is no
  * limit.
  */
-export async function withinTime<C extends Limited, T>(
+export async function withTimeout<C extends Limited, T>(
   timeoutMs: number | undefined,
   context: C,
   act: (context: C) => Promise<T>,
@@ -38,7 +38,7 @@ export async function withinTime<C extends Limited, T>(
     const text = `the step took longer than its timeout of ${formatDuration(timeoutMs)}`;
     // A temporary cause is what the step was waiting for, so name it.
     return passing
-      ? new PassingError(`${text}: ${message}`, output.split('\n'))
+      ? new TransientError(`${text}: ${message}`, output.split('\n'))
       : new StepError(text, output.split('\n'));
   };
   const leftBehind = new Promise<never>((_, reject) => {

@@ -1,4 +1,4 @@
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
 import { rpmVersion } from './dnf.js';
@@ -109,5 +109,5 @@ export async function requirePackage(step: RenderedPackage, context: LookupConte
   if (verdict.kind === 'refused') throw new StepError(verdict.message);
   // The installation waits longer for locks and servers.
   if (!verdict.isOutdated && step.alternatives === undefined) return step.name;
-  throw new (verdict.passing ? PassingError : StepError)(verdict.message);
+  throw new (verdict.passing ? TransientError : StepError)(verdict.message);
 }

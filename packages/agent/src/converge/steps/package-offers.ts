@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { privateAptOption, setUpPrivateApt } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 import { aptEnvironment } from './apt.js';
 import { dnfProblem } from './dnf-output.js';
 import { compareUpstream, type Offer, type Offers } from './package-verdict.js';
-import { isPassing } from './passing.js';
+import { isTransient } from './passing.js';
 
 /** A question to the host's package manager. */
 export interface OfferQuery {
@@ -103,6 +103,6 @@ async function outputOf(command: readonly string[], { ask, signal }: Context): P
   const failure = failureOf(command.slice(0, 2).join(' '), result, timeoutMs);
   if (failure === undefined) return text;
   if (result.missing) throw new StepError(`${command[0]} isn't installed`);
-  const passes = isPassing({ text, timedOut: result.timedOut }) || dnfProblem(lines)?.passes;
-  throw new (passes ? PassingError : StepError)(/^(?:E|Error): (.+)/m.exec(text)?.[1] ?? failure);
+  const passes = isTransient({ text, timedOut: result.timedOut }) || dnfProblem(lines)?.passes;
+  throw new (passes ? TransientError : StepError)(/^(?:E|Error): (.+)/m.exec(text)?.[1] ?? failure);
 }

@@ -1,4 +1,4 @@
-import { PassingError, StepError } from '../../host/step-error.js';
+import { StepError, TransientError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
 import { type AptResult, apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
@@ -104,9 +104,9 @@ function withRemedy(
 ): StepError {
   const lines = output.split('\n');
   if (source.kind === 'host-for-now')
-    return new PassingError(`${message}. The controller's packages are unavailable, too`, lines);
+    return new TransientError(`${message}. The controller's packages are unavailable, too`, lines);
   const text = `${message}. To serve it from the controller, run there: shoal package fetch ${wordOf(step)}`;
-  return passing ? new PassingError(text, lines) : new StepError(text, lines);
+  return passing ? new TransientError(text, lines) : new StepError(text, lines);
 }
 
 /** Lines such as `Inst nginx [1.18] (1.22 Debian [amd64])`. */

@@ -1,10 +1,10 @@
 import { t } from 'tap';
-import { type Ending, isPassing } from './passing.js';
+import { type FailureCause, isTransient } from './passing.js';
 
 const fetching = 'E: Failed to fetch http://deb.example/pool/f/foo_1.0_amd64.deb  ';
 
 /** As apt 2.6, dpkg 1.21 and Node.js 20 say it. */
-const passing: Readonly<Record<string, Ending>> = {
+const passing: Readonly<Record<string, FailureCause>> = {
   'apt is in use': {
     text: 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 812 (unattended-upgr)',
   },
@@ -47,7 +47,7 @@ const passing: Readonly<Record<string, Ending>> = {
   'a download with a 429': { status: 429 },
 };
 
-const lasting: Readonly<Record<string, Ending>> = {
+const lasting: Readonly<Record<string, FailureCause>> = {
   'no such package': { text: 'E: Unable to locate package foo' },
   'no such version': { text: "E: Version '9' for 'foo' was not found" },
   'a checksum': { text: `${fetching}Hash Sum mismatch\n   Hashes of expected file:` },
@@ -75,6 +75,6 @@ E: Sub-process /usr/bin/dpkg returned an error code (1)`,
 };
 
 t.test('passing failures are told from lasting ones by what programs and servers say', async (t) => {
-  for (const [name, ending] of Object.entries(passing)) t.equal(isPassing(ending), true, name);
-  for (const [name, ending] of Object.entries(lasting)) t.equal(isPassing(ending), false, name);
+  for (const [name, ending] of Object.entries(passing)) t.equal(isTransient(ending), true, name);
+  for (const [name, ending] of Object.entries(lasting)) t.equal(isTransient(ending), false, name);
 });

@@ -1,5 +1,5 @@
 /** How something that a step needs ended: output of a program, an error code, or an HTTP status. */
-export interface Ending {
+export interface FailureCause {
   /** Output of the program. */
   readonly text?: string;
   /** The program took too long and was terminated. */
@@ -79,7 +79,7 @@ const awayCodes: ReadonlySet<string> = new Set([
 /**
  * Whether the cause is temporary: a lock, the network, DNS, or a server that is overloaded or being updated.
  */
-export function isPassing({ text = '', timedOut = false, code, status }: Ending): boolean {
+export function isTransient({ text = '', timedOut = false, code, status }: FailureCause): boolean {
   if (status !== undefined) return status === 408 || status === 429 || status >= 500;
   if (code !== undefined) return awayCodes.has(code);
   if (locked.test(text)) return true;

@@ -11,7 +11,7 @@ export interface ServiceAction {
 }
 
 /** What an operator wants of a process, besides its files. */
-export type Asked = 'restart' | 'reload' | 'stop' | undefined;
+export type OperatorCommand = 'restart' | 'reload' | 'stop' | undefined;
 
 /**
  * Decides by the present state and not by the last action: the process is started, reloaded or restarted if
@@ -21,7 +21,7 @@ export function decideAction(
   running: boolean,
   applied: Applied | undefined,
   wanted: Applied,
-  asked?: Asked,
+  asked?: OperatorCommand,
 ): ServiceAction {
   if (asked === 'stop')
     return running ? { action: asked, reason: 'an operator has stopped it' } : { action: 'none', reason: '' };

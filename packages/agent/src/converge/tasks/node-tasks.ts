@@ -9,7 +9,7 @@ import { StepError } from '../../host/step-error.js';
 import { showActivity } from '../../supervise/systemctl.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { TaskController } from '../context/task-controller.js';
-import type { Discretion } from '../model/discretion.js';
+import type { Encryption } from '../model/discretion.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedTask } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
@@ -20,7 +20,7 @@ import { isChosen, markChosen } from './turns.js';
 
 export interface NodeTasksOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock' | 'state' | 'paths'>;
-  readonly secrets: Discretion;
+  readonly secrets: Encryption;
   readonly facts: () => TemplateFacts;
   /** Absent without a cluster. */
   readonly controller: TaskController | undefined;

@@ -9,7 +9,7 @@ import { LogCollector } from '../log-collector.js';
 import type { ObservedService } from '../model/observed-service.js';
 import { Spool } from '../spool/spool.js';
 import { collapseBytes } from '../tail/holes.js';
-import { CountedPlaces } from '../traffic/counted-places.js';
+import { CountedPositions } from '../traffic/counted-places.js';
 import { Traffic } from '../traffic/traffic.js';
 import { LogBacklog } from './log-backlog.js';
 import { droppedUnattended, trimUnattended } from './trim-unattended.js';
@@ -30,7 +30,7 @@ class TestHost {
   readonly received: string[] = [];
   #traffic = new Traffic();
   #earlierRequests = 0;
-  readonly #counted = new CountedPlaces();
+  readonly #counted = new CountedPositions();
   written = 0;
   aheadMs = 0;
   spool!: Spool<SpooledLog>;

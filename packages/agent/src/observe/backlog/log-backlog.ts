@@ -13,7 +13,7 @@ import type { Position } from '../spool/entry.js';
 import type { Spool } from '../spool/spool.js';
 import { asFilePosition, type FilePosition } from '../tail/fingerprint.js';
 import type { LineSink } from '../tail/line-sink.js';
-import type { CountedPlaces } from '../traffic/counted-places.js';
+import type { CountedPositions } from '../traffic/counted-places.js';
 import { type Dropped, DroppingSink } from './dropping-sink.js';
 import { FileBacklog, type Reader } from './file-backlog.js';
 import { QueueAge } from './queue-age.js';
@@ -83,7 +83,7 @@ export class LogBacklog {
   }
 
   /** The sink for the tail of `name`, which is `service/source`. `counted`: only if its lines are requests. */
-  sinkOf(name: string, next: LineSink, counted?: CountedPlaces): LineSink {
+  sinkOf(name: string, next: LineSink, counted?: CountedPositions): LineSink {
     const sink = new DroppingSink(next, `d:${name}`, this.#options.now);
     this.#readers.set(name, {
       sink,

@@ -4,7 +4,7 @@ import type { Logger } from 'pino';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { fileEvent } from './file-watch.js';
 import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerprint.js';
-import { keepLooking } from './keep-looking.js';
+import { pollUntilAborted } from './keep-looking.js';
 import type { LineSink } from './line-sink.js';
 import { LogFile } from './log-file.js';
 import { findCopy, findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
@@ -89,7 +89,7 @@ export class FileTail {
   async #run(): Promise<void> {
     const { path, logger, quietMs } = this.#options;
     let recovered = false;
-    await keepLooking(this.#abort.signal, {
+    await pollUntilAborted(this.#abort.signal, {
       look: async () => {
         if (!recovered) await this.#recover();
         recovered = true;

@@ -9,7 +9,7 @@ interface Look {
 }
 
 /** Repeats checks until the signal aborts, also after failures. */
-export async function keepLooking(signal: AbortSignal, { look, rest, failed }: Look): Promise<void> {
+export async function pollUntilAborted(signal: AbortSignal, { look, rest, failed }: Look): Promise<void> {
   let failing = false;
   while (!signal.aborted) {
     let wasNew = false;

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { busyWait, type FileTailOptions, tailOptions } from './file-tail.js';
 import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerprint.js';
-import { keepLooking } from './keep-looking.js';
+import { pollUntilAborted } from './keep-looking.js';
 import { LogFile, restMs } from './log-file.js';
 import { type FoundFile, MatchingFiles } from './matching-files.js';
 import { findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
@@ -77,7 +77,7 @@ export class PatternTail {
       if (position !== undefined) this.#stored.set(key, position);
       if (key === keyPrefix + leftOutKey) this.#leftOutBefore = Number(value['before']);
     }
-    await keepLooking(signal, {
+    await pollUntilAborted(signal, {
       look: () => this.#pass(),
       rest: (isNew) =>
         pause(isNew ? busyWait(this.#options) : quietMs, undefined, { signal, ref: false }).catch(

@@ -16,7 +16,7 @@ import { openLog } from './open-log.js';
 const pauseMs = 100;
 
 /** A file that continues at one of several positions. */
-export interface Resumed {
+export interface ResumedFile {
   readonly file: TailedFile;
   readonly from: FilePosition;
 }
@@ -63,7 +63,7 @@ export class TailedFile {
    * Opens a copy at the position in its original: the furthest of these positions up to which the content is the
    * same. Undefined if there is none.
    */
-  static resumeCopy(path: string, positions: readonly FilePosition[]): Promise<Resumed | undefined> {
+  static resumeCopy(path: string, positions: readonly FilePosition[]): Promise<ResumedFile | undefined> {
     const furthestFirst = positions.filter(({ n }) => n > 0).sort((a, b) => b.o - a.o);
     return TailedFile.#resume(
       path,
@@ -77,10 +77,10 @@ export class TailedFile {
     path: string,
     positions: readonly FilePosition[],
     isMeant: (position: FilePosition, info: Stats, file: FileHandle) => Promise<boolean>,
-  ): Promise<Resumed | undefined> {
+  ): Promise<ResumedFile | undefined> {
     if (positions.length === 0) return undefined;
     const file = await openLog(path);
-    let resumed: Resumed | undefined;
+    let resumed: ResumedFile | undefined;
     try {
       const info = await file.stat();
       const head = await bytesBefore(file, Math.min(info.size, fingerprintBytes));

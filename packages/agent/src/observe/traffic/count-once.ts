@@ -1,22 +1,22 @@
 import type { Position } from '../spool/entry.js';
 import type { SourceLine } from '../tail/line-sink.js';
-import { type CountedPlaces, isSamePlace, type Places } from './counted-places.js';
+import { type CountedPositions, isSamePosition, type Positions } from './counted-places.js';
 
 /**
  * Decides which lines of a source are to be counted while two tails read it, so that each line is counted
  * once: a line counts for the tail that read the line before it when that was the last one counted.
  */
 export class CountOnce {
-  readonly #counted: CountedPlaces;
+  readonly #counted: CountedPositions;
   readonly #isOwn: (key: string) => boolean;
-  readonly #main: Places;
-  #second: Places | undefined;
+  readonly #main: Positions;
+  #second: Positions | undefined;
   /** Files that were counted to their end, and that the other tail may still have to read. */
   readonly #finished = new Set<string>();
 
   /** `isOwn`: whether a position belongs to this source. `main`: where the main tail starts. */
   constructor(
-    counted: CountedPlaces,
+    counted: CountedPositions,
     {
       isOwn,
       main,
@@ -33,11 +33,11 @@ export class CountOnce {
   get isTogether(): boolean {
     const counted = this.#counted.of(this.#isOwn);
     if (counted.size !== this.#main.size) return false;
-    return [...counted].every(([key, place]) => isSamePlace(place, this.#main.get(key)));
+    return [...counted].every(([key, place]) => isSamePosition(place, this.#main.get(key)));
   }
 
   /** A second tail starts where counting is. Returns its places. */
-  startSecond(): Places {
+  startSecond(): Positions {
     this.#second = this.#counted.of(this.#isOwn);
     return this.#second;
   }
@@ -58,14 +58,14 @@ export class CountOnce {
     }
     return lines.filter(({ key, position }) => {
       if (key === undefined || position === undefined) return true;
-      const isNext = !this.#finished.has(key) && isSamePlace(places.get(key), this.#counted.get(key));
+      const isNext = !this.#finished.has(key) && isSamePosition(places.get(key), this.#counted.get(key));
       if (isNext) this.#moveBoth(places, key, position);
       else places.set(key, position);
       return isNext;
     });
   }
 
-  #moveBoth(places: Places, key: string, position: Position): void {
+  #moveBoth(places: Positions, key: string, position: Position): void {
     places.set(key, position);
     this.#counted.move(key, position);
   }
@@ -80,14 +80,14 @@ export class CountOnce {
     }
   }
 
-  #open(places: Places, key: string, position: Position): void {
+  #open(places: Positions, key: string, position: Position): void {
     places.set(key, position);
     const isNew = this.#counted.get(key) === undefined && !this.#finished.has(key);
     if (this.#second === undefined || isNew) this.#counted.move(key, position);
   }
 
-  #finish(places: Places, key: string): void {
-    const isCounted = isSamePlace(places.get(key), this.#counted.get(key));
+  #finish(places: Positions, key: string): void {
+    const isCounted = isSamePosition(places.get(key), this.#counted.get(key));
     places.delete(key);
     // Both tails are done with it, and a new file may get its inode.
     if (this.#finished.delete(key)) return;

@@ -1,14 +1,14 @@
 import type { Position } from '../spool/entry.js';
 
 /** Positions by key, as in the spool. */
-export type Places = Map<string, Position>;
+export type Positions = Map<string, Position>;
 
 /**
  * How far the lines of all log sources have been counted. It is saved together with the counts, so that after
  * a crash no line is missing in them, and none is in them twice.
  */
-export class CountedPlaces {
-  readonly #places: Places;
+export class CountedPositions {
+  readonly #places: Positions;
   readonly #moved = new Map<string, Position | null>();
 
   /** `saved`: from the last run. */
@@ -28,7 +28,7 @@ export class CountedPlaces {
   }
 
   /** The places whose key is accepted. */
-  of(isOwn: (key: string) => boolean): Places {
+  of(isOwn: (key: string) => boolean): Positions {
     return new Map([...this.#places].filter(([key]) => isOwn(key)));
   }
 
@@ -41,7 +41,7 @@ export class CountedPlaces {
 }
 
 /** Whether both are the same place in a file or journal. */
-export function isSamePlace(one: Position | undefined, other: Position | undefined): boolean {
+export function isSamePosition(one: Position | undefined, other: Position | undefined): boolean {
   if (one === other) return true;
   if (one === undefined || other === undefined) return false;
   // The digest changes while it covers more of a growing file. Otherwise, another one means another file.

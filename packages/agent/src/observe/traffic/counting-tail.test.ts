@@ -4,7 +4,7 @@ import t from 'tap';
 import type { Position } from '../spool/entry.js';
 import { movePositions } from '../spool/segment.js';
 import type { LineSink, SourceLine } from '../tail/line-sink.js';
-import { CountedPlaces } from './counted-places.js';
+import { CountedPositions } from './counted-places.js';
 import { CountingTail, type Tail } from './counting-tail.js';
 
 /** Log files that are written and rotated. Their names are their keys. */
@@ -97,7 +97,7 @@ class World {
   };
   readonly #random: () => number;
   #tails: SteppedTail[] = [];
-  #counted = new CountedPlaces();
+  #counted = new CountedPositions();
   #unsaved: string[] = [];
   #hasRoom = true;
   #wake: (() => void)[] = [];
@@ -116,7 +116,7 @@ class World {
     this.#tails = [];
     this.#unsaved = [];
     this.#wake = [];
-    this.#counted = new CountedPlaces(saved.places);
+    this.#counted = new CountedPositions(saved.places);
     const tail = new CountingTail({
       sink: {
         since: 0,

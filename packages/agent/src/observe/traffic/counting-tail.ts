@@ -1,6 +1,6 @@
 import type { LineSink, SourceLine } from '../tail/line-sink.js';
 import { CountOnce } from './count-once.js';
-import type { CountedPlaces } from './counted-places.js';
+import type { CountedPositions } from './counted-places.js';
 
 /** Reads a log source from `start` to `stop`. */
 export interface Tail {
@@ -18,7 +18,7 @@ export interface CountingTailOptions {
   readonly open: (sink: LineSink) => Tail;
   /** Whether the position with this key belongs to the source. */
   readonly isOwn: (key: string) => boolean;
-  readonly counted: CountedPlaces;
+  readonly counted: CountedPositions;
   readonly count: (line: SourceLine) => void;
   /** Resolves when more lines can be counted. */
   readonly settled: () => Promise<void>;

@@ -2,7 +2,7 @@ import { chmod, mkdir, readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { contentHash, jwksOf, writeFileAtomic } from '@shoal/common';
 import { heldNameOf } from './held-key-set.js';
-import { type Held, isKeySet } from './supply.js';
+import { isKeySet, type VersionedCredential } from './supply.js';
 
 /** A file that services read. */
 export interface CertificateFile {
@@ -12,14 +12,14 @@ export interface CertificateFile {
 }
 
 /** Identifies the file of a certificate. */
-export type FileName = Pick<Held, 'name' | 'id'>;
+export type FileName = Pick<VersionedCredential, 'name' | 'id'>;
 
 export function pathOf(directory: string, { name, id }: FileName): string {
   return join(directory, name, `${id}.${name.startsWith(heldNameOf('')) ? 'json' : 'pem'}`);
 }
 
 /** The file of a certificate: its chain, then its key. Of signing keys: the public JWKS. It never changes. */
-export function fileOf(directory: string, held: Held): CertificateFile {
+export function fileOf(directory: string, held: VersionedCredential): CertificateFile {
   if (isKeySet(held))
     return { path: pathOf(directory, held), content: `${jwksOf(held.keys)}\n`, mode: 0o644 };
   const content = `${held.chain.trim()}\n${held.key.trim()}\n`;

@@ -14,13 +14,13 @@ import {
 } from './certificate-files.js';
 import { privateTextsOf } from './held-key-set.js';
 import {
-  type Held,
+  type CredentialBundle,
   type HeldCertificate,
   heldOf,
   isCertificate,
   isKeySet,
   type NamedVersion,
-  type Supply,
+  type VersionedCredential,
 } from './supply.js';
 
 export interface KeeperOptions {
@@ -35,9 +35,9 @@ export interface KeeperOptions {
 /** Everything that is stored. */
 interface Kept {
   /** One for each name of the last supply. */
-  readonly newest: readonly Held[];
+  readonly newest: readonly VersionedCredential[];
   /** Earlier ones, which services may still use. */
-  readonly older: readonly Held[];
+  readonly older: readonly VersionedCredential[];
   readonly orders: readonly NamedVersion[];
   readonly ca: string;
   readonly crl?: string | undefined;
@@ -53,10 +53,10 @@ export class CertificateKeeper {
   readonly #path: string;
   #kept: Kept = nothing;
   #saved: Kept = nothing;
-  #byName: ReadonlyMap<string, Held> = new Map();
-  #byId: ReadonlyMap<string, Held> = new Map();
+  #byName: ReadonlyMap<string, VersionedCredential> = new Map();
+  #byId: ReadonlyMap<string, VersionedCredential> = new Map();
   /** Those of the running dry run. */
-  #borrowed: readonly Held[] = [];
+  #borrowed: readonly VersionedCredential[] = [];
   /** Whether an earlier agent may have left files that aren't needed. */
   #hasSpare = false;
   readonly #writes = new SerialQueue();
@@ -122,16 +122,23 @@ export class CertificateKeeper {
   }
 
   /** The newest version of a certificate or of a set of signing keys. */
-  newestHeld(name: string): Held | undefined {
+  newestHeld(name: string): VersionedCredential | undefined {
     return this.#byName.get(name);
   }
 
-  find(name: string, id: string | undefined): Held | undefined {
+  find(name: string, id: string | undefined): VersionedCredential | undefined {
     return this.#byId.get(`${name}/${id}`);
   }
 
   /** Replaces the last supply, in memory. Returns whether that changed anything. */
-  accept({ pairs, orders, ca, crl, keySets = [], challenges = this.#kept.challenges }: Supply): boolean {
+  accept({
+    pairs,
+    orders,
+    ca,
+    crl,
+    keySets = [],
+    challenges = this.#kept.challenges,
+  }: CredentialBundle): boolean {
     const newest = [
       ...pairs.map((pair) => this.find(pair.name, pair.version) ?? heldOf(pair)),
       ...orders.flatMap(({ name }) => this.newest(name) ?? []),
@@ -151,7 +158,7 @@ export class CertificateKeeper {
   }
 
   /** Hides the keys of these certificates during a dry run, and deletes the files that it wrote for them. */
-  async borrowing<T>(certificates: readonly Held[], check: () => Promise<T>): Promise<T> {
+  async borrowing<T>(certificates: readonly VersionedCredential[], check: () => Promise<T>): Promise<T> {
     if (certificates.length === 0) return check();
     const fresh = certificates.filter((held) => !existsSync(pathOf(this.directory, held)));
     this.#borrowed = certificates;
@@ -198,11 +205,11 @@ export class CertificateKeeper {
     await this.save();
   }
 
-  #all(): Held[] {
+  #all(): VersionedCredential[] {
     return [...this.#kept.newest, ...this.#kept.older];
   }
 
-  #with(newest: readonly Held[]): Kept {
+  #with(newest: readonly VersionedCredential[]): Kept {
     return { ...this.#kept, newest, older: this.#all().filter((held) => !newest.includes(held)) };
   }
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { Backoff, contentHash, createKeyAndCsr, type Logger, messageOf } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
-import { PassingError } from '../../host/step-error.js';
+import { TransientError } from '../../host/step-error.js';
 import type { CertificateKeeper } from './certificate-keeper.js';
 import { type HeldCertificate, heldOf, type NamedVersion } from './supply.js';
 
@@ -82,21 +82,21 @@ export class Issuer {
     return renewal !== undefined && (renewal.request !== undefined || renewal.problem !== '');
   }
 
-  /** Waits for the first certificate with this name, if it is ordered. Throws PassingError. */
+  /** Waits for the first certificate with this name, if it is ordered. Throws TransientError. */
   async first(name: string): Promise<void> {
     const order = this.#options.keeper.orders.find((one) => one.name === name);
     const renewal = this.#renewals.get(name);
     if (order === undefined || renewal === undefined) return;
     await this.#renew(order, renewal);
-    if (renewal.problem !== '') throw new PassingError(renewal.problem);
+    if (renewal.problem !== '') throw new TransientError(renewal.problem);
   }
 
-  /** Gets a certificate for a new key, without keeping it. Throws PassingError. */
+  /** Gets a certificate for a new key, without keeping it. Throws TransientError. */
   async issue(order: NamedVersion): Promise<HeldCertificate> {
     const { sign, clock } = this.#options;
     const key = this.#keyOf(order);
     try {
-      if (sign === undefined) throw new PassingError('this node has no controller');
+      if (sign === undefined) throw new TransientError('this node has no controller');
       const { keyPem, csrPem } = await createKeyAndCsr();
       const { certificatePem, lifetimeMs } = await sign(order.name, csrPem);
       const at = clock.now();
@@ -108,7 +108,7 @@ export class Issuer {
         issued: { order: key, at, renewAt },
       };
     } catch (thrown) {
-      throw new PassingError(`certificate "${order.name}" wasn't issued: ${messageOf(thrown)}`);
+      throw new TransientError(`certificate "${order.name}" wasn't issued: ${messageOf(thrown)}`);
     }
   }
 

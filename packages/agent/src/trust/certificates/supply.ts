@@ -27,7 +27,7 @@ export interface KeyPair extends NamedVersion {
 }
 
 /** What the controller supplies to this node's services. */
-export interface Supply {
+export interface CredentialBundle {
   readonly pairs: readonly KeyPair[];
   /** Certificates for which this node makes its own key. */
   readonly orders: readonly NamedVersion[];
@@ -52,17 +52,17 @@ export interface HeldCertificate extends KeyPair {
 }
 
 /** What services get in versions, outside of revisions. */
-export type Held = HeldCertificate | HeldKeySet;
+export type VersionedCredential = HeldCertificate | HeldKeySet;
 
-export function isKeySet(held: Held): held is HeldKeySet {
+export function isKeySet(held: VersionedCredential): held is HeldKeySet {
   return 'set' in held;
 }
 
-export function isCertificate(held: Held): held is HeldCertificate {
+export function isCertificate(held: VersionedCredential): held is HeldCertificate {
   return !isKeySet(held);
 }
 
-export const noSupply: Supply = { pairs: [], orders: [], ca: '' };
+export const noSupply: CredentialBundle = { pairs: [], orders: [], ca: '' };
 
 /** A supplied certificate as this node keeps it. Throws if the chain can't be read. */
 export function heldOf(pair: KeyPair): HeldCertificate {
@@ -76,7 +76,7 @@ export function heldOf(pair: KeyPair): HeldCertificate {
 export function openSupply(
   { certificates, caPem, crlPem, challenges, keySets: sealedSets }: CertificateSupply__Output,
   { clusterId, node, keyPem }: Pick<NodeIdentity, 'clusterId' | 'node' | 'keyPem'>,
-): Supply {
+): CredentialBundle {
   const pairs: KeyPair[] = [];
   const orders: NamedVersion[] = [];
   for (const { name, version, hosts, chain, sealedKey } of certificates) {

@@ -18,7 +18,7 @@ import { readToken } from './configured-token.js';
 import { identityOf, type NodeIdentity } from './stored-identity.js';
 
 /** Result of an enrollment: an identity and the first lease. */
-export interface Enrolled {
+export interface EnrollmentResult {
   readonly identity: NodeIdentity;
   readonly lease: SignedDocument__Output | null;
 }
@@ -46,7 +46,7 @@ export interface EnrollOptions {
  * grow. Rejections that an operator must resolve (token expired, name taken, license full, ...) are logged
  * with a hint and retried every minute, because the token file or the license may be replaced.
  */
-export async function enrollUntilDone(options: EnrollOptions): Promise<Enrolled> {
+export async function enrollUntilDone(options: EnrollOptions): Promise<EnrollmentResult> {
   const { logger, signal, refusedMs = 60_000 } = options;
   const backoff = options.backoff ?? new Backoff();
   let lastRejection = '';
@@ -85,11 +85,11 @@ function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
 }
 
 /** One attempt to enroll with the configured token. Rejects as soon as the signal aborts. */
-export async function enrollOnce(options: Omit<EnrollOptions, 'keep'>): Promise<Enrolled> {
+export async function enrollOnce(options: Omit<EnrollOptions, 'keep'>): Promise<EnrollmentResult> {
   return await unlessAborted(requestEnrollment(options), options.signal);
 }
 
-async function requestEnrollment(options: Omit<EnrollOptions, 'keep'>): Promise<Enrolled> {
+async function requestEnrollment(options: Omit<EnrollOptions, 'keep'>): Promise<EnrollmentResult> {
   const { cluster, node, timeoutMs = 10_000 } = options;
   const token = await readToken(cluster);
   if (token === undefined) {

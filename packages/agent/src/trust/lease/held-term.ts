@@ -1,7 +1,7 @@
 import type { ClockEvent, Lease } from '@shoal/common';
 
 /** A lease and its term in trusted time, milliseconds since the epoch. */
-export interface HeldTerm {
+export interface LeaseTerm {
   readonly lease: Lease;
   readonly startsAt: number;
   readonly endsAt: number;
@@ -15,7 +15,7 @@ export interface HeldTerm {
  * Moves the term when the trusted time adopts the wall clock: if that was already ahead when the lease
  * arrived, the difference isn't elapsed time. `aheadMs`: how far the wall clock is ahead now.
  */
-export function followClock(held: HeldTerm, events: readonly ClockEvent[], aheadMs: number): HeldTerm {
+export function followClock(held: LeaseTerm, events: readonly ClockEvent[], aheadMs: number): LeaseTerm {
   const { startsAt, endsAt, aheadMs: before = 0 } = held;
   if (before === 0) return held;
   const adopted = events.reduce((sum, event) => sum + (event.kind === 'adopted' ? event.byMs : 0), 0);

@@ -11,15 +11,15 @@ import {
   type TrustedClock,
   type TrustedClockState,
 } from '@shoal/common';
-import { followClock, type HeldTerm } from './held-term.js';
+import { followClock, type LeaseTerm } from './held-term.js';
 import { describeLease } from './lease-effects.js';
 import { startMachine, stepLease } from './lease-machine.js';
 import type { HeldLease, LeaseEffect, LeaseMachine, LeaseMessage } from './lease-states.js';
 
 /** What is stored of the book. Times are trusted time, milliseconds since the epoch. */
-export interface BookEntries {
+export interface LedgerEntries {
   /** The lease and its term; null if there is none. */
-  readonly held: HeldTerm | null;
+  readonly held: LeaseTerm | null;
   /** Cluster and serial of the last lease, even after that is forgotten; '' and 0 if there was none. */
   readonly clusterId: string;
   readonly serial: number;
@@ -35,9 +35,9 @@ const usualTermMs = 7 * 24 * 3600_000;
  * The node's lease, its state, and trusted time. It has no file, timer or clock: the owner passes clock
  * readings and performs the returned effects.
  */
-export class LeaseBook {
+export class LeaseLedger {
   readonly #clock: TrustedClock;
-  #held: BookEntries['held'];
+  #held: LedgerEntries['held'];
   #clusterId: string;
   #serial: number;
   #machine: LeaseMachine;
@@ -46,7 +46,7 @@ export class LeaseBook {
   #differs = 0;
 
   /** `clock`: restored from the entries, if any, and updated to the start time. */
-  constructor(clock: TrustedClock, entries?: Pick<BookEntries, 'held' | 'clusterId' | 'serial'>) {
+  constructor(clock: TrustedClock, entries?: Pick<LedgerEntries, 'held' | 'clusterId' | 'serial'>) {
     this.#clock = clock;
     this.#held = entries?.held ?? null;
     this.#clusterId = entries?.clusterId ?? '';
@@ -68,7 +68,7 @@ export class LeaseBook {
     return this.#clock.now;
   }
 
-  get entries(): BookEntries {
+  get entries(): LedgerEntries {
     return {
       held: this.#held,
       clusterId: this.#clusterId,
@@ -194,23 +194,23 @@ export class LeaseBook {
  * Opens the stored book at the time of this reading. Returns only messages about the clock, because the agent
  * starts in the state that the lease demands. `clock`: for simulations.
  */
-export function openBook(
-  kept: BookEntries | undefined,
+export function openLedger(
+  kept: LedgerEntries | undefined,
   reading: ClockReading,
   clock: TrustedClock = createTrustedClock(kept?.clock, reading),
-): { readonly book: LeaseBook; readonly news: readonly LeaseMessage[] } {
+): { readonly book: LeaseLedger; readonly news: readonly LeaseMessage[] } {
   const held = kept?.held ?? null;
   const events = clock.tick(reading, termOf(held));
   const followed = held === null ? null : followClock(held, events, reading.wall - clock.now);
   const entries = kept === undefined ? kept : { ...kept, held: followed };
-  return { book: new LeaseBook(clock, entries), news: clockNews(events) };
+  return { book: new LeaseLedger(clock, entries), news: clockNews(events) };
 }
 
-function termOf(held: BookEntries['held']): number {
+function termOf(held: LedgerEntries['held']): number {
   return held === null ? usualTermMs : held.endsAt - held.startsAt;
 }
 
-function heldLease(held: BookEntries['held']): HeldLease | null {
+function heldLease(held: LedgerEntries['held']): HeldLease | null {
   if (held === null) return null;
   const { serial, tier, limits, licenseId, licenseExpiresAt, graceMs } = held.lease;
   const { startsAt, endsAt } = held;

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { type Lease, type Logger, SerialQueue, ShoalError, type SignedDocument__Output } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { writeMirrored } from '../../host/mirrored-file.js';
-import type { HeldTerm } from './held-term.js';
-import type { BookEntries } from './lease-book.js';
+import type { LeaseTerm } from './held-term.js';
+import type { LedgerEntries } from './lease-book.js';
 import { type LeaseTrust, verifyLease } from './verify-lease.js';
 
 /** Contents of `lease.json`. The lease is stored with its signature and verified again when it is read. */
@@ -11,13 +11,13 @@ interface Stored {
   readonly format: 2;
   /** Base64; null: none. */
   readonly document: { readonly payload: string; readonly signature: string } | null;
-  readonly term: Omit<HeldTerm, 'lease'> | null;
+  readonly term: Omit<LeaseTerm, 'lease'> | null;
   readonly serials: { readonly clusterId: string; readonly last: number };
-  readonly clock: BookEntries['clock'];
+  readonly clock: LedgerEntries['clock'];
 }
 
 interface KeptLease {
-  readonly entries: BookEntries;
+  readonly entries: LedgerEntries;
   readonly document: SignedDocument__Output | undefined;
 }
 
@@ -54,7 +54,7 @@ export class LeaseFile {
    * Saves the entries after writes in progress. If that fails, it is logged, and the state in memory stays
    * valid.
    */
-  async write(entries: BookEntries, document: SignedDocument__Output | undefined): Promise<void> {
+  async write(entries: LedgerEntries, document: SignedDocument__Output | undefined): Promise<void> {
     const { held, clusterId, serial, clock } = entries;
     const stored: Stored = {
       format: 2,
@@ -99,7 +99,7 @@ export class LeaseFile {
   }
 }
 
-function termOf({ startsAt, endsAt, aheadMs }: HeldTerm): NonNullable<Stored['term']> {
+function termOf({ startsAt, endsAt, aheadMs }: LeaseTerm): NonNullable<Stored['term']> {
   return { startsAt, endsAt, aheadMs };
 }
 

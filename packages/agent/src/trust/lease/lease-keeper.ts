@@ -6,7 +6,7 @@ import {
   readClock,
   type SignedDocument__Output,
 } from '@shoal/common';
-import { type LeaseBook, openBook } from './lease-book.js';
+import { type LeaseLedger, openLedger } from './lease-book.js';
 import { LeaseFile } from './lease-file.js';
 import { untilChange } from './lease-machine.js';
 import type { LeaseDemands, LeaseEffect, LeaseMessage } from './lease-states.js';
@@ -58,7 +58,7 @@ export class LeaseKeeper {
   readonly #read: () => ClockReading;
   /** The wall clock at the last reading. */
   #wall = 0;
-  #book: LeaseBook;
+  #book: LeaseLedger;
   #document: SignedDocument__Output | undefined;
   #timer: NodeJS.Timeout | undefined;
   #recordedAt = Number.NEGATIVE_INFINITY;
@@ -72,7 +72,7 @@ export class LeaseKeeper {
       this.#wall = reading.wall;
       return reading;
     };
-    this.#book = openBook(undefined, this.#read()).book;
+    this.#book = openLedger(undefined, this.#read()).book;
   }
 
   /**
@@ -82,7 +82,7 @@ export class LeaseKeeper {
   async start(trust: LeaseTrust | undefined): Promise<void> {
     const kept = await this.#file.read(trust);
     this.#document = kept?.document;
-    const { book, news } = openBook(kept?.entries, this.#read());
+    const { book, news } = openLedger(kept?.entries, this.#read());
     this.#book = book;
     for (const message of news) this.#log(message);
     this.#wait();

@@ -8,7 +8,7 @@ import {
 } from '@shoal/common';
 
 /** A text for a place in the parameters. `what`: its source, for errors. */
-export interface Inserted {
+export interface Substitution {
   readonly path: readonly (string | number)[];
   readonly text: string;
   readonly what: string;
@@ -29,7 +29,7 @@ export function withValues(
 }
 
 /** A copy of the service with texts instead of references. */
-export function withTexts(service: ManifestService, texts: readonly Inserted[]): ManifestService {
+export function withTexts(service: ManifestService, texts: readonly Substitution[]): ManifestService {
   if (texts.length === 0) return service;
   const params = texts.reduce<ParamValue>(
     (value, inserted) => replaced(value, inserted, inserted.path),
@@ -38,7 +38,11 @@ export function withTexts(service: ManifestService, texts: readonly Inserted[]):
   return { ...service, params: params as ManifestService['params'] };
 }
 
-function replaced(value: ParamValue | undefined, inserted: Inserted, path: Inserted['path']): ParamValue {
+function replaced(
+  value: ParamValue | undefined,
+  inserted: Substitution,
+  path: Substitution['path'],
+): ParamValue {
   const [step, ...rest] = path;
   if (step === undefined) return inserted.text;
   if (Array.isArray(value) && typeof step === 'number' && step < value.length) {

@@ -25,7 +25,7 @@ export type Baseline = Readonly<Record<string, TrafficWindow | undefined>>;
 /** With the setting `service`, a task is only about that one. */
 type Waiting = Pick<TaskContext, 'signal' | 'progress'> & Partial<Pick<TaskContext, 'params'>>;
 
-export interface ServiceCheckParts {
+export interface ServiceCheckDeps {
   readonly converger: Pick<Converger, 'inForce' | 'report'>;
   readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'> & Partial<Pick<Traffic, 'expectRoutes'>>;
   readonly clock: Clock;
@@ -33,15 +33,15 @@ export interface ServiceCheckParts {
 
 /** Watches all services of the host before and after a task. Waiting throws when the task is aborted. */
 export class ServiceChecks {
-  readonly #parts: ServiceCheckParts;
+  readonly #deps: ServiceCheckDeps;
 
-  constructor(parts: ServiceCheckParts) {
-    this.#parts = parts;
+  constructor(deps: ServiceCheckDeps) {
+    this.#deps = deps;
   }
 
   /** The recent traffic. */
   baseline(): Baseline {
-    const { converger, traffic, clock } = this.#parts;
+    const { converger, traffic, clock } = this.#deps;
     const now = clock.now();
     const { services } = converger.inForce();
     return Object.fromEntries(services.map(({ name }) => [name, traffic.window(name, now - beforeMs, now)]));
@@ -49,7 +49,7 @@ export class ServiceChecks {
 
   /** Waits until requests have stopped. Returns the services that still get some at their time limit. */
   silence(task: Waiting): Promise<string[]> {
-    const { converger, traffic, clock } = this.#parts;
+    const { converger, traffic, clock } = this.#deps;
     task.progress('draining');
     return this.#until(task, (elapsedMs) => {
       const states = converger.inForce().services.map(({ name, drain = usualDrain }) => {
@@ -64,7 +64,7 @@ export class ServiceChecks {
 
   /** Lets each service hand over, as before its own restart. Returns the first refusal that counts. */
   async handOver(task: Waiting, allowsDowntime: boolean): Promise<string | undefined> {
-    const { converger } = this.#parts;
+    const { converger } = this.#deps;
     for (const { name, drain } of this.#concerned(task)) {
       if (drain?.handOver === undefined) continue;
       task.progress(`${name} is handing over`);
@@ -84,9 +84,7 @@ export class ServiceChecks {
 
   /** Such a service knows best whether it would keep it, and downtime never lifts a quorum. */
   #hasQuorumToLose(service: string): boolean {
-    const definition = this.#parts.converger
-      .inForce()
-      .manifest?.services.find(({ name }) => name === service);
+    const definition = this.#deps.converger.inForce().manifest?.services.find(({ name }) => name === service);
     return (
       definition !== undefined && quorumOf(definition) !== undefined && (definition.peers?.length ?? 0) > 2
     );
@@ -107,7 +105,7 @@ export class ServiceChecks {
    * @throws StepError if it is worse than before
    */
   compare(before: Baseline, gate: GatePolicy, wasDrained: boolean, task: Waiting): Promise<string> {
-    const { traffic, clock } = this.#parts;
+    const { traffic, clock } = this.#deps;
     const concerned = this.#concerned(task);
     const outerWaits = concerned.map(({ drain }) => drain?.outerMs ?? 0);
     const rules = gateRules(gate, true);
@@ -134,12 +132,12 @@ export class ServiceChecks {
 
   /** The services that should work, and that the task is about. */
   #concerned({ params }: Waiting): readonly ServiceInForce[] {
-    const { services, stopped = [] } = this.#parts.converger.inForce();
+    const { services, stopped = [] } = this.#deps.converger.inForce();
     return services.filter(({ name }) => name === (params?.['service'] ?? name) && !stopped.includes(name));
   }
 
   #missing(task: Waiting): string | undefined {
-    const { converger } = this.#parts;
+    const { converger } = this.#deps;
     const { services: statuses = [] } = converger.report();
     for (const { name, health, supervised } of this.#concerned(task)) {
       const status = statuses.find(({ service }) => service === name);
@@ -150,7 +148,7 @@ export class ServiceChecks {
   }
 
   async #until<T>({ signal }: Waiting, look: (elapsedMs: number) => T | undefined): Promise<T> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const begun = clock.elapsed();
     for (;;) {
       signal.throwIfAborted();

@@ -7,7 +7,7 @@ import { type CommandResult, failureOf, type RunCommand, runCommand } from '../.
 import { StepError } from '../../host/step-error.js';
 import { keepInstalled, readSimulation, withSecurityFix } from './apt-output.js';
 import type { Caller, HostSystem, PendingUpdates } from './host-system.js';
-import { outlivingAgent, ownPackages, patienceMs, SystemdHost } from './systemd-host.js';
+import { longestWaitMs, outlivingAgent, ownPackages, SystemdHost } from './systemd-host.js';
 
 /** A host with apt and systemd. */
 export class AptSystem extends SystemdHost implements HostSystem {
@@ -71,7 +71,7 @@ export class AptSystem extends SystemdHost implements HostSystem {
 }
 
 async function untilAptIsFree({ signal, progress }: Caller): Promise<void> {
-  await waitForApt({ clock, signal, output: progress }, patienceMs);
+  await waitForApt({ clock, signal, output: progress }, longestWaitMs);
   signal.throwIfAborted();
 }
 
@@ -79,13 +79,13 @@ async function untilAptIsFree({ signal, progress }: Caller): Promise<void> {
 async function ask(command: readonly string[], { signal }: Caller): Promise<string[]> {
   const lines: string[] = [];
   const onLine = (line: string) => lines.push(line);
-  const options = { timeoutMs: patienceMs, environment: aptEnvironment, signal, onLine };
+  const options = { timeoutMs: longestWaitMs, environment: aptEnvironment, signal, onLine };
   check(command.slice(0, 2).join(' '), await runCommand(command, options));
   return lines;
 }
 
 function check(program: string, result: CommandResult): void {
-  const failure = failureOf(program, result, patienceMs);
+  const failure = failureOf(program, result, longestWaitMs);
   if (failure === undefined) return;
   const [, reason] = /^(?:E: |dpkg: (?=error))(.*?):?$/m.exec(result.lines.join('\n')) ?? [];
   throw new StepError(reason === undefined ? failure : `${program} failed: ${reason}`, result.lines);

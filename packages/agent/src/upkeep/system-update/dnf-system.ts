@@ -2,7 +2,7 @@ import { dnf, rpmVersion, simulate, waitForDnf } from '../../converge/steps/dnf.
 import { systemClock as clock } from '../../host/clock.js';
 import { type RunCommand, runCommand } from '../../host/command.js';
 import type { Caller, HostSystem, PendingUpdates } from './host-system.js';
-import { outlivingAgent, ownPackages, patienceMs, SystemdHost } from './systemd-host.js';
+import { longestWaitMs, outlivingAgent, ownPackages, SystemdHost } from './systemd-host.js';
 
 /** A host with dnf and systemd. */
 export class DnfSystem extends SystemdHost implements HostSystem {
@@ -69,7 +69,7 @@ async function upgraded(words: readonly string[], ask: RunCommand): Promise<stri
 
 /** Waits for other users of dnf, and returns a way to run commands that end with the caller. */
 async function whenFree({ signal, progress }: Caller): Promise<RunCommand> {
-  await waitForDnf({ clock, signal, output: progress }, patienceMs);
+  await waitForDnf({ clock, signal, output: progress }, longestWaitMs);
   signal.throwIfAborted();
   return (command, options) => runCommand(command, { ...options, signal });
 }

@@ -10,7 +10,7 @@ import { rebootReason } from './reboot-reason.js';
 /** System updates leave these alone. */
 export const ownPackages: readonly string[] = ['shoal', 'shoal-agent', 'shoal-controller'];
 /** How long to wait for another apt or dnf, for a command that installs nothing, and for the shutdown, ms. */
-export const patienceMs: number = 10 * 60_000;
+export const longestWaitMs: number = 10 * 60_000;
 /** Keeps a command's output flowing when the agent is gone: a broken pipe would interrupt dpkg or rpm. */
 export const outlivingAgent: readonly string[] = [
   'bash',
@@ -38,9 +38,9 @@ export class SystemdHost {
   }
 
   async reboot({ signal }: Caller): Promise<void> {
-    const result = await runCommand(['systemctl', 'reboot'], { timeoutMs: patienceMs });
+    const result = await runCommand(['systemctl', 'reboot'], { timeoutMs: longestWaitMs });
     // The shutdown itself can make the command fail.
-    await clock.sleep(result.code === 0 ? patienceMs : 30_000, signal);
+    await clock.sleep(result.code === 0 ? longestWaitMs : 30_000, signal);
     if (!signal.aborted)
       throw new StepError("the host didn't shut down after systemctl reboot", result.lines);
   }

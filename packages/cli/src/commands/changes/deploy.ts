@@ -1,6 +1,6 @@
 import { type OperationInput, ShoalError, shortUpload } from '@shoal/common';
 import type { Command } from 'commander';
-import { type Located, withSpec } from '../../tasks/blueprint/with-spec.js';
+import { type LocateWarnings, withSpec } from '../../tasks/blueprint/with-spec.js';
 import type { Selection } from '../../tasks/uploads/list-folder.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { warningText } from '../../terminal/output/text.js';
@@ -43,7 +43,7 @@ async function deploy(
     const uploads = { [service]: reference };
     const options = { reason: `deploys ${shortUpload(reference)}`, ...flags };
     const current = () => context.withClient((client) => client.call('spec.edit', { edits: [] }));
-    const run = async (input: OperationInput<'spec.preview'>, located?: Located): Promise<void> => {
+    const run = async (input: OperationInput<'spec.preview'>, located?: LocateWarnings): Promise<void> => {
       if (flags.plan) return showPlan(context, { ...input, uploads, onNodes: false }, {}, located);
       // A mistake in the spec shows before a long upload.
       await context.withClient((client) => client.call('spec.plan', { ...input, uploads }));

@@ -2,9 +2,9 @@ import { loadYaml, meantOrKnown, type NodeView, parseSpec, ShoalError, setInYaml
 import {
   type Question,
   type Recipe,
+  type RecipeContext,
   recipeNameMistake,
   recipes,
-  type Surroundings,
   shareOneMachine,
   suggestedNodes,
 } from '@shoal/common/recipes';
@@ -25,7 +25,7 @@ type Texts = Readonly<Record<string, string>>;
 /** The spec that a recipe is added to. */
 interface Start {
   readonly text: string;
-  readonly around: Surroundings;
+  readonly around: RecipeContext;
   readonly nodes: readonly NodeView[];
 }
 
@@ -74,7 +74,7 @@ async function findStart(context: CommandContext, cluster: string | undefined): 
 }
 
 /** Passwords don't belong on a command line, and would have to be stored as secrets. */
-function questions(recipe: Recipe, around: Surroundings): Question[] {
+function questions(recipe: Recipe, around: RecipeContext): Question[] {
   return recipe.questions(around).filter(({ kind }) => kind !== 'password');
 }
 
@@ -88,7 +88,7 @@ function questionLines(asked: readonly Question[]): string {
 }
 
 /** The given answers and the suggested ones. @throws ShoalError if one is unknown or missing */
-function completeAnswers(recipe: Recipe, around: Surroundings, given: Texts): Texts {
+function completeAnswers(recipe: Recipe, around: RecipeContext, given: Texts): Texts {
   const asked = questions(recipe, around);
   const keys = asked.map(({ key }) => key);
   const unknown = Object.keys(given).find((key) => !keys.includes(key));

@@ -8,7 +8,7 @@ import {
 } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
-import { type Located, withSpec } from '../../tasks/blueprint/with-spec.js';
+import { type LocateWarnings, withSpec } from '../../tasks/blueprint/with-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { planText, wouldChange } from '../../terminal/output/plan.js';
@@ -99,7 +99,7 @@ export function applySpec(
   context: CommandContext,
   input: OperationInput<'spec.preview'>,
   flags: ApplyFlags,
-  located: Located = (answer) => answer,
+  located: LocateWarnings = (answer) => answer,
 ): Promise<void> {
   const options = {
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),

@@ -8,7 +8,7 @@ import { stageLine, waitHint, waitLines } from '../../terminal/output/gossip-key
 const againMs = 1000;
 
 /** What to watch, and until when. */
-export interface Following {
+export interface FollowOptions {
   readonly isReached: (view: GossipKeysView) => boolean;
   /** The progress as text, printed when it changes. */
   readonly progress: (view: GossipKeysView) => string;
@@ -26,7 +26,7 @@ export interface Following {
 export async function followGossipKeys(
   context: CommandContext,
   client: ControllerClient,
-  { isReached, progress, what, timeoutMs }: Following,
+  { isReached, progress, what, timeoutMs }: FollowOptions,
 ): Promise<GossipKeysView> {
   const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
   const signal =

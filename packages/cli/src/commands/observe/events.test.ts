@@ -5,7 +5,7 @@ import { createProgram } from '../../program.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { eventLine } from '../../terminal/output/event-line.js';
 import { palette } from '../../terminal/output/text.js';
-import { wantedAt } from '../serve/complete.js';
+import { completionTargetAt } from '../serve/complete.js';
 import { followEvents } from './events.js';
 
 const plain = palette({ isTTY: false });
@@ -76,8 +76,8 @@ test('following continues after a restart of the controller, without a gap or du
 
 test('kinds, nodes and services are completed', async (t) => {
   const program = createProgram();
-  const { words } = wantedAt(program, ['events', '--kind', '']);
+  const { words } = completionTargetAt(program, ['events', '--kind', '']);
   for (const kind of ['alert', 'alert-resolved', 'backup']) t.ok(words.includes(kind), kind);
-  t.equal(wantedAt(program, ['events', '--node', '']).kind, 'nodes');
-  t.equal(wantedAt(program, ['events', '--service', '']).kind, 'services');
+  t.equal(completionTargetAt(program, ['events', '--node', '']).kind, 'nodes');
+  t.equal(completionTargetAt(program, ['events', '--service', '']).kind, 'services');
 });

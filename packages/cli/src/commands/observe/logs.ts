@@ -6,7 +6,7 @@ import {
   parseDuration,
   ShoalError,
 } from '@shoal/common';
-import { type LogFilter, logViewPath, soughtBy, viewOfFilter } from '@shoal/common/log-search';
+import { highlightsOf, type LogFilter, logViewPath, viewOfFilter } from '@shoal/common/log-search';
 import { type Command, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { findTarget } from '../../client/find-target.js';
@@ -114,7 +114,7 @@ async function follow({ context, client, filter, raw, limit }: LogRun): Promise<
     .call('log.search', { ...filter, since: 0, until: 1, limit: 1 })
     .catch(() => undefined);
   for (const note of found?.notes ?? []) context.note(note);
-  const sought = soughtBy(filter);
+  const sought = highlightsOf(filter);
   const order = new TimeOrder(holdMs);
   const text = (line: LogLine): string => logLineText(line, context.paint, raw, sought);
   const print = (now: number): void => {

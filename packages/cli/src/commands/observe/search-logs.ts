@@ -3,12 +3,12 @@ import { missingHistoryText, parseLogPosition, ShoalError } from '@shoal/common'
 import {
   findLines,
   frequentValues,
+  highlightsOf,
   type LogFilter,
   type LogPage,
   missingIn,
   type SearchLogs,
   searchPages,
-  soughtBy,
 } from '@shoal/common/log-search';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
@@ -73,7 +73,7 @@ function noteIncomplete(run: LogRun, found: LogPage, limit: number, [one, many]:
 export async function printNewest(run: LogRun): Promise<boolean> {
   const { context, filter, raw, limit = defaultLimits.lines } = run;
   const found = await findNewest(run, limit);
-  const sought = soughtBy(filter);
+  const sought = highlightsOf(filter);
   for (const line of found.lines) context.showLine(line, () => logLineText(line, context.paint, raw, sought));
   noteIncomplete(run, found, limit, ['line is shown', 'lines are shown']);
   return found.lines.length > 0;
@@ -84,7 +84,7 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
   const { context, filter, raw, limit = defaultLimits.hits } = run;
   const { paint } = context;
   const found = await findNewest(run, limit);
-  const sought = soughtBy(filter);
+  const sought = highlightsOf(filter);
   const groups = await groupsAround(searchOf(run), found.lines, count, context.interrupted);
   for (const [index, group] of groups.entries()) {
     if (index > 0 && !context.json) context.print(`${paint.dim('--')}\n`);
@@ -101,7 +101,7 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
 /** Prints all matching lines, no faster than they are read. It ends at the present, however fast new lines arrive. */
 export async function printAll(run: LogRun): Promise<boolean> {
   const { context, filter, raw } = run;
-  const sought = soughtBy(filter);
+  const sought = highlightsOf(filter);
   const query = { until: Math.max(Date.now(), filter.since ?? 0), ...filter, oldest: true };
   let incomplete: Pick<LogPage, 'missing' | 'notes'> = {};
   let isFound = false;

@@ -3,14 +3,14 @@ import type { Command } from 'commander';
 import { fingerprintOf } from '../../client/answering-server.js';
 import { withConnection } from '../../client/client.js';
 import { Contexts } from '../../client/contexts.js';
-import { type Choice, findTarget } from '../../client/find-target.js';
+import { type CredentialFlags, findTarget } from '../../client/find-target.js';
 import type { LoginOptions } from '../../tasks/login/log-in.js';
 import { endSession } from '../../tasks/login/log-out.js';
 import { type CommandContext, contextOf } from '../../terminal/context.js';
 import { localTime, printable } from '../../terminal/output/text.js';
 import { warnIfOverridden } from './contexts.js';
 
-function namedContext({ context, credentials }: Choice): string | undefined {
+function namedContext({ context, credentials }: CredentialFlags): string | undefined {
   if (credentials !== undefined)
     throw new ShoalError(
       'argument-invalid',
@@ -19,7 +19,7 @@ function namedContext({ context, credentials }: Choice): string | undefined {
   return context ?? (process.env['SHOAL_CONTEXT'] || undefined);
 }
 
-async function whoami(output: CommandContext, choice: Choice): Promise<void> {
+async function whoami(output: CommandContext, choice: CredentialFlags): Promise<void> {
   const target = await findTarget(choice);
   const { server, context, file } = target;
   const view = {
@@ -53,7 +53,7 @@ async function login(output: CommandContext, options: LoginOptions): Promise<voi
   await warnIfOverridden(output, context);
 }
 
-async function logout(output: CommandContext, choice: Choice): Promise<void> {
+async function logout(output: CommandContext, choice: CredentialFlags): Promise<void> {
   const contexts = new Contexts();
   const name = namedContext(choice) ?? (await contexts.current());
   if (name === undefined) {

@@ -5,7 +5,7 @@ import { findTarget } from '../../client/find-target.js';
 import { type NameKind, namesOf } from '../../client/known-names.js';
 
 /** What can be completed at the cursor. */
-export interface Wanted {
+export interface CompletionTarget {
   /** The word as typed so far. */
   readonly current: string;
   /** Commands, flags and fixed values. */
@@ -162,7 +162,7 @@ function walk(program: Command, words: readonly string[]) {
   return { command, path: path.join(' '), given, waiting };
 }
 
-function flagValue(option: Option | undefined, path: string): Pick<Wanted, 'words' | 'kind'> {
+function flagValue(option: Option | undefined, path: string): Pick<CompletionTarget, 'words' | 'kind'> {
   const long = option?.long ?? '';
   const words = fixedWords[`${path} ${long}`] ?? option?.argChoices;
   if (words !== undefined) return { words };
@@ -172,7 +172,11 @@ function flagValue(option: Option | undefined, path: string): Pick<Wanted, 'word
   return isPath ? { words: [], kind: 'files' } : { words: [] };
 }
 
-function argumentValue(command: Command, path: string, given: number): Pick<Wanted, 'words' | 'kind'> {
+function argumentValue(
+  command: Command,
+  path: string,
+  given: number,
+): Pick<CompletionTarget, 'words' | 'kind'> {
   const taken = command.registeredArguments;
   const last = taken.at(-1);
   const place = last?.variadic === true ? Math.min(given, taken.length - 1) : given;
@@ -184,7 +188,7 @@ function argumentValue(command: Command, path: string, given: number): Pick<Want
 }
 
 /** What can complete the last of these words, which follow `shoal`. The last word may be empty. */
-export function wantedAt(program: Command, words: readonly string[]): Wanted {
+export function completionTargetAt(program: Command, words: readonly string[]): CompletionTarget {
   const current = words.at(-1) ?? '';
   const { command, path, given, waiting } = walk(program, words.slice(0, -1));
   if (waiting !== undefined) return { current, prefix: '', ...flagValue(waiting, path) };
@@ -213,7 +217,7 @@ function given(words: readonly string[], flag: string): string | undefined {
 }
 
 async function complete(program: Command, words: readonly string[]): Promise<string[]> {
-  const { current, kind, prefix, words: own } = wantedAt(program, words);
+  const { current, kind, prefix, words: own } = completionTargetAt(program, words);
   if (kind === 'files' && !own.some((word) => word.startsWith(current))) return [':files'];
   const names: string[] = [];
   if (kind === 'contexts') names.push(...(await new Contexts().names()));

@@ -8,7 +8,7 @@ import { readSpec } from './read-spec.js';
 type SpecInput = SpecAttachments & { readonly spec: string; readonly file: string };
 
 /** Makes the warnings in an answer of the controller name the real files. */
-export type Located = <T extends { readonly warnings?: readonly string[] }>(answer: T) => T;
+export type LocateWarnings = <T extends { readonly warnings?: readonly string[] }>(answer: T) => T;
 
 /**
  * Runs `use` with the spec in a file, in a folder, or on standard input for `-`. The errors of `use` then name the
@@ -18,7 +18,7 @@ export async function withSpec(
   context: CommandContext,
   path: string,
   environment: string | undefined,
-  use: (input: SpecInput, located: Located) => Promise<void>,
+  use: (input: SpecInput, located: LocateWarnings) => Promise<void>,
 ): Promise<void> {
   if (path === '-' || !existsSync(path) || !statSync(path).isDirectory())
     return use(await readSingleFile(context, path, environment), (answer) => answer);

@@ -125,7 +125,7 @@ async function waitForServices(
     });
   } catch (error) {
     if (!ShoalError.is(error) || error.code !== 'deadline_exceeded') throw error;
-    context.note(`Not healthy: ${(await missing()).join(', ')}. For details: ${typed()} status`);
+    context.note(`Not healthy: ${(await missing()).join(', ')}. For details: ${userCommand()} status`);
   }
 }
 
@@ -136,7 +136,7 @@ async function answers(node: DemoNode): Promise<boolean> {
 }
 
 /** The command as the user can type it here: in a checkout, through npx. */
-export function typed(): string {
+export function userCommand(): string {
   return isCheckout ? 'npx shoal' : 'shoal';
 }
 
@@ -147,7 +147,7 @@ async function servingUrls({ nodes }: DemoLayout): Promise<string[]> {
 }
 
 function welcome(layout: DemoLayout, firstRun: string | undefined, first: string): string {
-  const shoal = typed();
+  const shoal = userCommand();
   const spec = relative(process.cwd(), layout.spec);
   const trying = [
     ['status', 'show the state of the cluster'],
@@ -206,7 +206,7 @@ async function run(
     processes.map(async (p) => {
       const end = await p.ended;
       if (!context.interrupted.aborted)
-        context.note(`${p.name} ${endWords(end)}. To start it again: ${typed()} ${p.args.join(' ')}`);
+        context.note(`${p.name} ${endWords(end)}. To start it again: ${userCommand()} ${p.args.join(' ')}`);
     }),
   );
 }

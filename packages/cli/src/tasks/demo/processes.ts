@@ -5,13 +5,13 @@ import { fileURLToPath } from 'node:url';
 import { ShoalError } from '@shoal/common';
 
 /** How a process ended. Exactly one of the two is set. */
-export interface End {
+export interface ProcessExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
 /** How a process ended, to follow its name: `was killed by SIGKILL`, `exited with code 1`. */
-export function endWords({ code, signal }: End): string {
+export function endWords({ code, signal }: ProcessExit): string {
   return signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
 }
 
@@ -21,7 +21,7 @@ export interface DemoProcess {
   /** Arguments of the command. */
   readonly args: readonly string[];
   /** Resolves when the process ends, with the last lines of its log. */
-  readonly ended: Promise<End & { readonly tail: readonly string[] }>;
+  readonly ended: Promise<ProcessExit & { readonly tail: readonly string[] }>;
   /** Waits for a log record (pino JSON) with this field, and this value if given. Past records count. */
   waitForField(field: string, value?: string): Promise<string>;
   /** Stops the process gracefully. Resolves when it has ended. */
@@ -53,7 +53,7 @@ function fieldOf(line: string, field: string): string | undefined {
   }
 }
 
-function onceEnded(child: ChildProcess): Promise<End> {
+function onceEnded(child: ChildProcess): Promise<ProcessExit> {
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => resolve({ code, signal }));

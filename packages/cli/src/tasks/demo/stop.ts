@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { didYouMean, lockHolder, ShoalError } from '@shoal/common';
 import type { CommandContext } from '../../terminal/context.js';
 import { layoutOf } from './configuration.js';
-import { typed } from './demo.js';
+import { userCommand } from './demo.js';
 import { until } from './until.js';
 
 /**
@@ -45,7 +45,7 @@ export async function stopDemoProcess(
   await until(async () => (await lockHolder(part.directory)) !== pid, `${name} (process ${pid}) to exit`, {
     ref: true,
   });
-  const start = `${typed()} ${part.start}`;
+  const start = `${userCommand()} ${part.start}`;
   context.show({ name, pid, start }, () => `stopped ${name} (process ${pid})\n`);
   if (!context.json) context.note(`To start it again: ${start}`);
 }

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { ShoalError } from '@shoal/common';
-import { type Choice, findTarget, isChosen } from '../../client/find-target.js';
+import { type CredentialFlags, findTarget, isChosen } from '../../client/find-target.js';
 import { type Examination, failed } from './check.js';
 import { examineAgent } from './examine-agent.js';
 import { examineCluster } from './examine-cluster.js';
 import { type ExaminedController, examineController } from './examine-controller.js';
 
 /** The files of what should be checked. */
-export interface Targets extends Choice {
+export interface Targets extends CredentialFlags {
   readonly agent?: string | undefined;
   readonly controller?: string | undefined;
 }

@@ -1,5 +1,5 @@
 import type { LogLine } from '@shoal/common';
-import { markHits, nothingSought, type Sought, shownText } from '@shoal/common/log-search';
+import { type Highlights, markHits, noHighlights, shownText } from '@shoal/common/log-search';
 import { localTime, type Palette, printable } from './text.js';
 
 /**
@@ -10,7 +10,7 @@ export function logLineText(
   log: LogLine,
   paint: Palette,
   raw: boolean,
-  sought: Sought = nothingSought,
+  sought: Highlights = noHighlights,
 ): string {
   const text = markHits(shownText(log, raw, sought), log, sought)
     .map((part) => (part.isHit ? paint.bold(paint.warn(printable(part.text))) : printable(part.text)))

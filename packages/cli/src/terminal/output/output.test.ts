@@ -1,6 +1,6 @@
 import type { GossipKeyRotationView, GossipKeyWait } from '@shoal/common';
 import { formatBytes } from '@shoal/common';
-import { soughtBy } from '@shoal/common/log-search';
+import { highlightsOf } from '@shoal/common/log-search';
 import { test } from 'tap';
 import { rotateQuestion, waitedForLines, waitHint } from './gossip-keys.js';
 import { logLineText } from './log-line.js';
@@ -125,16 +125,16 @@ test('JSON access logs are shortened, other lines are shown unchanged', async (t
   t.match(logLineText(log, plain, true), / n1 web\/access \{"path":"\/a"\}\n$/);
   t.match(logLineText({ ...log, line: 'GET /a 200' }, plain, false), / GET \/a 200\n$/, 'already short');
   t.match(logLineText({ ...log, fields: {} }, plain, false), / \{"path":"\/a"\}\n$/);
-  t.match(logLineText(log, plain, false, soughtBy({ grep: '^200' })), / 200 GET \/a /);
+  t.match(logLineText(log, plain, false, highlightsOf({ grep: '^200' })), / 200 GET \/a /);
   t.match(
-    logLineText(log, plain, false, soughtBy({ grep: '"path"' })),
+    logLineText(log, plain, false, highlightsOf({ grep: '"path"' })),
     / \{"path":"\/a"\}\n$/,
     'matches are shown',
   );
   const trace = { ...log, line: 'Error: boom\n\tat a\r\n\u001b[2J', fields: {} };
   t.match(logLineText(trace, plain, false), / Error: boom\n {4}\tat a\\x0d\n {4}\\x1b\[2J\n$/, 'indented');
   const marking = { ...plain, warn: (text: string) => `[${text}]` };
-  t.match(logLineText(trace, marking, false, soughtBy({ search: 'BOOM' })), / Error: \[boom\]\n/);
+  t.match(logLineText(trace, marking, false, highlightsOf({ search: 'BOOM' })), / Error: \[boom\]\n/);
   const scaled = { ...log, fields: { ...fields, duration: '12e-3' } };
   t.match(logLineText(scaled, plain, false), /GET \/a {2}0\.012 s /, 'seconds are written out');
   const evil = { ...log, fields: { ...fields, path: '/\u001b[2J' } };

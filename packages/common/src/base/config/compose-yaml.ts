@@ -1,5 +1,5 @@
 import type { Alias, CST, Document, LineCounter, Node, Parser, ScalarTag } from 'yaml';
-import type { Steps } from '../time/steps.js';
+import type { Coroutine } from '../time/steps.js';
 import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */
@@ -16,7 +16,7 @@ export function* composeYaml(
   text: string,
   lineCounter: LineCounter,
   tags: readonly ScalarTag[] = [],
-): Steps<Document.Parsed> {
+): Coroutine<Document.Parsed> {
   const { Composer, Parser, YAMLParseError } = loadYaml();
   const composer = new Composer({
     lineCounter,
@@ -68,7 +68,7 @@ function checkKeysAndLinkAliases(document: Document.Parsed): void {
 }
 
 /** Like `parser.parse`, but throws if the nesting is too deep, because the composer is recursive. */
-function* shallowTokens(parser: Parser, text: string): Steps<CST.Token[]> {
+function* shallowTokens(parser: Parser, text: string): Coroutine<CST.Token[]> {
   const tokens: CST.Token[] = [];
   let count = 0;
   for (const lexeme of new (loadYaml().Lexer)().lex(text)) {

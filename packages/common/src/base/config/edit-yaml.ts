@@ -1,6 +1,6 @@
 import type { Document } from 'yaml';
 import { withPlainLineEnds } from '../text/decode-text.js';
-import { atOnce, inTurns, type Steps } from '../time/steps.js';
+import { type Coroutine, runBlocking, runYielding } from '../time/steps.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 
@@ -25,15 +25,15 @@ function remove(document: Document, name: string): void {
  * @param changes values by dotted path; undefined removes a top-level key
  */
 export function editYaml(text: string, changes: Readonly<Record<string, unknown>>): string {
-  return atOnce(editSteps(text, changes));
+  return runBlocking(editSteps(text, changes));
 }
 
 /** `editYaml`, but other work runs between the parts of a long text. */
-export function editYamlInTurns(text: string, changes: Readonly<Record<string, unknown>>): Promise<string> {
-  return inTurns(editSteps(text, changes));
+export function editYamlAsync(text: string, changes: Readonly<Record<string, unknown>>): Promise<string> {
+  return runYielding(editSteps(text, changes));
 }
 
-function* editSteps(text: string, changes: Readonly<Record<string, unknown>>): Steps<string> {
+function* editSteps(text: string, changes: Readonly<Record<string, unknown>>): Coroutine<string> {
   const { isMap, LineCounter, parseDocument, visit } = loadYaml();
   const plain = withPlainLineEnds(text);
   const parsed = yield* composeYaml(plain, new LineCounter());

@@ -4,7 +4,7 @@ import { parameterMistakes } from '../../model/blueprint/parameters.js';
 import { parseSpec } from '../../model/spec/parse-spec.js';
 import { renameNodes } from '../../model/spec/rename-nodes.js';
 import { ShoalError } from '../errors/shoal-error.js';
-import { parseYaml, parseYamlInTurns } from './yaml-document.js';
+import { parseYaml, parseYamlAsync } from './yaml-document.js';
 
 const lines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('');
@@ -60,9 +60,9 @@ t.test('other work runs while a long text is parsed in turns', async (t) => {
   let next = setImmediate(count);
   t.teardown(() => clearImmediate(next));
   const text = lines(10_000, (index) => `k${index}: ${index}`);
-  const document = await parseYamlInTurns(text, 'long.yaml');
+  const document = await parseYamlAsync(text, 'long.yaml');
   t.ok(turns >= 5, `${turns} turns`);
   t.match(document.value, { k0: 0, k9999: 9999 });
   t.match(document.positionOf(['k9999']), { line: 10_000, column: 8 });
-  await t.rejects(parseYamlInTurns(`${text}k7: 1\n`, 'long.yaml'), { message: /^long\.yaml:10001:1: / });
+  await t.rejects(parseYamlAsync(`${text}k7: 1\n`, 'long.yaml'), { message: /^long\.yaml:10001:1: / });
 });

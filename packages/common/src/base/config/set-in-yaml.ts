@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '../errors/shoal-error.js';
-import { atOnce, inTurns, type Steps } from '../time/steps.js';
+import { type Coroutine, runBlocking, runYielding } from '../time/steps.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 import { type ValueEdit, withEdits } from './value-edits.js';
@@ -20,15 +20,15 @@ export interface EditedYaml {
  * @throws ShoalError like `withEdits`
  */
 export function setInYaml(text: string, edits: readonly ValueEdit[]): EditedYaml | undefined {
-  return atOnce(setSteps(text, edits));
+  return runBlocking(setSteps(text, edits));
 }
 
 /** `setInYaml`, but other work runs between the parts of a long text. */
-export function setInYamlInTurns(text: string, edits: readonly ValueEdit[]): Promise<EditedYaml | undefined> {
-  return inTurns(setSteps(text, edits));
+export function setInYamlAsync(text: string, edits: readonly ValueEdit[]): Promise<EditedYaml | undefined> {
+  return runYielding(setSteps(text, edits));
 }
 
-function* setSteps(given: string, edits: readonly ValueEdit[]): Steps<EditedYaml | undefined> {
+function* setSteps(given: string, edits: readonly ValueEdit[]): Coroutine<EditedYaml | undefined> {
   const mark = given.startsWith('\uFEFF') ? '\uFEFF' : '';
   const source = given.slice(mark.length).replace(/\r(?!\n)/g, '\n');
   const document = yield* composeYaml(source, new (loadYaml().LineCounter)());
@@ -45,7 +45,7 @@ function* setSteps(given: string, edits: readonly ValueEdit[]): Steps<EditedYaml
   return undefined;
 }
 
-function* standsFor(text: string, value: unknown): Steps<boolean> {
+function* standsFor(text: string, value: unknown): Coroutine<boolean> {
   try {
     return isDeepStrictEqual((yield* parseSteps(text, 'the edited text')).value, value);
   } catch (thrown) {

@@ -2,11 +2,11 @@ import type { LineCounter, ScalarTag } from 'yaml';
 import { problemsError } from '../errors/problems.js';
 import { type Problem, ShoalError, type SourcePosition } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
-import { atOnce, inTurns, type Steps } from '../time/steps.js';
+import { type Coroutine, runBlocking, runYielding } from '../time/steps.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
-import { badReference, oddTexts, offsetOf, type Remark } from './yaml-places.js';
-import { syntaxRemarks } from './yaml-syntax.js';
+import { badReference, type Diagnostic, oddTexts, offsetOf } from './yaml-places.js';
+import { syntaxDiagnostics } from './yaml-syntax.js';
 
 /** Keys and indexes from the root of a document to a value. */
 export type DocumentPath = readonly (string | number)[];
@@ -40,20 +40,24 @@ const maxAliasCount = 100;
  * MiB, or too many aliases.
  */
 export function parseYaml(text: string, file: string): YamlDocument {
-  return atOnce(parseSteps(text, file));
+  return runBlocking(parseSteps(text, file));
 }
 
 /** `parseYaml`, but other work runs between the parts of a long text. `tags`: further tags to accept. */
-export function parseYamlInTurns(
+export function parseYamlAsync(
   text: string,
   file: string,
   tags?: readonly ScalarTag[],
 ): Promise<YamlDocument> {
-  return inTurns(parseSteps(text, file, tags));
+  return runYielding(parseSteps(text, file, tags));
 }
 
 /** `parseYaml` as a part of longer work. */
-export function* parseSteps(given: string, file: string, tags?: readonly ScalarTag[]): Steps<YamlDocument> {
+export function* parseSteps(
+  given: string,
+  file: string,
+  tags?: readonly ScalarTag[],
+): Coroutine<YamlDocument> {
   const bytes = Buffer.byteLength(given);
   if (bytes > maxYamlBytes) {
     throw new ShoalError(
@@ -63,11 +67,11 @@ export function* parseSteps(given: string, file: string, tags?: readonly ScalarT
   }
   const text = withPlainLineEnds(given.replace(/^\uFEFF/, ''));
   const lines = new (loadYaml().LineCounter)();
-  const problemOf = ({ message, offset }: Remark) => ({ message, position: at(file, lines, offset) });
+  const problemOf = ({ message, offset }: Diagnostic) => ({ message, position: at(file, lines, offset) });
   try {
     const document = yield* composeYaml(text, lines, tags);
     const found = [...document.errors, ...document.warnings];
-    if (found.length > 0) throw problemsError(syntaxRemarks(found, text).map(problemOf), 'yaml-invalid');
+    if (found.length > 0) throw problemsError(syntaxDiagnostics(found, text).map(problemOf), 'yaml-invalid');
     const reference = badReference(document);
     if (reference !== undefined) throw problemsError([problemOf(reference)], 'yaml-invalid');
     const value: unknown = document.toJS({ maxAliasCount });

@@ -1,7 +1,7 @@
 import { problemsError } from '../errors/problems.js';
 import type { SourcePosition } from '../errors/shoal-error.js';
 import { withPlainLineEnds } from '../text/decode-text.js';
-import { inTurns } from '../time/steps.js';
+import { runYielding } from '../time/steps.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 import type { DocumentPath } from './yaml-document.js';
@@ -28,11 +28,11 @@ export async function yamlLeaves(text: string, file: string): Promise<YamlLeaf[]
   };
   const invalid = (message: string, offset?: number) =>
     problemsError([{ message, position: at(offset) }], 'yaml-invalid');
-  const document = await inTurns(composeYaml(withPlainLineEnds(text.replace(/^\uFEFF/, '')), lines)).catch(
-    () => {
-      throw invalid('nested too deeply');
-    },
-  );
+  const document = await runYielding(
+    composeYaml(withPlainLineEnds(text.replace(/^\uFEFF/, '')), lines),
+  ).catch(() => {
+    throw invalid('nested too deeply');
+  });
   // Go writes merge keys with a tag. They are ordinary keys here.
   const error = document.errors.find(({ code }) => code !== 'NON_STRING_KEY');
   if (error !== undefined) {

@@ -4,7 +4,7 @@ import { loadYaml } from './lazy.js';
 import type { DocumentPath } from './yaml-document.js';
 
 /** A message about a position in a text. */
-export interface Remark {
+export interface Diagnostic {
   readonly message: string;
   readonly offset: number;
 }
@@ -39,8 +39,8 @@ export function offsetOf(document: Document.Parsed, path: DocumentPath, part: 'k
  * Finds an alias without an anchor, or a merge key (`<<`) whose value isn't a mapping. Undefined if all
  * references can be resolved.
  */
-export function badReference(document: Document.Parsed): Remark | undefined {
-  let found: Remark | undefined;
+export function badReference(document: Document.Parsed): Diagnostic | undefined {
+  let found: Diagnostic | undefined;
   const { isMap, visit } = loadYaml();
   visit(document, {
     Alias: (_key, alias: Alias) => {
@@ -65,8 +65,8 @@ export function badReference(document: Document.Parsed): Remark | undefined {
  * Finds text that is valid but probably a mistake: with typographic instead of straight quotes, with a
  * no-break space at its start or end, or with lost characters.
  */
-export function oddTexts(document: Document.Parsed): Remark[] {
-  const remarks: Remark[] = [];
+export function oddTexts(document: Document.Parsed): Diagnostic[] {
+  const remarks: Diagnostic[] = [];
   loadYaml().visit(document, {
     Scalar: (_key, { type, value, range }) => {
       const message = typeof value === 'string' ? oddityOf(value, type === 'PLAIN') : undefined;

@@ -1,12 +1,12 @@
 import type { YAMLError } from 'yaml';
 import { oddCharacters } from '../text/odd-characters.js';
-import type { Remark } from './yaml-places.js';
+import type { Diagnostic } from './yaml-places.js';
 
 /**
  * The parser errors worth showing: all duplicate keys, but only the first of the other errors, which usually
  * causes the rest.
  */
-export function syntaxRemarks(errors: readonly YAMLError[], text: string): Remark[] {
+export function syntaxDiagnostics(errors: readonly YAMLError[], text: string): Diagnostic[] {
   const syntax = errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
   const [first] = syntax.sort((a, b) => a.pos[0] - b.pos[0]);
   if (first !== undefined && text.trimStart().startsWith('```')) {

@@ -1,13 +1,13 @@
 import type { Logger } from 'pino';
 
 /** A part of a process that can be started and stopped. */
-export interface Part {
+export interface Lifecycle {
   start?(): void | Promise<void>;
   stop(): void | Promise<void>;
 }
 
 /** The running parts of a process. They are stopped in reverse order. */
-export class Parts {
+export class ShutdownStack {
   readonly #logger: Logger;
   readonly #running: { readonly name: string; stop(): void | Promise<void> }[] = [];
   #stopping: Promise<void> | undefined;
@@ -20,7 +20,7 @@ export class Parts {
    * Starts a part. If that fails, all earlier parts are stopped and the error is thrown again. `start`
    * replaces the part's own method.
    */
-  async start(name: string, part: Part, start?: () => void | Promise<void>): Promise<void> {
+  async start(name: string, part: Lifecycle, start?: () => void | Promise<void>): Promise<void> {
     this.#running.push({ name, stop: () => part.stop() });
     try {
       await (start ?? (() => part.start?.()))();

@@ -7,7 +7,7 @@ import type { Gap, Source } from './source.js';
 /** What can be exported. */
 export type ExportData = 'logs' | 'metrics';
 
-export interface SenderComponents<T> {
+export interface SenderDeps<T> {
   readonly name: string;
   readonly data: ExportData;
   readonly source: Source<T>;
@@ -52,7 +52,7 @@ const logEveryMs = 60_000;
 
 /** Sends a source's data to a destination in order, one request at a time. It holds one batch in memory. */
 export class Sender<T> {
-  readonly #parts: SenderComponents<T>;
+  readonly #deps: SenderDeps<T>;
   readonly #stopping = new AbortController();
   readonly #cutOff = new AbortController();
   readonly #backoff = new Backoff();
@@ -65,12 +65,12 @@ export class Sender<T> {
   #lastDrop: SenderState['lastDrop'];
   #dropLoggedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: SenderComponents<T>) {
-    this.#parts = parts;
+  constructor(deps: SenderDeps<T>) {
+    this.#deps = deps;
   }
 
   get state(): SenderState {
-    const { name, data, source, gaps } = this.#parts;
+    const { name, data, source, gaps } = this.#deps;
     return {
       name,
       data,
@@ -96,7 +96,7 @@ export class Sender<T> {
   }
 
   async #run(): Promise<void> {
-    const { source } = this.#parts;
+    const { source } = this.#deps;
     while (!this.#stopping.signal.aborted) {
       try {
         await source.maintain?.();
@@ -134,12 +134,12 @@ export class Sender<T> {
   }
 
   async #send(items: readonly T[]): Promise<Outcome<T>> {
-    const startedAt = this.#parts.now();
+    const startedAt = this.#deps.now();
     try {
-      return await this.#parts.destination(items, this.#cutOff.signal);
+      return await this.#deps.destination(items, this.#cutOff.signal);
     } catch (thrown) {
       // A slow server may need less at once.
-      if (this.#parts.now() - startedAt >= slowMs) this.#limit = Math.ceil(items.length / 2);
+      if (this.#deps.now() - startedAt >= slowMs) this.#limit = Math.ceil(items.length / 2);
       // Node.js reports one error for each address of a host.
       return {
         retry: items,
@@ -149,25 +149,25 @@ export class Sender<T> {
   }
 
   #succeeded(): void {
-    if (this.#failure !== undefined) this.#parts.logger.info('export works again');
+    if (this.#failure !== undefined) this.#deps.logger.info('export works again');
     this.#failure = undefined;
     this.#backoff.reset();
     this.#limit = Math.min(mostItems, Math.ceil(this.#limit * 1.05));
   }
 
   #drop(count: number, reason: string): void {
-    const at = this.#parts.now();
+    const at = this.#deps.now();
     this.#dropped += count;
     this.#lastDrop = { at, reason };
     if (at - this.#dropLoggedAt < logEveryMs) return;
     this.#dropLoggedAt = at;
-    this.#parts.logger.warn({ count, reason }, 'export rejected, data dropped');
+    this.#deps.logger.warn({ count, reason }, 'export rejected, data dropped');
   }
 
   async #failed({ reason = '', retryAfterMs }: Outcome<T>): Promise<void> {
     if (this.#stopping.signal.aborted) return;
-    const { since, tries } = this.#failure ?? { since: this.#parts.now(), tries: 0 };
-    if (tries === 0) this.#parts.logger.warn({ reason }, 'export failed, will retry');
+    const { since, tries } = this.#failure ?? { since: this.#deps.now(), tries: 0 };
+    if (tries === 0) this.#deps.logger.warn({ reason }, 'export failed, will retry');
     this.#failure = { since, tries: tries + 1, reason };
     await this.#wait(this.#backoff.next(retryAfterMs));
   }
@@ -175,8 +175,8 @@ export class Sender<T> {
   async #wait(ms: number): Promise<void> {
     const { signal } = this.#stopping;
     for (let left = ms; left > 0 && !signal.aborted; left -= stepMs) {
-      await this.#parts.sleep(Math.min(left, stepMs), signal);
-      await this.#parts.source.maintain?.();
+      await this.#deps.sleep(Math.min(left, stepMs), signal);
+      await this.#deps.source.maintain?.();
     }
   }
 }

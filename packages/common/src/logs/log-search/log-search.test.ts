@@ -6,6 +6,7 @@ import {
   filterOfView,
   findLines,
   frequentValues,
+  highlightsOf,
   lineAt,
   linesAround,
   logViewPath,
@@ -14,7 +15,6 @@ import {
   type SearchLogs,
   searchTerms,
   shownText,
-  soughtBy,
   viewOfFilter,
   withCondition,
 } from './index.js';
@@ -74,7 +74,7 @@ test('a line is found by its position, with its neighbors from the same node', a
 
 test('words, phrases, patterns and the values of fields are highlighted', async (t) => {
   const marked = (text: string, filter: object, fields = {}): string =>
-    markHits(text, { fields }, soughtBy(filter))
+    markHits(text, { fields }, highlightsOf(filter))
       .map((part) => (part.isHit ? `[${part.text}]` : part.text))
       .join('');
   t.equal(marked('Time timeout uptime', { search: 'time' }), '[Time] timeout uptime');
@@ -88,8 +88,8 @@ test('words, phrases, patterns and the values of fields are highlighted', async 
 test('an access log line is only shortened if its hits stay visible', async (t) => {
   const fields = { status: '200', method: 'GET', path: '/a', agent: 'curl' };
   const access = line(1, { line: JSON.stringify(fields), fields });
-  t.equal(shownText(access, false, soughtBy({ search: 'get agent=curl' })), '200 GET /a');
-  t.equal(shownText(access, false, soughtBy({ search: 'get curl' })), access.line);
+  t.equal(shownText(access, false, highlightsOf({ search: 'get agent=curl' })), '200 GET /a');
+  t.equal(shownText(access, false, highlightsOf({ search: 'get curl' })), access.line);
 });
 
 test('any value becomes a condition that reads back as that value', async (t) => {

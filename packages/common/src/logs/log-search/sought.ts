@@ -4,7 +4,7 @@ import { searchTerms } from './search-text.js';
 import { wordPattern } from './word-pattern.js';
 
 /** What to highlight in the lines that a search has found. */
-export interface Sought {
+export interface Highlights {
   readonly patterns: readonly RegExp[];
   /** Fields with a condition: their values are highlighted. */
   readonly fields: readonly string[];
@@ -17,13 +17,13 @@ export interface TextPart {
 }
 
 /** Highlights nothing. */
-export const nothingSought: Sought = { patterns: [], fields: [] };
+export const noHighlights: Highlights = { patterns: [], fields: [] };
 
 /** The controller has checked that a pattern is fast on this many characters of a line. */
 const longestMarked = 16_384;
 
 /** What the `search` and `grep` of `log.search` look for. An invalid pattern is left out. */
-export function soughtBy({ search = '', grep = '' }: { search?: string; grep?: string }): Sought {
+export function highlightsOf({ search = '', grep = '' }: { search?: string; grep?: string }): Highlights {
   const terms = searchTerms(search).filter(({ isNegated }) => !isNegated);
   const words = terms.filter(({ field, text }) => field === undefined && text !== '');
   return {
@@ -46,13 +46,13 @@ function grepPattern(grep: string): RegExp[] {
 }
 
 /** The text to show. JSON access logs are shortened, except with `raw`, or if that would hide a hit. */
-export function shownText(line: LogLine, raw: boolean, { patterns }: Sought): string {
+export function shownText(line: LogLine, raw: boolean, { patterns }: Highlights): string {
   const short = raw ? undefined : accessText(line);
   return short !== undefined && patterns.every((pattern) => short.search(pattern) >= 0) ? short : line.line;
 }
 
 /** Splits the text of a line into hits and what is between them. */
-export function markHits(text: string, { fields }: Pick<LogLine, 'fields'>, sought: Sought): TextPart[] {
+export function markHits(text: string, { fields }: Pick<LogLine, 'fields'>, sought: Highlights): TextPart[] {
   const values = Object.entries(fields).filter(([name]) => sought.fields.includes(name));
   const start = text.slice(0, longestMarked);
   const hits = [...sought.patterns, ...values.map(([, value]) => everyWord(value, false))]

@@ -3,7 +3,7 @@ import type { LogLine } from '../../api/views/cluster-views.js';
 import { findLines, type LogPage, type SearchLogs } from './pages.js';
 
 /** The lines next to one line, each side in order of time. */
-export interface Surroundings {
+export interface ContextLines {
   readonly before: LogPage;
   readonly after: LogPage;
 }
@@ -13,7 +13,7 @@ export async function linesAround(
   search: SearchLogs,
   line: LogLine,
   limits: { readonly before: number; readonly after: number },
-): Promise<Surroundings> {
+): Promise<ContextLines> {
   const { node, service, source } = line;
   const same = { node, source, ...(service === '' ? {} : { service }) };
   const [before, after] = await Promise.all([

@@ -49,9 +49,9 @@ export async function scanBlueprints(
       problems.push(...(thrown.problems.length === 0 ? [{ message: thrown.message }] : thrown.problems));
     }
   }
-  const own = new Set(loaded.filter((one) => !givesWay(one)).map(({ name }) => name));
+  const own = new Set(loaded.filter((one) => !isShadowable(one)).map(({ name }) => name));
   const found = new Map<string, LoadedBlueprint>();
-  for (const blueprint of loaded.filter((one) => !(givesWay(one) && own.has(one.name)))) {
+  for (const blueprint of loaded.filter((one) => !(isShadowable(one) && own.has(one.name)))) {
     const key = `${blueprint.name}@${blueprint.version}`;
     const twin = found.get(key);
     if (twin === undefined) found.set(key, blueprint);
@@ -62,7 +62,7 @@ export async function scanBlueprints(
 }
 
 /** Whether a built-in blueprint is hidden by any other with its name. Users had that name before it existed. */
-export function givesWay({ name, directory }: LoadedBlueprint): boolean {
+export function isShadowable({ name, directory }: LoadedBlueprint): boolean {
   return ['app', 'oauth2-proxy'].includes(name) && directory.startsWith(`${builtinBlueprintsDir()}/`);
 }
 

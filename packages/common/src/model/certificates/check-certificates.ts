@@ -23,7 +23,7 @@ export interface KnownCertificate {
 }
 
 /** What references to certificates are checked against. */
-export interface CertificateSurroundings {
+export interface CertificateContext {
   readonly known: readonly KnownCertificate[];
   /** Names that must not be suggested. They aren't checked either: the author can't add a use. Default: none. */
   readonly hidden?: ReadonlySet<string> | undefined;
@@ -56,7 +56,7 @@ export interface ServiceInCluster {
  */
 export function certificateFindings(
   { name: serviceName, service, blueprint, nodes }: ServiceInCluster,
-  certificates: CertificateSurroundings | undefined,
+  certificates: CertificateContext | undefined,
 ): CertificateFinding[] {
   const running = certificates?.running.filter((use) => use.service === serviceName) ?? [];
   const findings = new Map<string, CertificateFinding>();
@@ -86,7 +86,7 @@ export function certificateFindings(
   return [...findings.values()];
 }
 
-function unusable(name: string, certificates: CertificateSurroundings | undefined): string | undefined {
+function unusable(name: string, certificates: CertificateContext | undefined): string | undefined {
   if (certificates === undefined)
     return `certificate "${name}" needs a controller, and this host is standalone; use the path of a PEM file instead, or join a cluster`;
   const { known, hidden, now } = certificates;

@@ -8,7 +8,7 @@ import { lintBlueprint } from '../blueprint/lint-blueprint.js';
 import { parseBlueprint } from '../blueprint/parse-blueprint.js';
 import { serviceReferences } from '../blueprint/service-references.js';
 import { certificatePlaces, certificateUses } from '../certificates/certificate-references.js';
-import type { CertificateSurroundings } from '../certificates/check-certificates.js';
+import type { CertificateContext } from '../certificates/check-certificates.js';
 import { checkPorts } from '../ports/check-ports.js';
 import { secretWarnings } from '../secrets/secret-uses.js';
 import { parseSpec } from '../spec/parse-spec.js';
@@ -81,7 +81,7 @@ const blueprint = await parseBlueprint(filesOf());
 const blueprints = createBlueprintSet([blueprint]);
 const node = { name: 'n1', site: 'east' };
 const nodes = [node, { name: 'n2', site: 'west' }];
-const certificates: CertificateSurroundings = {
+const certificates: CertificateContext = {
   known: [
     {
       name: 'shop',

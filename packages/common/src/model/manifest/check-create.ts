@@ -3,7 +3,7 @@ import { listed } from '../../base/text/listed.js';
 import type { KnownCertificate } from '../certificates/check-certificates.js';
 import { coversHost } from '../certificates/covers-host.js';
 import type { CreateSpec, Spec } from '../spec/spec.js';
-import type { SpecSurroundings } from './check-spec.js';
+import type { SpecContext } from './check-spec.js';
 
 /** A problem in `create`. */
 export interface CreateFinding {
@@ -15,23 +15,23 @@ export interface CreateFinding {
 }
 
 /** The surroundings as they will be when the spec's `create` has taken effect. */
-export function withCreated({ create }: Spec, surroundings: SpecSurroundings): SpecSurroundings {
-  if (create === undefined) return surroundings;
-  const { secrets, certificates } = surroundings;
+export function withCreated({ create }: Spec, context: SpecContext): SpecContext {
+  if (create === undefined) return context;
+  const { secrets, certificates } = context;
   const added = Object.entries(create.certificates ?? {})
     .filter(([name]) => !certificates?.known.some((one) => one.name === name))
     .map(([name, { hosts }]): KnownCertificate => ({ name, source: 'cluster', hosts, notAfter: null }));
   return {
-    ...surroundings,
+    ...context,
     ...(secrets && { secrets: { ...secrets, names: [...secrets.names, ...(create.secrets ?? [])] } }),
     ...(certificates && { certificates: { ...certificates, known: [...certificates.known, ...added] } }),
   };
 }
 
 /** Finds existing certificates that lack hosts of `create`, and what a standalone host can't create. */
-export function createFindings({ create = {} }: Spec, surroundings: SpecSurroundings): CreateFinding[] {
-  const { certificates, runningCreates = [] } = surroundings;
-  if (certificates === undefined) return standaloneFindings(create, surroundings);
+export function createFindings({ create = {} }: Spec, context: SpecContext): CreateFinding[] {
+  const { certificates, runningCreates = [] } = context;
+  if (certificates === undefined) return standaloneFindings(create, context);
   return Object.entries(create.certificates ?? {}).flatMap(([name, { hosts }]): CreateFinding[] => {
     if (certificates.hidden?.has(name)) return [];
     const existing = certificates.known.find((one) => one.name === name);
@@ -50,7 +50,7 @@ export function createFindings({ create = {} }: Spec, surroundings: SpecSurround
   });
 }
 
-function standaloneFindings(create: CreateSpec, { secrets }: SpecSurroundings): CreateFinding[] {
+function standaloneFindings(create: CreateSpec, { secrets }: SpecContext): CreateFinding[] {
   const finding = (path: DocumentPath, part: 'key' | 'value', what: string, hint: string): CreateFinding => ({
     path: ['create', ...path],
     message: `creating ${what} needs a controller, and this host is standalone; ${hint}`,

@@ -11,7 +11,7 @@ import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterMistakes } from '../blueprint/parameters.js';
 import { schemaAt } from '../blueprint/schema-places.js';
-import { type CertificateSurroundings, certificateFindings } from '../certificates/check-certificates.js';
+import { type CertificateContext, certificateFindings } from '../certificates/check-certificates.js';
 import { withImpliedNeeds } from '../references/address-references.js';
 import { addressMistakes, literalReferences } from '../references/check-references.js';
 import { joinedMistakes } from '../references/joined-mistakes.js';
@@ -42,7 +42,7 @@ export interface HiddenNames {
 }
 
 /** What a spec is checked against. */
-export interface SpecSurroundings {
+export interface SpecContext {
   /** All nodes of the cluster. */
   readonly nodes: readonly NodePlace[];
   /** Names of nodes that were removed from it. Default: none. */
@@ -57,7 +57,7 @@ export interface SpecSurroundings {
     readonly howToSet: (name: string) => string;
   };
   /** Default: there is no controller, so references to certificates are refused. */
-  readonly certificates?: CertificateSurroundings;
+  readonly certificates?: CertificateContext;
   /** `create` of the running revision, and of the one that is being rolled out. Default: none. */
   readonly runningCreates?: readonly CreateSpec[];
   /** The nodes that can't enforce `reachableFrom`. Default: none. */
@@ -77,7 +77,7 @@ type Report = (path: DocumentPath, message: string, part?: 'key' | 'value', miss
 export function checkSpec(
   spec: Spec,
   blueprints: BlueprintSet,
-  present: SpecSurroundings,
+  present: SpecContext,
   source: YamlDocument,
 ): Problem[] {
   const surroundings = withCreated(spec, present);
@@ -185,7 +185,7 @@ function checkPeers(
 }
 
 /** Checks the names in the rollout's settings. */
-function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecSurroundings, report: Report): void {
+function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecContext, report: Report): void {
   const names = nodes.map(({ name }) => name);
   const sites = [...new Set(nodes.map(({ site }) => site))];
   for (const [index, site] of (rollout?.order ?? []).entries()) {
@@ -225,7 +225,7 @@ function unknownName(
   kind: string,
   name: string,
   known: readonly string[],
-  { removed = [], renamed }: Pick<SpecSurroundings, 'removed' | 'renamed'>,
+  { removed = [], renamed }: Pick<SpecContext, 'removed' | 'renamed'>,
 ): string {
   if (kind === 'node' && renamed?.has(name))
     return `node "${name}" was renamed to "${renamed.get(name)}"; change it here too`;
@@ -248,7 +248,7 @@ function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
 function checkNodes(
   service: ServiceSpec,
   path: DocumentPath,
-  { nodes, ...former }: SpecSurroundings,
+  { nodes, ...former }: SpecContext,
   report: Report,
 ): void {
   const names = nodes.map(({ name }) => name);
@@ -338,7 +338,7 @@ function checkLogs(
 function checkSecrets(
   service: ServiceSpec,
   path: DocumentPath,
-  { secrets }: SpecSurroundings,
+  { secrets }: SpecContext,
   report: Report,
 ): void {
   const known = secrets?.names ?? [];

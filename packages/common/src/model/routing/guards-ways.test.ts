@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { Balancer } from './balancers.js';
 import type { BalancerParams, SiteRoute, VirtualHost } from './sites.js';
-import { unguardedWays } from './unguarded-ways.js';
+import { ruleBypasses } from './unguarded-ways.js';
 
 const backends = {
   app: { service: 'app', port: 8080 },
@@ -19,7 +19,7 @@ const balancer = (params: BalancerParams, service = 'edge', node = 'a'): Balance
   nodes: [node],
   params: { backends, ...params },
 });
-const found = (...all: Balancer[]) => unguardedWays(all).map(({ text }) => text.replace(/\. [A-Z].*/, ''));
+const found = (...all: Balancer[]) => ruleBypasses(all).map(({ text }) => text.replace(/\. [A-Z].*/, ''));
 const beside = (site: Partial<VirtualHost>, guarded = shop) =>
   found(balancer({ sites: [guarded, { hosts: ['old.example'], ...site }] }));
 const without = 'without the rule passwords of shop.example/admin';

@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { Balancer } from './balancers.js';
 import type { BalancerParams, SiteRoute } from './sites.js';
-import { type RouteQuestion, testRoute } from './test-route.js';
+import { type RouteQuery, testRoute } from './test-route.js';
 
 const backend = 'web';
 const params: BalancerParams = {
@@ -43,7 +43,7 @@ const edge: Balancer = {
   params,
 };
 
-function outcome(url: string, more: Partial<RouteQuestion> = {}): string {
+function outcome(url: string, more: Partial<RouteQuery> = {}): string {
   const [{ answer, backends = [], path, rules = [] } = {}] = testRoute([edge], { url, ...more });
   const open = rules.filter(({ result }) => result === 'depends').map(({ rule }) => `${rule}?`);
   return [...open, answer?.status, answer?.location, ...backends.map(({ name }) => name), path]
@@ -53,7 +53,7 @@ function outcome(url: string, more: Partial<RouteQuestion> = {}): string {
 
 t.test('a request meets its route, rules and backend', (t) => {
   const client = '10.0.0.1';
-  const table: readonly (readonly [url: string, expected: string, more?: Partial<RouteQuestion>])[] = [
+  const table: readonly (readonly [url: string, expected: string, more?: Partial<RouteQuery>])[] = [
     ['http://SHOP.example.:80?a=1', 'web /?a=1'],
     ['http://a.b.shop.example/admin/x', 'passwords? web /admin/x'],
     ['http://shop.example/admin', '403', { client: '::1' }],

@@ -10,7 +10,7 @@ import { readPath } from './spellings.js';
 import { hasSharedCertificate, type TracedRequest, traceRequest } from './trace-request.js';
 
 /** A request as a person describes it. */
-export interface RouteQuestion {
+export interface RouteQuery {
   readonly url: string;
   /** Default GET. */
   readonly method?: string;
@@ -23,8 +23,8 @@ export interface RouteQuestion {
  * What the load balancers on the URL's port would do with a request. If some have a virtual host for it, only those.
  * @throws ShoalError `route-request-invalid`, `route-balancer-missing`
  */
-export function testRoute(balancers: readonly Balancer[], question: RouteQuestion): TestedRoute[] {
-  const { request, port } = parseQuestion(question);
+export function testRoute(balancers: readonly Balancer[], query: RouteQuery): TestedRoute[] {
+  const { request, port } = parseQuestion(query);
   const wanted = `${request.isSecure ? 'HTTPS' : 'HTTP'} on port ${port}`;
   const listening = balancers.filter((balancer) => portsOf(balancer).includes(wanted));
   if (listening.length === 0) {
@@ -50,7 +50,7 @@ export function testRoute(balancers: readonly Balancer[], question: RouteQuestio
 }
 
 /** `new URL` would normalize the host and the path. */
-function parseQuestion({ url, method = 'GET', headers = [], client }: RouteQuestion): {
+function parseQuestion({ url, method = 'GET', headers = [], client }: RouteQuery): {
   readonly request: TracedRequest;
   readonly port: number;
 } {

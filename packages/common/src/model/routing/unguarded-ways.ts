@@ -11,7 +11,7 @@ import {
 } from './sites.js';
 
 /** A way through a load balancer that reaches a path without the access rule that the path has on another way. */
-export interface UnguardedWay {
+export interface RuleBypass {
   /** The load balancer that has this way. */
   readonly service: string;
   /** For people: what is open, and how to close it. */
@@ -44,7 +44,7 @@ interface Target {
  * Each way that gets around an access rule: another virtual host, the parameters `service` and `paths`, or a `tcp`
  * port, on the same load balancer or another. Ways with `public: true`, or with a rule of their own, are intended.
  */
-export function unguardedWays(balancers: readonly Balancer[]): UnguardedWay[] {
+export function ruleBypasses(balancers: readonly Balancer[]): RuleBypass[] {
   const ways = balancers.flatMap(waysOf);
   const guardsNear = indexByPath(ways.filter(({ rules }) => rules.length > 0));
   const found = ways
@@ -143,7 +143,7 @@ function requestedPath({ route, routes }: Way, atBackend: string): string | unde
   return routeFor(routes, requested, sent) === route ? requested : undefined;
 }
 
-function describe(way: Way, guard: Way, target: Target, path: string): UnguardedWay {
+function describe(way: Way, guard: Way, target: Target, path: string): RuleBypass {
   const { service } = way.balancer;
   const guardedBy = guard.balancer.service;
   const [place, remedy] = {

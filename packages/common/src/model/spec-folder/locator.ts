@@ -4,7 +4,7 @@ import { formatProblem } from '../../base/errors/problems.js';
 import { type Problem, ShoalError, type SourcePosition } from '../../base/errors/shoal-error.js';
 import { escapeText } from '../../base/text/escape-text.js';
 import { placesIn } from './rendered-text.js';
-import { type Sourced, sourceOf } from './sourced-value.js';
+import { type SourcedValue, sourceOf } from './sourced-value.js';
 
 /** Leads from a rendered spec back to the files that people wrote. */
 export interface Locator {
@@ -17,7 +17,7 @@ export interface Locator {
 }
 
 /** The locator for `text`, which was rendered from `root` and is sent under the name `file`. */
-export function locatorOf(root: Sourced, text: string, file: string): Locator {
+export function locatorOf(root: SourcedValue, text: string, file: string): Locator {
   let places: ReturnType<typeof placesIn> | undefined;
   const source = (lineAndColumn: string, wanted?: string): SourcePosition | undefined => {
     places ??= placesIn(text);

@@ -2,16 +2,16 @@ import { formatPath } from '../../base/config/describe-mistake.js';
 import { didYouMean } from '../../base/config/nearest.js';
 import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
-import { membersOf, problemAt, type Sourced } from './sourced-value.js';
+import { membersOf, problemAt, type SourcedValue } from './sourced-value.js';
 
 /**
  * Joins the files of a spec. Each service, and each other top-level key, belongs to one file.
  * @throws ShoalError `invalid_input` with both places of what is in two files
  */
-export function joinParts(main: Sourced, others: readonly Sourced[]): Sourced {
-  const [top, services] = [new Map<string, Sourced>(), new Map<string, Sourced>()];
+export function joinParts(main: SourcedValue, others: readonly SourcedValue[]): SourcedValue {
+  const [top, services] = [new Map<string, SourcedValue>(), new Map<string, SourcedValue>()];
   const problems: Problem[] = [];
-  const add = (to: Map<string, Sourced>, key: string, value: Sourced) => {
+  const add = (to: Map<string, SourcedValue>, key: string, value: SourcedValue) => {
     const first = to.get(key);
     if (first === undefined) to.set(key, value);
     else if (!hasEnoughProblems(problems)) {
@@ -37,14 +37,14 @@ export function joinParts(main: Sourced, others: readonly Sourced[]): Sourced {
  *
  * @throws ShoalError `invalid_input` for a key without a value, and for `null` with nothing to remove
  */
-export function withOverlay(base: Sourced, overlay: Sourced): Sourced {
+export function withOverlay(base: SourcedValue, overlay: SourcedValue): SourcedValue {
   const problems: Problem[] = [];
   const lines = overlay.document.text.split('\n');
-  const isLeftEmpty = ({ document, path }: Sourced) => {
+  const isLeftEmpty = ({ document, path }: SourcedValue) => {
     const { line, column } = document.positionOf(path);
     return document === overlay.document && !/^(null\b|~)/i.test(lines[line - 1]?.slice(column - 1) ?? '');
   };
-  const merge = (under: Sourced | undefined, over: Sourced): Sourced => {
+  const merge = (under: SourcedValue | undefined, over: SourcedValue): SourcedValue => {
     if (!(under?.content instanceof Map && over.content instanceof Map)) return over;
     const content = new Map(under.content);
     for (const [key, value] of over.content) {

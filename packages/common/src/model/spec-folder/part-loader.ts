@@ -4,13 +4,13 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import {
   type DocumentPath,
   maxYamlBytes,
-  parseYamlInTurns,
+  parseYamlAsync,
   type YamlDocument,
 } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { ErrorReason } from '../../base/errors/reasons.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
-import { problemAt, type Sourced } from './sourced-value.js';
+import { problemAt, type SourcedValue } from './sourced-value.js';
 import type { FolderReader } from './spec-files.js';
 
 /** `!file PATH` stands for a file's text, and `!include PATH` for its YAML or JSON. */
@@ -30,7 +30,7 @@ const tags: readonly ScalarTag[] = ['!file', '!include'].map((tag) => ({
   resolve: (path) => new FileReference(tag, path),
 }));
 
-type Source = Pick<Sourced, 'document' | 'path'>;
+type Source = Pick<SourcedValue, 'document' | 'path'>;
 
 /** Loads the YAML files of one spec, and replaces their aliases and references to files. */
 export class PartLoader {
@@ -46,8 +46,8 @@ export class PartLoader {
    * A file as a mapping, without its `x-` keys.
    * @throws ShoalError `invalid_input` with the position
    */
-  async load(file: string): Promise<Sourced> {
-    const document = await parseYamlInTurns(await this.#reader.text(file), this.#reader.shown(file), tags);
+  async load(file: string): Promise<SourcedValue> {
+    const document = await parseYamlAsync(await this.#reader.text(file), this.#reader.shown(file), tags);
     const [source, value] = [{ document, path: [] }, document.value ?? {}];
     if (!isPlainMapping(value))
       throw errorAt(source, 'expected a mapping with keys of a spec, such as "services"');
@@ -55,28 +55,33 @@ export class PartLoader {
     return this.#expand(Object.fromEntries(members), document, [], 0);
   }
 
-  async #expand(value: unknown, document: YamlDocument, path: DocumentPath, depth: number): Promise<Sourced> {
+  async #expand(
+    value: unknown,
+    document: YamlDocument,
+    path: DocumentPath,
+    depth: number,
+  ): Promise<SourcedValue> {
     const source = { document, path };
     if (value instanceof FileReference) return this.#follow(value, source, depth);
     this.#measure(typeof value === 'string' ? value : '', source, depth);
     const member = (key: string | number, one: unknown) =>
       this.#expand(one, document, [...path, key], depth + 1);
     if (Array.isArray(value)) {
-      const content: Sourced[] = [];
+      const content: SourcedValue[] = [];
       for (const [index, item] of value.entries()) content.push(await member(index, item));
       return { ...source, content };
     }
     if (isPlainMapping(value)) {
-      const content = new Map<string, Sourced>();
+      const content = new Map<string, SourcedValue>();
       for (const [key, one] of Object.entries(value)) content.set(key, await member(key, one));
       return { ...source, content };
     }
     if (typeof value === 'object' && value !== null)
       throw errorAt(source, 'expected a text, a number, true, false, a list or a mapping; remove the tag');
-    return { ...source, content: value as Sourced['content'] };
+    return { ...source, content: value as SourcedValue['content'] };
   }
 
-  async #follow({ tag, path }: FileReference, source: Source, depth: number): Promise<Sourced> {
+  async #follow({ tag, path }: FileReference, source: Source, depth: number): Promise<SourcedValue> {
     if (path === '') throw errorAt(source, `${tag} needs a path, such as ${tag} files/NAME`);
     const text = await this.#reader.text(path).catch((thrown: unknown) => {
       if (!ShoalError.is(thrown)) throw thrown;
@@ -89,7 +94,7 @@ export class PartLoader {
     });
     this.#measure(text, source, tag === '!file' ? depth : 0);
     if (tag === '!file') return { ...source, content: text };
-    const included = await parseYamlInTurns(text, this.#reader.shown(path));
+    const included = await parseYamlAsync(text, this.#reader.shown(path));
     if (included.value === null) throw errorAt(source, `${tag}: ${included.file} is empty`);
     return this.#expand(included.value, included, [], depth);
   }

@@ -10,7 +10,7 @@ import { type Locator, locatorOf } from './locator.js';
 import { joinParts, withOverlay } from './merge-parts.js';
 import { PartLoader } from './part-loader.js';
 import { renderedText } from './rendered-text.js';
-import { membersOf, plainValue, problemAt, type Sourced, sourceOf } from './sourced-value.js';
+import { membersOf, plainValue, problemAt, type SourcedValue, sourceOf } from './sourced-value.js';
 import { FolderReader, type SpecFiles } from './spec-files.js';
 
 /** A folder as one spec, with what it brings along. */
@@ -40,7 +40,7 @@ export async function renderSpecFolder(files: SpecFiles, environment?: string): 
   const layout = await findLayout(reader, environment);
   const loader = new PartLoader(reader);
   const [main, ...others] = await inOrder(layout.parts, (path) => loader.load(path));
-  const base = joinParts(main as Sourced, others);
+  const base = joinParts(main as SourcedValue, others);
   const overlay = layout.overlay === undefined ? undefined : await loader.load(layout.overlay);
   const root = overlay === undefined ? base : withOverlay(base, overlay);
   const written = validated(root, overlay);
@@ -74,7 +74,7 @@ export async function renderSpecFolder(files: SpecFiles, environment?: string): 
 }
 
 /** Shared files often leave keys to the environments, so a missing key may be the overlay's fault. */
-function validated(root: Sourced, overlay: Sourced | undefined): Spec {
+function validated(root: SourcedValue, overlay: SourcedValue | undefined): Spec {
   const positionOf = sourceOf.bind(undefined, root);
   try {
     return validate(

@@ -2,7 +2,7 @@ import type { YAMLMap, YAMLSeq } from 'yaml';
 import { composeYaml } from '../../base/config/compose-yaml.js';
 import { loadYaml } from '../../base/config/lazy.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { atOnce } from '../../base/time/steps.js';
+import { runBlocking } from '../../base/time/steps.js';
 
 /** A key or a value in a text. */
 export interface TextPlace {
@@ -56,6 +56,6 @@ export function placesIn(text: string): ReadonlyMap<string, readonly TextPlace[]
       walk(value, [...path, String(key)], 'value');
     }
   };
-  walk(atOnce(composeYaml(text, lines)).contents, [], 'value');
+  walk(runBlocking(composeYaml(text, lines)).contents, [], 'value');
   return places;
 }

@@ -1,6 +1,6 @@
 import { validate } from '../../base/config/validate.js';
 import { compileSchema, type Validator } from '../../base/config/validator.js';
-import { parseYaml, parseYamlInTurns, type YamlDocument } from '../../base/config/yaml-document.js';
+import { parseYaml, parseYamlAsync, type YamlDocument } from '../../base/config/yaml-document.js';
 import { withInherited } from './extends.js';
 import type { Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
@@ -13,9 +13,9 @@ export function parseSpec(text: string, file: string): Spec {
   return specOf(parseYaml(text, file));
 }
 
-/** `parseSpec` with `parseYamlInTurns`. */
-export async function parseSpecInTurns(text: string, file: string): Promise<Spec> {
-  return specOf(await parseYamlInTurns(text, file));
+/** `parseSpec` with `parseYamlAsync`. */
+export async function parseSpecAsync(text: string, file: string): Promise<Spec> {
+  return specOf(await parseYamlAsync(text, file));
 }
 
 function specOf(document: YamlDocument): Spec {

@@ -4,7 +4,7 @@ import { composeYaml } from '../../base/config/compose-yaml.js';
 import { loadYaml } from '../../base/config/lazy.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { withPlainLineEnds } from '../../base/text/decode-text.js';
-import { inTurns, type Steps } from '../../base/time/steps.js';
+import { type Coroutine, runYielding } from '../../base/time/steps.js';
 import type { Spec } from './spec.js';
 
 /** The nodes that a spec refers to by name. */
@@ -34,7 +34,7 @@ export function wordsInParams({ services }: Spec): Set<string> {
 export async function renameNodes(given: string, names: ReadonlyMap<string, string>): Promise<string> {
   if (names.size === 0) return given;
   const text = withPlainLineEnds(given.replace(/^\uFEFF/, ''));
-  const references = await inTurns(referencesIn(text, names));
+  const references = await runYielding(referencesIn(text, names));
   if (references.length === 0) return given;
   const unquoted = new Set([...names.values()].filter((name) => loadYaml().parse(name) === name));
   let done = 0;
@@ -56,7 +56,7 @@ interface Reference {
  * Gives the candidates unique values, and looks where in the spec those arrive. Keys take turns by their depth,
  * because a changed key hides what is below it.
  */
-function* referencesIn(text: string, names: ReadonlyMap<string, string>): Steps<Reference[]> {
+function* referencesIn(text: string, names: ReadonlyMap<string, string>): Coroutine<Reference[]> {
   const { LineCounter, visit } = loadYaml();
   const document = yield* composeYaml(text, new LineCounter());
   const prefix = randomUUID();

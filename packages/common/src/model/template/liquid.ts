@@ -1,7 +1,7 @@
 import type { Context, Emitter, Liquid, Template } from 'liquidjs';
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
-import { inTurns } from '../../base/time/steps.js';
+import { runYielding } from '../../base/time/steps.js';
 import { withinNetworksFilter } from './networks-filter.js';
 import { runInSlices } from './run-in-slices.js';
 import { servingFilter } from './serving-filter.js';
@@ -102,7 +102,7 @@ export async function renderParsed(
   const output = new LimitedOutput();
   // The library's own limit uses elapsed time, which also depends on other processes.
   const work = engine.renderer.renderTemplates(templates, scope, output) as Generator;
-  await inTurns(runInSlices(work, maxRenderMs, () => new Error('template render limit exceeded')));
+  await runYielding(runInSlices(work, maxRenderMs, () => new Error('template render limit exceeded')));
   return output.buffer;
 }
 

@@ -1,4 +1,4 @@
-import type { Steps } from '../../base/time/steps.js';
+import type { Coroutine } from '../../base/time/steps.js';
 
 /** How long the work may keep the process from other tasks, in ms. */
 const sliceMs = 20;
@@ -8,10 +8,10 @@ const stepsPerLook = 256;
 type Task = Generator<unknown, unknown, unknown>;
 
 /**
- * Runs a generator that yields other generators to get their results, as LiquidJS does, in steps for `inTurns`.
+ * Runs a generator that yields other generators to get their results, as LiquidJS does, in steps for `runYielding`.
  * After `mostMs` of its own processor time, `tooSlow()` is thrown inside the work.
  */
-export function* runInSlices(work: Task, mostMs: number, tooSlow: () => Error): Steps<void> {
+export function* runInSlices(work: Task, mostMs: number, tooSlow: () => Error): Coroutine<void> {
   const stack = [work];
   const slice = { began: performance.now(), cpu: process.cpuUsage() };
   let usedMs = 0;

@@ -3,7 +3,7 @@ import { Agent as PlainAgent } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { hostAuthorities } from '../identity/host-authorities.js';
-import { wayOut } from './way-out.js';
+import { egressOptions } from './way-out.js';
 
 /** Whom a request trusts, and its client certificate. All are PEM. Default: the host's authorities. */
 export interface Trust {
@@ -53,6 +53,6 @@ export async function connectionTo(
   const { pool = plainPool, ...context } =
     url.protocol === 'https:' ? await securedBy(trust) : { pool: undefined };
   const { ca: _, ...way } =
-    proxy === '' ? { agent: keepAlive && pool, ca: [] } : await wayOut(url, proxy, signal);
+    proxy === '' ? { agent: keepAlive && pool, ca: [] } : await egressOptions(url, proxy, signal);
   return { ...way, ...context, rejectUnauthorized: trust.insecure !== true };
 }

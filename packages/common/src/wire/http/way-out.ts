@@ -6,7 +6,7 @@ import { getProxyForUrl } from 'proxy-from-env';
 import { hostAuthorities } from '../identity/host-authorities.js';
 
 /** Options for requests to servers that may be on the internet. */
-export interface WayOut {
+export interface EgressOptions {
   readonly agent: Agent | false;
   readonly ca?: string[];
   readonly checkServerIdentity?: typeof checkServerIdentity;
@@ -21,11 +21,11 @@ export function proxyOfHost(url: URL): string {
  * Uses the host's settings: the proxy in `http_proxy` or `https_proxy`, except for hosts in `no_proxy`, and
  * the authorities that the host trusts. `proxy` replaces the host's; `signal` closes the connection to it.
  */
-export async function wayOut(
+export async function egressOptions(
   url: URL,
   proxy: string = proxyOfHost(url),
   signal?: AbortSignal,
-): Promise<WayOut> {
+): Promise<EgressOptions> {
   const isSecure = url.protocol === 'https:';
   const authorities = isSecure || proxy.startsWith('https:') ? { ca: await hostAuthorities() } : {};
   if (proxy === '') return { agent: false, ...authorities };

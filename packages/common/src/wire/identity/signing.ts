@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { canonicalJson } from './canonical-json.js';
-import { keepingLast } from './keeping-last.js';
+import { memoizeLast } from './keeping-last.js';
 
 /** An Ed25519 key pair, PEM (PKCS#8 and SPKI). */
 export interface SigningKey {
@@ -50,5 +50,5 @@ export function verifyDocument<T>(document: SignedBytes, publicKeyPem: string, w
 }
 
 // Reading a key takes several times as long as signing with it.
-const privateKeys = keepingLast(createPrivateKey);
-const publicKeys = keepingLast(createPublicKey);
+const privateKeys = memoizeLast(createPrivateKey);
+const publicKeys = memoizeLast(createPublicKey);

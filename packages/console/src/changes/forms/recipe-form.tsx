@@ -4,8 +4,8 @@ import {
   joinedBalancer,
   type Question,
   type Recipe,
+  type RecipeContext,
   recipeNameMistake,
-  type Surroundings,
   shareOneMachine,
   suggestedNodes,
 } from '@shoal/common/recipes';
@@ -120,7 +120,7 @@ function Steps({ recipe, reload, ...loaded }: Loaded & { recipe: Recipe; reload:
 interface AskingProps {
   readonly recipe: Recipe;
   readonly base: EditedSpec;
-  readonly around: Surroundings;
+  readonly around: RecipeContext;
   readonly answers: Answers;
   readonly tried: readonly string[];
   readonly reload: () => void;

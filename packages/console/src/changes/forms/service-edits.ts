@@ -23,7 +23,7 @@ export interface Subject {
 }
 
 /** What the user has entered. It holds nothing else. `rebased` fits it to a newer revision. */
-export interface Entered {
+export interface FormValues {
   readonly name: string;
   readonly nodes?: NodeSelector;
   readonly count?: string;
@@ -41,13 +41,13 @@ export function paramsSchema({ blueprint, service }: Subject): JsonSchema {
 }
 
 /** The form at its start. */
-export function firstEntered(subject: Subject, name: string): Entered {
+export function initialValues(subject: Subject, name: string): FormValues {
   if (subject.service !== undefined) return { name, params: [] };
   return { name, nodes: subject.blueprint.peers ? [] : 'all', params: firstMembers(paramsSchema(subject)) };
 }
 
 /** The inputs of all parameters that are set, in the spec or in the form. */
-export function paramsInput(subject: Subject, { params }: Entered): Extract<Input, { kind: 'mapping' }> {
+export function paramsInput(subject: Subject, { params }: FormValues): Extract<Input, { kind: 'mapping' }> {
   const schema = paramsSchema(subject);
   const stored = Object.entries(subject.service?.params ?? {}).map(
     ([key, value]): Member => [key, toInput(partSchema(schema, key), value)],
@@ -62,9 +62,9 @@ export function paramsInput(subject: Subject, { params }: Entered): Extract<Inpu
 export function rebased(
   subject: Subject,
   before: ServiceSpec | undefined,
-  entered: Entered,
+  entered: FormValues,
   choose: Choose,
-): Entered {
+): FormValues {
   const { service } = subject;
   const schema = paramsSchema(subject);
   const params = entered.params.map(([key, mine]): Member => {
@@ -87,7 +87,7 @@ export function rebased(
 }
 
 /** The edits that write the form into the spec, with the secrets and certificates that it creates. */
-export function serviceEdits(subject: Subject, entered: Entered): SpecEdit[] {
+export function serviceEdits(subject: Subject, entered: FormValues): SpecEdit[] {
   const { reference, service } = subject;
   const { name, nodes, count } = entered;
   const edit = (path: readonly string[], value: unknown): SpecEdit =>

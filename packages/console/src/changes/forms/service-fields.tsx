@@ -5,16 +5,16 @@ import { properties, withMember } from './inputs.js';
 import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
 import { NodePicker } from './node-picker.js';
 import { PropertyFields } from './schema-fields.js';
-import { type Entered, paramsInput, paramsSchema, type Subject } from './service-edits.js';
+import { type FormValues, paramsInput, paramsSchema, type Subject } from './service-edits.js';
 import { FormParams } from './single-field.js';
 
 interface ServiceFieldsProps {
   readonly subject: Subject;
-  readonly entered: Entered;
+  readonly entered: FormValues;
   readonly nameError: string | undefined;
   /** Their paths start in the service. */
   readonly mistakes: readonly Mistake[];
-  readonly onChange: (entered: Entered) => void;
+  readonly onChange: (entered: FormValues) => void;
 }
 
 /** A service's name, nodes and parameters. */

@@ -14,10 +14,10 @@ import { ChangeOutcome } from './change-outcome.js';
 import { ChangeReview } from './change-review.js';
 import { FormConflict } from './form-conflict.js';
 import { type Mistake, sortProblems } from './mistakes.js';
-import { type Entered, type Subject, serviceEdits } from './service-edits.js';
+import { type FormValues, type Subject, serviceEdits } from './service-edits.js';
 import { ServiceFields } from './service-fields.js';
 import { FormChoices } from './single-field.js';
-import { useEntered } from './use-entered.js';
+import { useFormValues } from './use-entered.js';
 import { useStoredNames } from './use-stored-names.js';
 
 /** How long typing must pause before the controller is asked, in ms. */
@@ -35,7 +35,7 @@ interface ServiceFormProps {
 
 /** Adds or changes a service: its form, then the plan, then the rollout. */
 export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): JSX.Element {
-  const { entered, setEntered, conflicts, decide } = useEntered(subject, name);
+  const { entered, setEntered, conflicts, decide } = useFormValues(subject, name);
   const [reviewed, setReviewed] = useState<EditedSpec>();
   const [revision, setRevision] = useState<number>();
   // If a cluster's first revision fails, the next one starts from it, so it has this service already.
@@ -77,9 +77,9 @@ export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): 
 }
 
 interface EditingProps extends Omit<ServiceFormProps, 'name'> {
-  readonly entered: Entered;
+  readonly entered: FormValues;
   readonly tried: string | undefined;
-  readonly onChange: (entered: Entered) => void;
+  readonly onChange: (entered: FormValues) => void;
   readonly onReview: (edited: EditedSpec) => void;
 }
 
@@ -156,7 +156,7 @@ function nameMistake(name: string, taken: readonly string[]): string | undefined
 }
 
 /** Until the user asks for the plan, fields that are still empty show no mistakes. */
-function isTouched({ path: [root, key] }: Mistake, { params, nodes }: Entered): boolean {
+function isTouched({ path: [root, key] }: Mistake, { params, nodes }: FormValues): boolean {
   if (root === 'nodes') return !Array.isArray(nodes) || nodes.length > 0;
   return root !== 'params' || params.some(([name]) => name === key);
 }

@@ -1,22 +1,26 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { Conflict } from './merge-inputs.js';
-import { type Entered, firstEntered, rebased, type Subject } from './service-edits.js';
+import { type FormValues, initialValues, rebased, type Subject } from './service-edits.js';
 
 type Side = 'mine' | 'theirs';
 
 /** The content of a service's form. */
 export interface FormState {
-  readonly entered: Entered;
-  readonly setEntered: (entered: Entered) => void;
+  readonly entered: FormValues;
+  readonly setEntered: (entered: FormValues) => void;
   /** Those that the user hasn't decided yet. */
   readonly conflicts: readonly Conflict[];
   readonly decide: (conflict: Conflict, side: Side) => void;
 }
 
 /** Keeps what the user has entered. When the subject gets a newer revision, that is merged into it. */
-export function useEntered(subject: Subject, name: string): FormState {
-  const start = (entered: Entered) => ({ entered, service: subject.service, sides: new Map<string, Side>() });
-  const [state, setState] = useState(() => start(firstEntered(subject, name)));
+export function useFormValues(subject: Subject, name: string): FormState {
+  const start = (entered: FormValues) => ({
+    entered,
+    service: subject.service,
+    sides: new Map<string, Side>(),
+  });
+  const [state, setState] = useState(() => start(initialValues(subject, name)));
   const { entered, conflicts } = useMemo(() => {
     const conflicts: Conflict[] = [];
     if (state.service === subject.service) return { entered: state.entered, conflicts };

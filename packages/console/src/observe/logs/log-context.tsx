@@ -1,11 +1,11 @@
 import type { LogLine } from '@shoal/common';
 import {
+  type ContextLines,
+  type Highlights,
   lineAt,
   linesAround,
   missingIn,
-  nothingSought,
-  type Sought,
-  type Surroundings,
+  noHighlights,
 } from '@shoal/common/log-search';
 import { logSourceTitle } from '@shoal/common/words';
 import type { JSX } from 'preact';
@@ -25,13 +25,13 @@ interface LogContextProps {
   /** The line's `logPosition`. */
   readonly position: string;
   readonly raw: boolean;
-  readonly sought: Sought;
+  readonly sought: Highlights;
   readonly onFilter: FilterBy;
   readonly onClose: () => void;
 }
 
-type Limits = Readonly<Record<keyof Surroundings, number>>;
-type Context = (Surroundings & { readonly line: LogLine }) | 'gone' | ApiError | undefined;
+type Limits = Readonly<Record<keyof ContextLines, number>>;
+type Context = (ContextLines & { readonly line: LogLine }) | 'gone' | ApiError | undefined;
 
 const step = 50;
 
@@ -87,9 +87,9 @@ function useContextOf(position: string, limits: Limits): Context {
   return context;
 }
 
-interface NeighborsProps extends Surroundings, Pick<LogContextProps, 'raw' | 'sought' | 'onFilter'> {
+interface NeighborsProps extends ContextLines, Pick<LogContextProps, 'raw' | 'sought' | 'onFilter'> {
   readonly line: LogLine;
-  readonly onMore: (side: keyof Surroundings) => void;
+  readonly onMore: (side: keyof ContextLines) => void;
 }
 
 function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: NeighborsProps): JSX.Element {
@@ -104,12 +104,12 @@ function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: Neigh
   }, [before]);
   const settings = useMemo((): RowSettings => {
     const onToggle = (one: LogLine) => setOpen((key) => (key === lineKey(one) ? undefined : lineKey(one)));
-    return { raw, sought: nothingSought, origin: 'none', onFilter, onToggle };
+    return { raw, sought: noHighlights, origin: 'none', onFilter, onToggle };
   }, [raw, onFilter]);
   const row = (one: LogLine, own = settings) => (
     <LogRow key={lineKey(one)} line={one} isOpen={open === lineKey(one)} settings={own} />
   );
-  const more = (side: keyof Surroundings, label: string) => (
+  const more = (side: keyof ContextLines, label: string) => (
     <p class="log-edge">
       <button type="button" class="button small" onClick={() => onMore(side)}>
         {label}

@@ -1,6 +1,6 @@
 import type { LogLine } from '@shoal/common';
 import { logPosition } from '@shoal/common/log-cursor';
-import { logViewPath, markHits, originFields, type Sought, shownText } from '@shoal/common/log-search';
+import { type Highlights, logViewPath, markHits, originFields, shownText } from '@shoal/common/log-search';
 import { logSourceTitle } from '@shoal/common/words';
 import { Component, type JSX } from 'preact';
 import { absoluteTime, clockTime, dayAndMonth } from '../../data/lib/time.js';
@@ -11,7 +11,7 @@ import { collapsed, severity, visibleText } from './log-looks.js';
 /** What the rows of a list have in common. They are only drawn again when this object is replaced. */
 export interface RowSettings {
   readonly raw: boolean;
-  readonly sought: Sought;
+  readonly sought: Highlights;
   /** How much of a line's origin is shown. */
   readonly origin: 'node' | 'service' | 'none';
   readonly onToggle: (line: LogLine) => void;
@@ -76,7 +76,7 @@ export class LogRow extends Component<LogRowProps> {
   }
 }
 
-function Marked({ text, line, sought }: { text: string; line: LogLine; sought: Sought }): JSX.Element {
+function Marked({ text, line, sought }: { text: string; line: LogLine; sought: Highlights }): JSX.Element {
   return (
     <>
       {markHits(text, line, sought).map((part, index) =>

@@ -2,7 +2,7 @@ import { inScope, type Scope, scopeListHas } from '@shoal/common';
 import { type Caller, outsideScope } from './outside-scope.js';
 
 /** Where nodes are, and what they run. */
-export interface Layout {
+export interface ClusterLayout {
   /** Undefined: there is no such node. */
   siteOf(node: string): string | undefined;
   /** Whether a node runs a service, or should. */
@@ -17,12 +17,12 @@ interface Named {
 }
 
 /** The nodes and services in a caller's scope. It follows the cluster, so streams can keep it. */
-export class Reach {
+export class ResolvedScope {
   readonly caller: Caller;
   readonly scope: Scope;
-  readonly #layout: Layout;
+  readonly #layout: ClusterLayout;
 
-  constructor(caller: Caller, layout: Layout) {
+  constructor(caller: Caller, layout: ClusterLayout) {
     this.caller = caller;
     this.scope = caller.scope ?? {};
     this.#layout = layout;

@@ -10,7 +10,7 @@ const prefix = 'election/';
 const call = { timeoutMs: 3500 };
 
 /** `leader`, `next` and `alive` are bound to a controller's lease. */
-export const boardKeys = {
+export const electionKeyNames = {
   leader: 'election/leader',
   /** The successor that the last leader chose. */
   next: 'election/next',
@@ -32,33 +32,37 @@ export interface Candidate extends Member {
 }
 
 /** The board at one revision. */
-export interface Standing {
+export interface ElectionState {
   readonly revision: number;
   readonly members: readonly Candidate[];
   readonly leader: (Candidate & Leader) | undefined;
   readonly entries: ReadonlyMap<string, Entry>;
 }
 
-function standingOf(revision: number, all: readonly Entry[]): Standing {
+function standingOf(revision: number, all: readonly Entry[]): ElectionState {
   const entries = new Map(all.map((entry) => [entry.key, entry]));
   const members = all
-    .filter(({ key }) => key.startsWith(boardKeys.member('')))
+    .filter(({ key }) => key.startsWith(electionKeyNames.member('')))
     .map((entry): Candidate => {
       const record = decodeJson<MemberRecord & { lease: number }>(entry);
-      return { ...record, alive: entries.has(boardKeys.alive(record.name)), joined: entry.createRevision };
+      return {
+        ...record,
+        alive: entries.has(electionKeyNames.alive(record.name)),
+        joined: entry.createRevision,
+      };
     });
-  const key = entries.get(boardKeys.leader);
+  const key = entries.get(electionKeyNames.leader);
   const holder = key && members.find(({ lease }) => lease === decodeJson<number>(key));
   return { revision, members, entries, leader: key && holder && { ...holder, term: key.createRevision } };
 }
 
 /** The condition that a key is still as it was read. */
-export function unchanged({ entries }: Standing, key: string): Compare {
+export function unchanged({ entries }: ElectionState, key: string): Compare {
   return { key, modRevision: entries.get(key)?.modRevision ?? 0 };
 }
 
 /** The keys in etcd through which controllers find each other. Calls fail within seconds if it doesn't answer. */
-export class Board {
+export class ElectionKeys {
   readonly #client: EtcdClient;
 
   constructor(client: EtcdClient) {
@@ -80,7 +84,7 @@ export class Board {
   }
 
   /** Who takes part and who leads, confirmed by a quorum. */
-  async read(): Promise<Standing> {
+  async read(): Promise<ElectionState> {
     const { keys } = this.#client;
     const { header, pairs } = await this.#client.read(keys.under(prefix), 0, call);
     return standingOf(
@@ -96,7 +100,7 @@ export class Board {
 
   /** Writes only if this term still lasts. Returns whether it did. */
   async commitIn(term: number, writes: readonly EtcdWrite[]): Promise<boolean> {
-    const when = [{ key: boardKeys.leader, createRevision: term }];
+    const when = [{ key: electionKeyNames.leader, createRevision: term }];
     return (await this.#client.txn({ when, writes }, call)).succeeded;
   }
 
@@ -109,7 +113,7 @@ export class Board {
   storeOf(term: number, options: EtcdStoreOptions): Promise<Store> {
     return EtcdStore.open(this.#client, {
       ...options,
-      fence: { key: boardKeys.leader, createRevision: term },
+      fence: { key: electionKeyNames.leader, createRevision: term },
     });
   }
 }
@@ -120,7 +124,7 @@ export function putLeased(key: string, value: unknown, lease: number): EtcdWrite
 }
 
 /** The value of a key; undefined if it is absent. */
-export function valueIn<T>({ entries }: Standing, key: string): T | undefined {
+export function valueIn<T>({ entries }: ElectionState, key: string): T | undefined {
   const entry = entries.get(key);
   return entry && decodeJson<T>(entry);
 }

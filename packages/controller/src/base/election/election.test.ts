@@ -3,7 +3,7 @@ import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Leadership } from '../roster/leadership.js';
 import { MemoryStore } from '../store/memory-store.js';
-import type { Board, Candidate, MemberRecord, Standing } from './board.js';
+import type { Candidate, ElectionKeys, ElectionState, MemberRecord } from './board.js';
 import { Election } from './election.js';
 
 function record(name: string): MemberRecord {
@@ -17,9 +17,9 @@ function record(name: string): MemberRecord {
 async function startLeader(t: Test, ttlS: number) {
   const c1: Candidate = { ...record('c1'), alive: true, lease: 1, joined: 1 };
   const c2: Candidate = { ...record('c2'), alive: true, lease: 2, joined: 2 };
-  let standing: Standing = { revision: 2, members: [c2], leader: undefined, entries: new Map() };
+  let standing: ElectionState = { revision: 2, members: [c2], leader: undefined, entries: new Map() };
   const etcd = { isReachable: true, renewedAt: 0 };
-  const board: Partial<Board> = {
+  const electionKeys: Partial<ElectionKeys> = {
     grant: async () => c1.lease,
     async renew() {
       if (!etcd.isReachable) throw new ShoalError('etcd-unreachable', "etcd doesn't answer");
@@ -36,7 +36,7 @@ async function startLeader(t: Test, ttlS: number) {
   };
   let opened: Leadership | undefined;
   const election = new Election({
-    board: board as Board,
+    electionKeys: electionKeys as ElectionKeys,
     ttlS,
     self: record('c1'),
     checkCluster: async () => undefined,

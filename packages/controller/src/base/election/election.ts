@@ -5,17 +5,17 @@ import { unconfirmedError } from '../roster/leadership.js';
 import type { Leader, Member, Roster } from '../roster/roster.js';
 import { putJson } from '../store/json.js';
 import {
-  boardKeys,
   type Candidate,
+  type ElectionState,
+  electionKeyNames,
   type MemberRecord,
   putLeased,
-  type Standing,
   unchanged,
   valueIn,
 } from './board.js';
-import { Registration, type RegistrationComponents, refuseRemoved, removeMember } from './registration.js';
-import { chooseSuccessor, waitBeforeStanding } from './successor.js';
-import { Term, type TermComponents } from './term.js';
+import { Registration, type RegistrationDeps, refuseRemoved, removeMember } from './registration.js';
+import { campaignDelay, chooseSuccessor } from './successor.js';
+import { Term, type TermDeps } from './term.js';
 
 /** Time between two renewals of the lease, ms. */
 const roundMs = 500;
@@ -28,16 +28,16 @@ const answerMs = 200;
 /** With these, the process must end. */
 const fatal: readonly string[] = ['controller-removed', 'controller-name-in-use'];
 
-export interface ElectionComponents extends RegistrationComponents, Pick<TermComponents, 'lead'> {
+export interface ElectionDeps extends RegistrationDeps, Pick<TermDeps, 'lead'> {
   readonly self: MemberRecord;
 }
 
 /** Keeps this controller on the board, and leads whenever it has the leader key. See docs/internals/decisions/0038. */
 export class Election implements Roster {
-  readonly #parts: ElectionComponents;
+  readonly #deps: ElectionDeps;
   readonly #registration: Registration;
   readonly #listeners = new Set<() => void>();
-  #standing: Standing = { revision: 0, members: [], leader: undefined, entries: new Map() };
+  #standing: ElectionState = { revision: 0, members: [], leader: undefined, entries: new Map() };
   #self: MemberRecord;
   #storeProblem: ShoalError | undefined;
   #term: Term | undefined;
@@ -49,10 +49,10 @@ export class Election implements Roster {
   #running: Promise<void> | undefined;
   readonly #stopping = new AbortController();
 
-  constructor(parts: ElectionComponents) {
-    this.#parts = parts;
-    this.#self = parts.self;
-    this.#registration = new Registration(parts);
+  constructor(deps: ElectionDeps) {
+    this.#deps = deps;
+    this.#self = deps.self;
+    this.#registration = new Registration(deps);
   }
 
   get self(): Member {
@@ -63,7 +63,7 @@ export class Election implements Roster {
   }
 
   get storeId(): string {
-    return valueIn<string>(this.#standing, boardKeys.storeId) ?? '';
+    return valueIn<string>(this.#standing, electionKeyNames.storeId) ?? '';
   }
 
   /** Whether it is on the board and knows its role, or knows why it can't. */
@@ -103,7 +103,7 @@ export class Election implements Roster {
 
   async remove(name: string): Promise<void> {
     if (this.#term === undefined) throw unconfirmedError();
-    await removeMember(this.#parts.board, name, this.#term.number);
+    await removeMember(this.#deps.electionKeys, name, this.#term.number);
     this.#standing = {
       ...this.#standing,
       members: this.#standing.members.filter((one) => one.name !== name),
@@ -117,14 +117,14 @@ export class Election implements Roster {
     const successor = chooseSuccessor(this.members(), this.self.name, to);
     if (successor === this.self.name) return successor;
     this.#successor = successor;
-    this.#parts.logger.info({ successor }, 'stepping down');
+    this.#deps.logger.info({ successor }, 'stepping down');
     setTimeout(() => void term?.finish(), answerMs);
     return successor;
   }
 
   /** Reads the board once, before `run`. @throws ShoalError `controller-removed` */
   async look(): Promise<void> {
-    this.#standing = await this.#parts.board.read();
+    this.#standing = await this.#deps.electionKeys.read();
     refuseRemoved(this.#standing, this.#self);
   }
 
@@ -164,7 +164,7 @@ export class Election implements Roster {
   }
 
   async #run(): Promise<void> {
-    this.#parts.board.watch(this.#stopping.signal, () => this.#wake());
+    this.#deps.electionKeys.watch(this.#stopping.signal, () => this.#wake());
     while (!this.#stopping.signal.aborted || this.isLeading()) {
       this.#pause = new AbortController();
       const due = performance.now() + roundMs;
@@ -183,7 +183,7 @@ export class Election implements Roster {
 
   async #round(): Promise<void> {
     // From before the request, because etcd counts from some moment after it.
-    const heldUntil = performance.now() + this.#parts.ttlS * 1000 - marginMs;
+    const heldUntil = performance.now() + this.#deps.ttlS * 1000 - marginMs;
     const standing = await this.#registration.renew();
     const loss = this.#lossIn(standing);
     this.#standing = standing;
@@ -193,19 +193,19 @@ export class Election implements Roster {
     const { alive: _, ...record } = this.self;
     const entry = await this.#registration.publish(standing, record);
     if (entry === 'written') this.#wake();
-    if (standing.entries.has(boardKeys.leader)) this.#ledAt = performance.now();
+    if (standing.entries.has(electionKeyNames.leader)) this.#ledAt = performance.now();
     if (entry === 'current' && !this.isLeading() && !this.#stopping.signal.aborted)
       await this.#stand(standing, heldUntil);
   }
 
   /** Why the term can't continue. */
-  #lossIn({ leader, revision }: Standing): string | undefined {
+  #lossIn({ leader, revision }: ElectionState): string | undefined {
     if (revision < this.#standing.revision) return 'etcd has returned to older data';
     if (!this.#isOwn(leader) || leader?.term !== this.#term?.number) return 'its lease in etcd has ended';
     return this.#term?.doubt?.message;
   }
 
-  async #stand(standing: Standing, heldUntil: number): Promise<void> {
+  async #stand(standing: ElectionState, heldUntil: number): Promise<void> {
     const { leader, entries } = standing;
     const { lease } = this.#registration;
     const isIdle = this.#term === undefined || this.#term.phase === 'closed';
@@ -213,22 +213,22 @@ export class Election implements Roster {
       return isIdle && leader.term !== this.#term?.number
         ? this.#begin(leader.term, heldUntil)
         : this.#resign(standing);
-    const due = this.#ledAt + waitBeforeStanding(this.self, valueIn(standing, boardKeys.next));
-    if (entries.has(boardKeys.leader) || !isIdle || lease === undefined) return;
+    const due = this.#ledAt + campaignDelay(this.self, valueIn(standing, electionKeyNames.next));
+    if (entries.has(electionKeyNames.leader) || !isIdle || lease === undefined) return;
     if (performance.now() < Math.max(due, this.#restUntil)) return;
-    await this.#parts.board.commit(
-      [boardKeys.leader, boardKeys.storeId].map((key) => unchanged(standing, key)),
+    await this.#deps.electionKeys.commit(
+      [electionKeyNames.leader, electionKeyNames.storeId].map((key) => unchanged(standing, key)),
       [
-        putLeased(boardKeys.leader, lease, lease),
-        putJson(boardKeys.storeId, this.storeId || randomUUID()),
-        { type: 'delete', key: boardKeys.next },
+        putLeased(electionKeyNames.leader, lease, lease),
+        putJson(electionKeyNames.storeId, this.storeId || randomUUID()),
+        { type: 'delete', key: electionKeyNames.next },
       ],
     );
     this.#wake();
   }
 
-  async #resign(standing: Standing): Promise<void> {
-    const { board, logger } = this.#parts;
+  async #resign(standing: ElectionState): Promise<void> {
+    const { electionKeys, logger } = this.#deps;
     const failure = this.#term?.failure;
     if (failure !== undefined) {
       this.#restUntil = performance.now() + restMs;
@@ -236,11 +236,11 @@ export class Election implements Roster {
     }
     const next = standing.members.filter(({ name, alive }) => alive && name === this.#successor);
     this.#successor = undefined;
-    await board.commit(
-      [unchanged(standing, boardKeys.leader)],
+    await electionKeys.commit(
+      [unchanged(standing, electionKeyNames.leader)],
       [
-        { type: 'delete', key: boardKeys.leader },
-        ...next.map(({ name, lease }) => putLeased(boardKeys.next, name, lease)),
+        { type: 'delete', key: electionKeyNames.leader },
+        ...next.map(({ name, lease }) => putLeased(electionKeyNames.next, name, lease)),
       ],
     );
     this.#wake();
@@ -249,7 +249,7 @@ export class Election implements Roster {
   #begin(number: number, heldUntil: number): void {
     this.#successor = undefined;
     this.#term = new Term(number, heldUntil, {
-      ...this.#parts,
+      ...this.#deps,
       storeProblem: () => this.#storeProblem,
       changed: () => this.#changed(),
     });
@@ -257,7 +257,7 @@ export class Election implements Roster {
 
   #abandon(reason: string): void {
     if (!this.isLeading()) return;
-    this.#parts.logger.warn({ reason }, 'this controller stopped leading');
+    this.#deps.logger.warn({ reason }, 'this controller stopped leading');
     this.#term?.abandon();
   }
 
@@ -266,7 +266,7 @@ export class Election implements Roster {
   }
 
   #setProblem(problem: ShoalError | undefined): void {
-    const { logger } = this.#parts;
+    const { logger } = this.#deps;
     const isSame = problem?.reason === this.#storeProblem?.reason;
     this.#storeProblem = problem;
     if (isSame) return;

@@ -15,7 +15,7 @@ interface Greeting {
   readonly leader?: Pick<Leader, 'name' | 'term'> | undefined;
 }
 
-export interface GreetingsComponents {
+export interface HeartbeatsDeps {
   readonly peers: Pick<Peers, 'call' | 'handle'>;
   readonly election: Election;
   readonly clock: ClusterClock;
@@ -23,17 +23,17 @@ export interface GreetingsComponents {
 }
 
 /** Regularly asks the other controllers for their time and their leader. That also works without etcd. */
-export class Greetings {
-  readonly #parts: GreetingsComponents;
+export class Heartbeats {
+  readonly #deps: HeartbeatsDeps;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: GreetingsComponents) {
-    this.#parts = parts;
+  constructor(deps: HeartbeatsDeps) {
+    this.#deps = deps;
   }
 
   /** Resolves after the first round, when the cluster's time is known. */
   async start(): Promise<void> {
-    const { peers, election, clock } = this.#parts;
+    const { peers, election, clock } = this.#deps;
     peers.handle(callName, async (): Promise<Greeting> => {
       const leader = election.storeProblem() === undefined ? election.leader() : undefined;
       return { wall: clock.wall(), leader: leader && { name: leader.name, term: leader.term } };
@@ -47,7 +47,7 @@ export class Greetings {
   }
 
   async #round(): Promise<void> {
-    const { election, clock, logger } = this.#parts;
+    const { election, clock, logger } = this.#deps;
     const members = election.members().toSorted((a, b) => a.joined - b.joined);
     const others = members.filter(
       ({ name, alive }) => name !== election.self.name && (alive || election.storeProblem() !== undefined),
@@ -65,7 +65,7 @@ export class Greetings {
   }
 
   async #greet(name: string): Promise<void> {
-    const { peers, election, clock } = this.#parts;
+    const { peers, election, clock } = this.#deps;
     const askedAt = performance.now();
     const answer = await peers.call<Greeting>(name, callName, {}, { timeoutMs }).catch(() => undefined);
     // An answer is outdated if this process was frozen before it could read it.

@@ -1,11 +1,18 @@
 import { type Logger, ShoalError } from '@shoal/common';
 import { unconfirmedError } from '../roster/leadership.js';
 import { putJson } from '../store/json.js';
-import { type Board, boardKeys, type MemberRecord, putLeased, type Standing, unchanged } from './board.js';
+import {
+  type ElectionKeys,
+  type ElectionState,
+  electionKeyNames,
+  type MemberRecord,
+  putLeased,
+  unchanged,
+} from './board.js';
 import { memberNamed } from './successor.js';
 
-export interface RegistrationComponents {
-  readonly board: Board;
+export interface RegistrationDeps {
+  readonly electionKeys: ElectionKeys;
   /** Lifetime of the lease. */
   readonly ttlS: number;
   /** Throws unless etcd has this controller's cluster. */
@@ -15,13 +22,13 @@ export interface RegistrationComponents {
 
 /** This process's lease and its entry on the board. */
 export class Registration {
-  readonly #parts: RegistrationComponents;
+  readonly #deps: RegistrationDeps;
   #lease: number | undefined;
   /** Since when another process has had this name, by `performance.now`. */
   #takenSince: number | undefined;
 
-  constructor(parts: RegistrationComponents) {
-    this.#parts = parts;
+  constructor(deps: RegistrationDeps) {
+    this.#deps = deps;
   }
 
   get lease(): number | undefined {
@@ -29,11 +36,11 @@ export class Registration {
   }
 
   /** Renews the lease, and reads the board after that. */
-  async renew(): Promise<Standing> {
-    const { board } = this.#parts;
+  async renew(): Promise<ElectionState> {
+    const { electionKeys } = this.#deps;
     try {
-      if (this.#lease !== undefined && !(await board.renew(this.#lease))) this.#lease = undefined;
-      return await board.read();
+      if (this.#lease !== undefined && !(await electionKeys.renew(this.#lease))) this.#lease = undefined;
+      return await electionKeys.read();
     } catch (error) {
       // Leases don't expire while etcd is unavailable.
       this.#takenSince = undefined;
@@ -45,18 +52,18 @@ export class Registration {
    * Updates the entry. `waiting`: another process has this name, perhaps one that was killed a moment ago.
    * @throws ShoalError `controller-removed`, `controller-name-in-use`, and errors of etcd
    */
-  async publish(standing: Standing, self: MemberRecord): Promise<'current' | 'written' | 'waiting'> {
-    const { board, ttlS, checkCluster } = this.#parts;
+  async publish(standing: ElectionState, self: MemberRecord): Promise<'current' | 'written' | 'waiting'> {
+    const { electionKeys, ttlS, checkCluster } = this.#deps;
     refuseRemoved(standing, self);
     const listed = standing.members.find(({ name }) => name === self.name);
     if (listed?.alive && listed.lease !== this.#lease) return this.#waitFor(listed);
     this.#takenSince = undefined;
-    const [member, alive] = [boardKeys.member(self.name), boardKeys.alive(self.name)];
+    const [member, alive] = [electionKeyNames.member(self.name), electionKeyNames.alive(self.name)];
     if (!listed?.alive) await checkCluster();
     else if (JSON.stringify({ ...listed, ...self }) === JSON.stringify(listed)) return 'current';
-    this.#lease ??= await board.grant(ttlS);
+    this.#lease ??= await electionKeys.grant(ttlS);
     const lease = this.#lease;
-    await board.commit(
+    await electionKeys.commit(
       [member, alive].map((key) => unchanged(standing, key)),
       [putJson(member, { ...self, lease }), putLeased(alive, true, lease)],
     );
@@ -64,7 +71,7 @@ export class Registration {
   }
 
   #waitFor({ name, host }: MemberRecord): 'waiting' {
-    const { logger, ttlS } = this.#parts;
+    const { logger, ttlS } = this.#deps;
     if (this.#takenSince === undefined)
       logger.info(
         { controller: name, host },
@@ -83,13 +90,13 @@ export class Registration {
 
   /** Ends the lease now. Without etcd, it expires by itself. */
   async withdraw(): Promise<void> {
-    if (this.#lease !== undefined) await this.#parts.board.revoke(this.#lease).catch(() => undefined);
+    if (this.#lease !== undefined) await this.#deps.electionKeys.revoke(this.#lease).catch(() => undefined);
   }
 }
 
 /** @throws ShoalError `controller-removed` */
-export function refuseRemoved({ entries }: Standing, self: MemberRecord): void {
-  if (!entries.has(boardKeys.removed(self))) return;
+export function refuseRemoved({ entries }: ElectionState, self: MemberRecord): void {
+  if (!entries.has(electionKeyNames.removed(self))) return;
   throw new ShoalError('controller-removed', `Controller ${self.name} was removed from the cluster`, {
     hint: 'Turn it off with "systemctl disable --now shoal-controller", or add it again with "shoal controller add".',
   });
@@ -99,12 +106,12 @@ export function refuseRemoved({ entries }: Standing, self: MemberRecord): void {
  * Takes a controller off the board for good. Its name is free for another data directory.
  * @throws ShoalError `controller-not-found`; `leadership-unconfirmed` if the caller's term has ended
  */
-export async function removeMember(board: Board, name: string, term: number): Promise<void> {
-  const member = memberNamed((await board.read()).members, name);
-  const isRemoved = await board.commitIn(term, [
-    { type: 'delete', key: boardKeys.member(name) },
-    { type: 'delete', key: boardKeys.alive(name) },
-    putJson(boardKeys.removed(member), true),
+export async function removeMember(electionKeys: ElectionKeys, name: string, term: number): Promise<void> {
+  const member = memberNamed((await electionKeys.read()).members, name);
+  const isRemoved = await electionKeys.commitIn(term, [
+    { type: 'delete', key: electionKeyNames.member(name) },
+    { type: 'delete', key: electionKeyNames.alive(name) },
+    putJson(electionKeyNames.removed(member), true),
   ]);
   if (!isRemoved) throw unconfirmedError();
 }

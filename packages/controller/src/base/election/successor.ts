@@ -8,7 +8,7 @@ function handicap({ problem, clockOffsetMs }: Pick<Member, 'problem' | 'clockOff
 }
 
 /** How long a controller leaves the election to better ones, ms. `next`: the last leader's choice. */
-export function waitBeforeStanding(self: Member, next: string | undefined): number {
+export function campaignDelay(self: Member, next: string | undefined): number {
   if (next === self.name) return 0;
   return 1000 * handicap(self) + (next === undefined ? 0 : 4000);
 }

@@ -12,7 +12,7 @@ const later = () => performance.now() + 600_000;
 async function openTerm(stop: () => Promise<void> = async () => undefined) {
   const store: { onLost?: (error: ShoalError) => void } = {};
   const term = new Term(1, later(), {
-    board: {
+    electionKeys: {
       storeOf: async (_term, options) => {
         Object.assign(store, options);
         return new MemoryStore();
@@ -62,7 +62,7 @@ t.test("a part that doesn't stop can't hold up the next leader", async (t) => {
 
 t.test('an opening that hangs gives way, and says why', async (t) => {
   const term = new Term(1, later(), {
-    board: { storeOf: async () => new MemoryStore() },
+    electionKeys: { storeOf: async () => new MemoryStore() },
     lead: () => new Promise(() => undefined),
     storeProblem: () => undefined,
     changed: () => undefined,

@@ -1,18 +1,18 @@
-import { type Logger, Parts, ShoalError } from '@shoal/common';
-import { type Leadership, type Permit, unconfirmedError } from '../roster/leadership.js';
+import { type Logger, ShoalError, ShutdownStack } from '@shoal/common';
+import { type Leadership, type LeadershipGuard, unconfirmedError } from '../roster/leadership.js';
 import type { Store } from '../store/store.js';
 import { wrapStore } from '../store/wrap-store.js';
-import type { Board } from './board.js';
+import type { ElectionKeys } from './board.js';
 
 /** Time for a leader to store what it has in memory, before the next one is elected anyway, ms. */
 const finishMs = 4000;
 /** Time to open, which can include a copy of the whole store, ms. */
 const openMs = 300_000;
 
-export interface TermComponents {
-  readonly board: Pick<Board, 'storeOf'>;
+export interface TermDeps {
+  readonly electionKeys: Pick<ElectionKeys, 'storeOf'>;
   /** Opens what a leader runs, and adds it to `stops`. */
-  readonly lead: (leadership: Leadership, stops: Parts) => Promise<void>;
+  readonly lead: (leadership: Leadership, stops: ShutdownStack) => Promise<void>;
   readonly storeProblem: () => ShoalError | undefined;
   /** Called after each change of `phase` or `doubt`. */
   readonly changed: () => void;
@@ -31,10 +31,10 @@ function tooSlowError(): ShoalError {
 }
 
 /** One period in which this controller leads. */
-export class Term implements Permit {
+export class Term implements LeadershipGuard {
   readonly number: number;
-  readonly #parts: TermComponents;
-  readonly #stops: Parts;
+  readonly #deps: TermDeps;
+  readonly #stops: ShutdownStack;
   readonly #opened: Promise<void>;
   readonly #listeners = new Set<(lapse: ShoalError | undefined) => void>();
   #phase: Phase = 'opening';
@@ -49,10 +49,10 @@ export class Term implements Permit {
   doubt: ShoalError | undefined;
 
   /** Starts to lead. `heldUntil`: see `confirm`. */
-  constructor(number: number, heldUntil: number, parts: TermComponents) {
+  constructor(number: number, heldUntil: number, deps: TermDeps) {
     this.number = number;
-    this.#parts = parts;
-    this.#stops = new Parts(parts.logger);
+    this.#deps = deps;
+    this.#stops = new ShutdownStack(deps.logger);
     this.confirm(heldUntil);
     this.#opened = this.#open();
   }
@@ -95,11 +95,11 @@ export class Term implements Permit {
   }
 
   async #open(): Promise<void> {
-    const late = setTimeout(() => this.#fail(tooSlowError()), this.#parts.openMs ?? openMs).unref();
+    const late = setTimeout(() => this.#fail(tooSlowError()), this.#deps.openMs ?? openMs).unref();
     try {
       const store = await this.#openStore();
       if (this.#phase !== 'opening') return;
-      await this.#parts.lead(
+      await this.#deps.lead(
         { store, isHeld: () => this.isHeld(), onChange: (listener) => this.onChange(listener) },
         this.#stops,
       );
@@ -118,11 +118,11 @@ export class Term implements Permit {
 
   /** While the permit has lapsed, writes fail at once instead of waiting for etcd. */
   async #openStore(): Promise<Store> {
-    const fenced = await this.#parts.board.storeOf(this.number, {
+    const fenced = await this.#deps.electionKeys.storeOf(this.number, {
       onLost: (why) => {
         this.doubt = why;
         this.#report();
-        this.#parts.changed();
+        this.#deps.changed();
       },
     });
     this.#store = fenced;
@@ -133,7 +133,7 @@ export class Term implements Permit {
   }
 
   #lapse(): ShoalError {
-    return this.#parts.storeProblem() ?? unconfirmedError();
+    return this.#deps.storeProblem() ?? unconfirmedError();
   }
 
   async #close(): Promise<void> {
@@ -158,11 +158,11 @@ export class Term implements Permit {
 
   #enter(phase: Phase): void {
     this.#phase = phase;
-    this.#parts.changed();
+    this.#deps.changed();
   }
 
   #report(): void {
-    const { logger } = this.#parts;
+    const { logger } = this.#deps;
     const isHeld = this.isHeld();
     clearTimeout(this.#timer);
     if (isHeld) this.#timer = setTimeout(() => this.#report(), this.#heldUntil - performance.now());

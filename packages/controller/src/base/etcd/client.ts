@@ -4,7 +4,7 @@ import { type CallOptions, Connection } from './connection.js';
 import { readCredentials } from './credentials.js';
 import { hasReason } from './errors.js';
 import { KeySpace, type KeyValue } from './key-space.js';
-import { type Found, targets } from './wire.js';
+import { type RangeResponse, targets } from './wire.js';
 import { WriteTimes } from './write-times.js';
 
 /** A key must have this revision of etcd. 0: it must not exist. */
@@ -78,7 +78,7 @@ export class EtcdClient {
   }
 
   /** Reads without decrypting, at a revision of etcd. 0: the newest. */
-  read(read: Read, revision: number, options?: CallOptions): Promise<Found> {
+  read(read: Read, revision: number, options?: CallOptions): Promise<RangeResponse> {
     return this.connection.call('KV/Range', { ...read, revision, local: options?.local }, options);
   }
 
@@ -87,8 +87,8 @@ export class EtcdClient {
     reads: readonly Read[],
     at: number,
     options?: CallOptions,
-  ): Promise<{ readonly revision: number; readonly found: Found[] }> {
-    const found: Found[] = [];
+  ): Promise<{ readonly revision: number; readonly found: RangeResponse[] }> {
+    const found: RangeResponse[] = [];
     let revision = at;
     try {
       while (found.length < reads.length) {
@@ -167,7 +167,7 @@ export class EtcdClient {
     this.connection.close();
   }
 
-  #first({ pairs: [pair] }: Found): KeyValue | undefined {
+  #first({ pairs: [pair] }: RangeResponse): KeyValue | undefined {
     return pair && this.keys.open(pair);
   }
 

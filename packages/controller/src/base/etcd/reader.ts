@@ -5,7 +5,7 @@ import type { CallOptions } from './connection.js';
 import { keyAfter, type Span } from './key-space.js';
 import { lastPairs } from './last-pairs.js';
 import { dataPrefix, entryOf, type Head, headKey, journalPrefix, unpackWrites } from './layout.js';
-import type { Found, Pair } from './wire.js';
+import type { Pair, RangeResponse } from './wire.js';
 
 /** The store at one revision of etcd. */
 export interface View {
@@ -15,7 +15,7 @@ export interface View {
   readonly headAt: number;
   /** Committed writes that may not have reached their keys yet, by key. */
   readonly journal: ReadonlyMap<string, Write>;
-  readonly found: readonly Found[];
+  readonly found: readonly RangeResponse[];
 }
 
 /** Reads entries. It sees a commit completely or not at all, even if its writer crashed halfway. */

@@ -69,7 +69,7 @@ export interface Pair {
 }
 
 /** The answer to a read. `count`: all keys in the range, regardless of the limit. */
-export interface Found {
+export interface RangeResponse {
   readonly header: Header;
   readonly pairs: readonly Pair[];
   readonly count: number;
@@ -77,8 +77,8 @@ export interface Found {
 
 /** What each method returns. */
 export interface Answers {
-  'KV/Range': Found;
-  'KV/Txn': { header: Header; succeeded: boolean; results: { found: Found }[] };
+  'KV/Range': RangeResponse;
+  'KV/Txn': { header: Header; succeeded: boolean; results: { found: RangeResponse }[] };
   'Lease/LeaseGrant': object;
   'Lease/LeaseRevoke': object;
   'Lease/LeaseKeepAlive': { seconds: number };

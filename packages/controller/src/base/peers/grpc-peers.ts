@@ -1,5 +1,5 @@
 import { controllerUri, type PeersHandlers, ShoalError, toServiceError, whenWritable } from '@shoal/common';
-import { nameCall, type PeerComponents, PeerConnections, peerError } from './peer-connections.js';
+import { nameCall, PeerConnections, type PeerDeps, peerError } from './peer-connections.js';
 import type { PeerCallOptions, PeerContext, Peers } from './peers.js';
 
 type AskCall = Parameters<PeersHandlers['Ask']>[0];
@@ -10,13 +10,13 @@ const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value ?? n
 /** `Peers` on the controllers' gRPC ports. */
 export class GrpcPeers implements Peers {
   readonly connections: PeerConnections;
-  readonly #parts: PeerComponents;
+  readonly #deps: PeerDeps;
   readonly #handlers = new Map<string, Handler<never, AsyncIterable<unknown>>>();
 
-  constructor(parts: PeerComponents) {
-    this.#parts = parts;
-    this.connections = new PeerConnections(parts);
-    this.handle(nameCall, async () => parts.roster.self.name);
+  constructor(deps: PeerDeps) {
+    this.#deps = deps;
+    this.connections = new PeerConnections(deps);
+    this.handle(nameCall, async () => deps.roster.self.name);
   }
 
   handle<I, O>(name: string, handler: Handler<I, Promise<O>>): () => void {
@@ -68,7 +68,7 @@ export class GrpcPeers implements Peers {
    * @throws ShoalError `permission_denied` for all other callers
    */
   caller(call: Pick<AskCall, 'getAuthContext'>): string {
-    const { roster, cluster } = this.#parts;
+    const { roster, cluster } = this.#deps;
     const presented = call.getAuthContext()?.sslPeerCertificate?.subjectaltname;
     const member = roster
       .members()
@@ -91,7 +91,7 @@ export class GrpcPeers implements Peers {
       if (handler === undefined)
         throw new ShoalError(
           'operation-unknown',
-          `The controller ${this.#parts.roster.self.name} doesn't offer ${name}`,
+          `The controller ${this.#deps.roster.self.name} doesn't offer ${name}`,
         );
       for await (const output of handler(JSON.parse(String(inputJson)) as never, { from, signal })) {
         if (signal.aborted) return;

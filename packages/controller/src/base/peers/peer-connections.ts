@@ -13,7 +13,7 @@ import {
 } from '@shoal/common';
 import type { Roster } from '../roster/roster.js';
 
-export interface PeerComponents {
+export interface PeerDeps {
   readonly roster: Pick<Roster, 'self' | 'members'>;
   readonly cluster: { readonly id: string; readonly authority: CertificateAuthority };
   readonly now: () => number;
@@ -51,13 +51,13 @@ function unreachable(controller: string, why: string): ShoalError {
 
 /** Keeps one connection to each other controller, at the first of its addresses that answers. */
 export class PeerConnections {
-  readonly #parts: PeerComponents;
+  readonly #deps: PeerDeps;
   readonly #ready = new Map<string, PeersClient>();
   readonly #dialing = new Map<string, Promise<PeersClient>>();
   #isClosed = false;
 
-  constructor(parts: PeerComponents) {
-    this.#parts = parts;
+  constructor(deps: PeerDeps) {
+    this.#deps = deps;
   }
 
   /** @throws ShoalError `controller-unreachable`, or `controllers-only` if it refuses this controller */
@@ -81,7 +81,7 @@ export class PeerConnections {
   }
 
   async #dial(controller: string): Promise<PeersClient> {
-    const addresses = this.#parts.roster.members().find(({ name }) => name === controller)?.grpc ?? [];
+    const addresses = this.#deps.roster.members().find(({ name }) => name === controller)?.grpc ?? [];
     if (addresses.length === 0) throw unreachable(controller, 'its address is unknown');
     const identity = await this.#credentials();
     const clients = addresses.map((address) => new (services().Peers)(address, identity, channelOptions));
@@ -100,7 +100,7 @@ export class PeerConnections {
 
   /** Each connection gets a new certificate, so there is nothing to store or renew. */
   async #credentials(): Promise<ChannelCredentials> {
-    const { cluster, roster, now } = this.#parts;
+    const { cluster, roster, now } = this.#deps;
     const { authority, id: clusterId } = cluster;
     const own = await authority.issueController({ clusterId, name: roster.self.name, days: 30, now: now() });
     return credentials.createSsl(

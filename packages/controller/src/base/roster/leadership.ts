@@ -2,7 +2,7 @@ import { ShoalError } from '@shoal/common';
 import type { Store } from '../store/store.js';
 
 /** Says whether a controller may act on the cluster. */
-export interface Permit {
+export interface LeadershipGuard {
   /** False from shortly before another controller could lead. It becomes true again if none did. */
   isHeld(): boolean;
   /** The listener gets the reason for a lapse, and nothing at its end. Returns a function that removes it. */
@@ -10,7 +10,7 @@ export interface Permit {
 }
 
 /** The right to change the cluster. */
-export interface Leadership extends Permit {
+export interface Leadership extends LeadershipGuard {
   /** Refuses writes once another controller leads. */
   readonly store: Store;
 }

@@ -1,5 +1,5 @@
 /** Lets a limited number of tasks run at the same time. The others wait, in order of arrival. */
-export class Turns {
+export class Semaphore {
   readonly #waiting: (() => void)[] = [];
   #free: number;
 

@@ -4,8 +4,8 @@ import { policyOf } from '../../fleet/rollout/policy.js';
 import { beginRollout, type RolloutNode, type RolloutState } from '../../fleet/rollout/state.js';
 import { type NodePlace, withDecisions } from '../../records/manifests/manifests.js';
 import { specWith } from '../counts.test.support.js';
-import { Placer, type PlacerComponents } from '../placement/placer.js';
-import { InstanceMover, type InstanceMoverComponents } from './instance-mover.js';
+import { Placer, type PlacerDeps } from '../placement/placer.js';
+import { InstanceMover, type InstanceMoverDeps } from './instance-mover.js';
 
 const minute = 60_000;
 const failure = { service: '', step: 'start', message: 'failed', output: '', undone: true };
@@ -30,7 +30,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
       { spec, blueprints: { get: () => undefined, list: () => [] }, secrets: {} },
       { placement: placements[revision] ?? {} },
     );
-  const absences: PlacerComponents['absences'] = {
+  const absences: PlacerDeps['absences'] = {
     of(name) {
       const { isMissing = false, since = 0 } = spells.get(name) ?? {};
       return { isMissing, forMs: state.now - since };
@@ -47,7 +47,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
       Object.entries(placements[rollouts.head.active] ?? {}).flatMap(([name, on]) =>
         on.includes(node) ? [name] : [],
       ),
-  } as unknown as PlacerComponents['nodes'] & InstanceMoverComponents['nodes'];
+  } as unknown as PlacerDeps['nodes'] & InstanceMoverDeps['nodes'];
   const manifests = { content, at: () => undefined };
   const mover = new InstanceMover({
     placer: new Placer({ nodes, absences, rollouts, manifests, drains: { get: () => [] } }),

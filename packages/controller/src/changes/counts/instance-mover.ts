@@ -25,7 +25,7 @@ import type { SpecChanges } from '../spec-changes.js';
 
 const intervalMs = 1000;
 
-export interface InstanceMoverComponents {
+export interface InstanceMoverDeps {
   readonly placer: Pick<Placer, 'place' | 'hosts'>;
   readonly specChanges: Pick<SpecChanges, 'move'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
@@ -42,7 +42,7 @@ export interface InstanceMoverComponents {
 
 /** Keeps the counts of the running revision: when nodes are lost, return or join, it commits a revision that moves instances. */
 export class InstanceMover {
-  readonly #parts: InstanceMoverComponents;
+  readonly #deps: InstanceMoverDeps;
   readonly #retries: MoveRetries;
   /** The last answer, and all that it depends on. */
   #known: { readonly key: string; readonly next: NextMove } | undefined;
@@ -54,15 +54,15 @@ export class InstanceMover {
   #timer: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
 
-  constructor(parts: InstanceMoverComponents) {
-    this.#parts = parts;
-    this.#retries = new MoveRetries(parts.monotonic);
+  constructor(deps: InstanceMoverDeps) {
+    this.#deps = deps;
+    this.#retries = new MoveRetries(deps.monotonic);
   }
 
   start(): void {
     this.#timer = setTimeout(() => {
       this.#work = this.check()
-        .catch((error) => this.#parts.logger.error({ err: error }, 'instances not checked'))
+        .catch((error) => this.#deps.logger.error({ err: error }, 'instances not checked'))
         .then(() => void this.#timer?.refresh());
     }, intervalMs).unref();
   }
@@ -80,7 +80,7 @@ export class InstanceMover {
 
   /** Moves what has to move now. After `start`, it runs every second. */
   async check(): Promise<void> {
-    const { rollouts, manifests, queue, isPaused } = this.#parts;
+    const { rollouts, manifests, queue, isPaused } = this.#deps;
     const { active } = rollouts.head;
     if (active === 0 || isPaused() || !hasCounts((await manifests.content(active)).spec))
       this.#conditions = [];
@@ -88,7 +88,7 @@ export class InstanceMover {
   }
 
   async #keepCounts(): Promise<Condition[]> {
-    const { head, newest } = this.#parts.rollouts;
+    const { head, newest } = this.#deps.rollouts;
     if (newest !== undefined && !isRolloutEnded(newest.status)) return this.#during(newest);
     this.#judge(newest);
     const next = await this.#next(head.active);
@@ -109,7 +109,7 @@ export class InstanceMover {
   /** Moves wait for a rollout, unless all that it still needs is a node that is lost. */
   async #during({ revision, status, waits, nodes }: RolloutState): Promise<Condition[]> {
     if (waits === '' && status !== 'paused' && status !== 'awaiting-promotion') return [];
-    const { placer, manifests, rollouts } = this.#parts;
+    const { placer, manifests, rollouts } = this.#deps;
     const hasTurns = nodes.some((node) => node.status === 'pending' || node.status === 'offered');
     if (status === 'running' && !hasTurns) {
       const next = await this.#next(revision);
@@ -127,7 +127,7 @@ export class InstanceMover {
 
   /** Commits a revision again, with the move. Returns why that isn't possible. */
   async #move(revision: number, { placement, moves }: NextMove): Promise<string | undefined> {
-    const { specChanges, rollouts, manifests, logger } = this.#parts;
+    const { specChanges, rollouts, manifests, logger } = this.#deps;
     const { latest } = rollouts.head;
     if (this.#isMixed(revision) || this.#hasOldNames(await manifests.content(revision), revision))
       return `Revision ${latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
@@ -147,7 +147,7 @@ export class InstanceMover {
 
   /** Learns from the rollout that has ended. */
   #judge(ended: RolloutState | undefined): void {
-    const { active } = this.#parts.rollouts.head;
+    const { active } = this.#deps.rollouts.head;
     const own = this.#awaited;
     if (own === undefined || own.revision !== ended?.revision) {
       // An operator may have fixed the cause.
@@ -160,7 +160,7 @@ export class InstanceMover {
 
   /** Whether some nodes run something newer than a revision, such as after `onFailure: stop`. */
   #isMixed(base: number): boolean {
-    const { manifests, nodes, targets } = this.#parts;
+    const { manifests, nodes, targets } = this.#deps;
     const hashAt = (...where: Parameters<Manifests['at']>): unknown => {
       const compiled = manifests.at(...where);
       return ShoalError.is(compiled) ? undefined : compiled?.hash;
@@ -173,19 +173,19 @@ export class InstanceMover {
 
   /** After a rename whose rollout failed, committing the old text would take the node's services away. */
   #hasOldNames({ spec, written = spec }: RevisionContent, revision: number): boolean {
-    const renamed = renamedSince(this.#parts.nodes.places(), revision);
+    const renamed = renamedSince(this.#deps.nodes.places(), revision);
     return [...namedNodes(written), ...namedNodes(spec)].some((name) => renamed.has(name));
   }
 
   /** A node that only lacks its connection still serves. */
   #serves(): (node: string) => boolean {
-    const missing = this.#parts.placer.hosts().filter(({ state }) => state === 'missing');
+    const missing = this.#deps.placer.hosts().filter(({ state }) => state === 'missing');
     const names = new Set(missing.map(({ name }) => name));
     return (node) => !names.has(node);
   }
 
   async #next(revision: number): Promise<NextMove> {
-    const { placer, rollouts, manifests, nodes, targets } = this.#parts;
+    const { placer, rollouts, manifests, nodes, targets } = this.#deps;
     const { spec, written = spec, blueprints } = await manifests.content(revision);
     const [failed, waiting] = [this.#retries.failedNodes(), this.#retries.waiting()];
     const delays = Object.values(written.services).map(moveAfterMs);

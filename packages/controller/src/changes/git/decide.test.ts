@@ -3,16 +3,16 @@ import type { Content } from './content.js';
 import { type Candidate, decide, type Facts } from './decide.js';
 import {
   beginProgress,
-  type News,
+  type ClusterChanges,
   type Outcome,
   type Progress,
+  withApproval,
   withAttempt,
-  withNews,
-  withPermit,
+  withClusterChanges,
   withSameContent,
 } from './progress.js';
 
-const quiet: News = { revisions: [], outcome: undefined, restored: undefined };
+const quiet: ClusterChanges = { revisions: [], outcome: undefined, restored: undefined };
 const failed: Outcome = { status: 'failed', text: 'It broke' };
 const byHand = { ...quiet, revisions: [{ number: 7, author: 'ann', createdAt: 70 }] };
 const database = [{ service: 'db', hasData: true }];
@@ -29,7 +29,7 @@ function after(
   before = good,
 ): Progress {
   const begun = withAttempt(progress, { ...candidate, revision: progress.seen + 1 }, before.content.services);
-  return withNews(begun, { ...quiet, outcome });
+  return withClusterChanges(begun, { ...quiet, outcome });
 }
 
 /** The decision, or the reason to wait. */
@@ -77,9 +77,9 @@ t.test('a revert, a fix and a retry are applied after a failure', async (t) => {
   t.equal(verdict(broken, revert), 'apply');
   t.equal(verdict(broken, next), 'apply');
   t.equal(verdict(broken, commit('new secret', bad.content.services, 'other')), 'apply');
-  t.equal(verdict(withPermit(broken, 'bad', 'failed'), bad), 'apply');
+  t.equal(verdict(withApproval(broken, 'bad', 'failed'), bad), 'apply');
   t.equal(
-    verdict(after(withPermit(broken, 'bad', 'failed'), bad, failed), bad),
+    verdict(after(withApproval(broken, 'bad', 'failed'), bad, failed), bad),
     'failed',
     'a retry counts once',
   );
@@ -90,10 +90,17 @@ t.test('a revert, a fix and a retry are applied after a failure', async (t) => {
 t.test(
   'a commit that is undone after its success counts as failed, with the failures before it',
   async (t) => {
-    const undone = withNews(after(broken, next, { status: 'succeeded' }), { ...quiet, outcome: failed });
+    const undone = withClusterChanges(after(broken, next, { status: 'succeeded' }), {
+      ...quiet,
+      outcome: failed,
+    });
     t.equal(verdict(undone, next), 'failed');
     t.equal(verdict(undone, commit('back', bad.content.services)), 'failed');
-    t.equal(verdict(withNews(undone, quiet), next), 'failed', 'also when its rollout is no longer stored');
+    t.equal(
+      verdict(withClusterChanges(undone, quiet), next),
+      'failed',
+      'also when its rollout is no longer stored',
+    );
   },
 );
 
@@ -109,12 +116,12 @@ t.test('removals wait if the service has data, and all do in the first commit', 
   t.equal(verdict(running, next, { removals: database }), 'removal');
   t.equal(verdict(running, next, { removals: stateless }), 'apply');
   t.equal(verdict(beginProgress(4, 0), next, { removals: stateless }), 'removal');
-  t.equal(verdict(withPermit(running, 'next', 'removal'), next, { removals: database }), 'apply');
+  t.equal(verdict(withApproval(running, 'next', 'removal'), next, { removals: database }), 'apply');
 });
 
 t.test('an approval is for one commit and what was shown', async (t) => {
   const rewritten = { ...next, isRewritten: true };
-  const approved = withPermit(running, 'next', 'force-push');
+  const approved = withApproval(running, 'next', 'force-push');
   t.equal(verdict(running, rewritten), 'force-push');
   t.equal(
     verdict(running, { ...commit('reworded', good.content.services), isRewritten: true }),
@@ -123,7 +130,7 @@ t.test('an approval is for one commit and what was shown', async (t) => {
   t.equal(verdict(approved, rewritten), 'apply');
   t.equal(verdict(approved, rewritten, { removals: database }), 'removal');
   t.equal(verdict(approved, { ...bad, isRewritten: true }), 'force-push');
-  t.equal(verdict(withPermit(running, 'next', 'failed'), next, { removals: database }), 'removal');
+  t.equal(verdict(withApproval(running, 'next', 'failed'), next, { removals: database }), 'removal');
 });
 
 t.test("an approval isn't asked for twice", async (t) => {
@@ -137,11 +144,11 @@ t.test("an approval isn't asked for twice", async (t) => {
     reason: 'removal',
     text: /force push.*removes.*api/,
   });
-  t.equal(verdict(withPermit(running, 'removal', 'removal'), removal, facts), 'apply');
-  t.equal(verdict(withPermit(running, 'next', 'busy'), next, { role: 'viewer', rollingOut: 2 }), 'apply');
+  t.equal(verdict(withApproval(running, 'removal', 'removal'), removal, facts), 'apply');
+  t.equal(verdict(withApproval(running, 'next', 'busy'), next, { role: 'viewer', rollingOut: 2 }), 'apply');
   t.equal(verdict({ ...running, isForced: true }, good, { role: 'viewer' }), 'apply', 'for a new secret');
   const tried = after(running, removal, failed);
-  t.equal(verdict(withPermit(tried, 'removal', 'failed'), removal, facts), 'apply', 'for a retry');
+  t.equal(verdict(withApproval(tried, 'removal', 'failed'), removal, facts), 'apply', 'for a retry');
 
   const [fix, { removals }] = [commit('fix', { web: '3' }), facts];
   t.equal(verdict(tried, fix, { removals }), 'apply', 'for the same removal in a fix');
@@ -153,17 +160,17 @@ t.test("an approval isn't asked for twice", async (t) => {
 
 t.test("a viewer's commits wait for one approval", async (t) => {
   t.equal(verdict(running, next, { role: 'viewer' }), 'review');
-  t.equal(verdict(withPermit(running, 'next', 'review'), next, { role: 'viewer' }), 'apply');
+  t.equal(verdict(withApproval(running, 'next', 'review'), next, { role: 'viewer' }), 'apply');
   t.equal(
-    verdict(withPermit(running, 'next', 'removal'), next, { role: 'viewer', removals: database }),
+    verdict(withApproval(running, 'next', 'removal'), next, { role: 'viewer', removals: database }),
     'apply',
   );
-  t.equal(verdict(withPermit(running, 'next', 'failed'), next, { role: 'viewer' }), 'review');
+  t.equal(verdict(withApproval(running, 'next', 'failed'), next, { role: 'viewer' }), 'review');
 });
 
 t.test('a commit waits for a rollout, unless a person lets it replace that', async (t) => {
   t.equal(verdict(running, next, { rollingOut: 2 }), 'busy');
-  t.equal(verdict(withPermit(running, 'next', 'busy'), next, { rollingOut: 2 }), 'apply');
+  t.equal(verdict(withApproval(running, 'next', 'busy'), next, { rollingOut: 2 }), 'apply');
 });
 
 t.test('a refused commit stays refused, and the next one is tried', async (t) => {
@@ -174,27 +181,27 @@ t.test('a refused commit stays refused, and the next one is tried', async (t) =>
   t.equal(verdict(refused, bad), 'refused');
   t.equal(verdict(refused, bad, { rollingOut: 2 }), 'refused');
   t.equal(verdict(refused, next), 'apply');
-  t.equal(verdict(withPermit(refused, 'bad', 'failed'), bad), 'apply');
+  t.equal(verdict(withApproval(refused, 'bad', 'failed'), bad), 'apply');
 });
 
 t.test('no permit helps an unsigned commit, and the running one needs no signature', async (t) => {
   const content = { reason: 'unsigned', text: '' } as const;
-  t.equal(verdict(withPermit(running, 'next', 'unsigned'), { ...next, content }), 'unsigned');
+  t.equal(verdict(withApproval(running, 'next', 'unsigned'), { ...next, content }), 'unsigned');
   t.equal(verdict(running, { ...good, content }), 'nothing');
   t.equal(verdict({ ...running, isForced: true }, { ...good, content }), 'unsigned');
 });
 
 t.test("revisions of people and restored backups pause, and the controller's own don't", async (t) => {
-  const paused = withNews(running, byHand);
+  const paused = withClusterChanges(running, byHand);
   t.same(paused.paused, { cause: 'change', by: 'ann', at: 70, revision: 7 });
-  t.equal(verdict(withPermit(paused, 'next', 'paused'), next), 'paused');
-  const moved = withNews(running, {
+  t.equal(verdict(withApproval(paused, 'next', 'paused'), next), 'paused');
+  const moved = withClusterChanges(running, {
     ...quiet,
     revisions: [{ number: 2, author: 'controller', createdAt: 1 }],
   });
   t.match(moved, { paused: null, seen: 2, isChanged: false });
   const backup = { ...quiet, restored: { at: 5, by: 'root' } };
-  const restored = withNews(running, backup);
+  const restored = withClusterChanges(running, backup);
   t.equal(restored.paused?.cause, 'restore');
-  t.equal(withNews({ ...restored, paused: null }, backup).paused, null, 'only once');
+  t.equal(withClusterChanges({ ...restored, paused: null }, backup).paused, null, 'only once');
 });

@@ -2,17 +2,17 @@ import type { GitOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { Follower } from './follower.js';
-import { GitSource, type GitSourceComponents } from './git-source.js';
+import { GitSource, type GitSourceDeps } from './git-source.js';
 import { withoutLogin } from './remote.js';
 import { gitConditions } from './view.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly gitSource: Pick<GitSource, Exclude<keyof GitSource, 'deliver' | 'advise'>>;
 }
 
 const audit = { input: (input: object) => input };
 
-const operations: Rows<GitOperations, Used> = {
+const operations: Rows<GitOperations, OperationDeps> = {
   'git.follow': {
     summary: 'Follow a Git branch, or change how it is followed',
     role: 'admin',
@@ -106,9 +106,9 @@ const operations: Rows<GitOperations, Used> = {
 export const git = feature({
   name: 'Git source',
   operations,
-  open(needs: GitSourceComponents) {
-    const follower = new Follower(needs);
-    const gitSource = new GitSource(needs, follower);
+  open(deps: GitSourceDeps) {
+    const follower = new Follower(deps);
+    const gitSource = new GitSource(deps, follower);
     const notices = async (isScoped: boolean) => (await gitSource.view(isScoped))?.notices ?? [];
     return {
       parts: { gitSource },

@@ -5,9 +5,9 @@ import { accessOf } from './access.js';
 import { errorText, type Head, readHead } from './read-head.js';
 import { Repository } from './repository.js';
 import { readCredentials, readSource, type Source, type SourceStore } from './source.js';
-import { type TakeComponents, takeCommit } from './take-commit.js';
+import { type TakeDeps, takeCommit } from './take-commit.js';
 
-export interface FollowerComponents extends TakeComponents, SourceStore {
+export interface FollowerDeps extends TakeDeps, SourceStore {
   readonly config: { readonly dataDir: string };
   readonly proxy: ProxySettings | undefined;
 }
@@ -24,7 +24,7 @@ const retryMs = { fetch: 60_000, commit: 10_000 };
 
 /** Fetches the branch and takes its commits, one round at a time. It only lives while its controller leads. */
 export class Follower {
-  readonly #parts: FollowerComponents;
+  readonly #deps: FollowerDeps;
   readonly #repository: Repository;
   readonly #rounds = new SerialQueue();
   #fetched: Fetched = { fetchedAt: null, problem: null };
@@ -41,9 +41,9 @@ export class Follower {
   /** The state of the rollouts at the last round. */
   #rollouts = '';
 
-  constructor(parts: FollowerComponents) {
-    this.#parts = parts;
-    this.#repository = new Repository(join(parts.config.dataDir, 'git'));
+  constructor(deps: FollowerDeps) {
+    this.#deps = deps;
+    this.#repository = new Repository(join(deps.config.dataDir, 'git'));
   }
 
   get fetched(): Fetched {
@@ -87,7 +87,7 @@ export class Follower {
       this.#next = undefined;
       if (this.#isStopped) return;
       await this.#round(this.#abort.signal).catch((err: unknown) => {
-        this.#parts.logger.error({ err }, 'Git source not checked');
+        this.#deps.logger.error({ err }, 'Git source not checked');
         this.#fetched = {
           ...this.#fetched,
           problem: { reason: 'internal', text: `It can't be checked: ${messageOf(err)}` },
@@ -99,7 +99,7 @@ export class Follower {
   }
 
   async #round(signal: AbortSignal): Promise<void> {
-    const { store, isPaused } = this.#parts;
+    const { store, isPaused } = this.#deps;
     this.#rollouts = this.#rolloutsNow();
     this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
     const isDue = performance.now() >= this.#fetchAt;
@@ -117,17 +117,17 @@ export class Follower {
     }
     if (source === undefined || signal.aborted) return;
     const head = JSON.stringify(source.value.settings) === this.#settings ? this.#fetched.head : undefined;
-    const parts = { ...this.#parts, isPaused: () => isPaused() || signal.aborted };
+    const parts = { ...this.#deps, isPaused: () => isPaused() || signal.aborted };
     if (await takeCommit(parts, source, head)) this.#retry(retryMs.commit);
   }
 
   async #update(source: Source, signal: AbortSignal): Promise<void> {
-    const { proxy, logger, now } = this.#parts;
+    const { proxy, logger, now } = this.#deps;
     const { settings } = source;
     const key = JSON.stringify(settings);
     const { head: last, fetchedAt, problem: old } = this.#fetched;
     try {
-      const access = await accessOf(settings, await readCredentials(this.#parts, settings.url), proxy);
+      const access = await accessOf(settings, await readCredentials(this.#deps, settings.url), proxy);
       const id = await this.#repository.update(settings, access, signal);
       const isKnown = last?.commit.id === id && key === this.#settings;
       const head = isKnown ? last : await readHead(this.#repository, id, source, signal);
@@ -145,7 +145,7 @@ export class Follower {
 
   #tick(): void {
     const isDue = performance.now() >= this.#fetchAt || this.#rolloutsNow() !== this.#rollouts;
-    if (isDue && !this.#parts.isPaused()) void this.review();
+    if (isDue && !this.#deps.isPaused()) void this.review();
   }
 
   /** Fetches again after this time at the latest. */
@@ -154,7 +154,7 @@ export class Follower {
   }
 
   #rolloutsNow(): string {
-    const { newest } = this.#parts.rollouts;
+    const { newest } = this.#deps.rollouts;
     return `${newest?.revision} ${newest?.status} ${newest && onlyRetries(newest)}`;
   }
 }

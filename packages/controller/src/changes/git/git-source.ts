@@ -7,7 +7,7 @@ import {
   listed,
   type OperationInput,
   type OperationOutput,
-  parseSpecInTurns,
+  parseSpecAsync,
   SerialQueue,
   ShoalError,
   type ShoalErrorJson,
@@ -24,11 +24,11 @@ import type { ConsoleAddress } from '../../people/access/console-address.js';
 import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { givesAdvice, withGitAdvice } from './advice.js';
-import type { Follower, FollowerComponents } from './follower.js';
+import type { Follower, FollowerDeps } from './follower.js';
 import { confirmedKey, hostKeyView, scanHostKeys } from './host-keys.js';
 import { caughtUp } from './news.js';
 import { editsBetween, editText, lackedEdits, patchOf } from './patch.js';
-import { beginProgress, type Progress, withPermit } from './progress.js';
+import { beginProgress, type Progress, withApproval } from './progress.js';
 import type { Folder, Head } from './read-head.js';
 import { parseRemote } from './remote.js';
 import { changedSetup, type Setup } from './settings.js';
@@ -43,7 +43,7 @@ import {
 import { sourceView } from './view.js';
 import { checkDelivery, type Delivery } from './webhook.js';
 
-export interface GitSourceComponents extends FollowerComponents {
+export interface GitSourceDeps extends FollowerDeps {
   readonly revisions: Pick<Revisions, 'pages' | 'record'>;
   readonly library: Pick<BlueprintLibrary, 'builtinNames'>;
   readonly consoleAddress: ConsoleAddress;
@@ -56,13 +56,13 @@ const patienceMs = 20_000;
 
 /** What people do with the Git source. Without one, methods throw ShoalError `git-source-none`. */
 export class GitSource {
-  readonly #parts: GitSourceComponents;
+  readonly #deps: GitSourceDeps;
   readonly #follower: Follower;
   /** Changes of settings and credentials run here. */
   readonly #setups = new SerialQueue();
 
-  constructor(parts: GitSourceComponents, follower: Follower) {
-    this.#parts = parts;
+  constructor(deps: GitSourceDeps, follower: Follower) {
+    this.#deps = deps;
     this.#follower = follower;
   }
 
@@ -86,7 +86,7 @@ export class GitSource {
 
   /** Creates or changes the source. @throws ShoalError like `changedSetup`, `scanHostKeys` and `confirmedKey` */
   async follow(input: OperationInput<'git.follow'>, signal: AbortSignal): Promise<GitSourceView> {
-    const builtin = await this.#parts.library.builtinNames();
+    const builtin = await this.#deps.library.builtinNames();
     await this.#setUp(async (old) => {
       const { settings, credentials } = changedSetup(input, builtin, old);
       if (parseRemote(settings.url).protocol !== 'ssh' && input.hostKey === undefined)
@@ -117,21 +117,21 @@ export class GitSource {
       return { settings: { ...settings, hasWebhook: true }, credentials: { ...credentials, webhook } };
     });
     void this.#follower.sync();
-    return { url: this.#parts.consoleAddress.url + webhookPath, secret: webhook };
+    return { url: this.#deps.consoleAddress.url + webhookPath, secret: webhook };
   }
 
   /** Starts a fetch, and doesn't wait for it. @throws ShoalError `git-webhook-refused`, also without a source */
   async deliver(delivery: Delivery): Promise<void> {
-    const settings = (await readSource(this.#parts.store))?.value.settings;
+    const settings = (await readSource(this.#deps.store))?.value.settings;
     await checkDelivery(
       delivery,
-      settings?.hasWebhook ? (await readCredentials(this.#parts, settings.url)).webhook : '',
+      settings?.hasWebhook ? (await readCredentials(this.#deps, settings.url)).webhook : '',
     );
     void this.#follower.sync();
   }
 
   async unfollow(): Promise<OperationOutput<'git.unfollow'>> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     const url = await this.#setups.run(async () => {
       const { settings } = required(await readSource(store)).value;
       await store.transact({
@@ -156,7 +156,7 @@ export class GitSource {
       if (!waiting?.commit.id.startsWith(id)) throw refuse(`Commit ${id} isn't the one that waits`);
       if (!['removal', 'force-push', 'review', 'busy'].includes(waiting.reason))
         throw refuse(`Approval doesn't help commit ${id}. ${waiting.text}`);
-      return withPermit(progress, waiting.commit.id, waiting.reason);
+      return withApproval(progress, waiting.commit.id, waiting.reason);
     });
   }
 
@@ -164,13 +164,13 @@ export class GitSource {
   async retry({ accept }: OperationInput<'git.retry'>): Promise<GitSourceView> {
     const { commit } = this.#follower.fetched.head ?? (await this.#freshHead());
     return this.#change((progress) => {
-      const { permit, ...rest } = withPermit(progress, commit.id, 'failed');
+      const { permit, ...rest } = withApproval(progress, commit.id, 'failed');
       return { ...rest, isForced: true, permit: permit && { ...permit, ...(accept && { accept }) } };
     });
   }
 
   async pause({ name }: Actor): Promise<GitSourceView> {
-    const paused = { cause: 'request', by: name, at: this.#parts.now() } as const;
+    const paused = { cause: 'request', by: name, at: this.#deps.now() } as const;
     await this.#store((progress) => ({ ...progress, paused: progress.paused ?? paused }));
     void this.#follower.review();
     return required(await this.view());
@@ -211,7 +211,7 @@ export class GitSource {
 
   /** What was changed since the last commit that ran, and isn't in the branch. Without such a commit: all differences. */
   async #unmerged(): Promise<{ head: Head; folder: Folder; edits: ValueEdit[]; environment: string }> {
-    const { revisions, rollouts } = this.#parts;
+    const { revisions, rollouts } = this.#deps;
     const head = await this.#freshHead();
     const { folder, content, commit } = head;
     if (folder === undefined) {
@@ -224,9 +224,9 @@ export class GitSource {
     const { settings, progress } = required(await this.#current());
     const specOf = async (revision: number | undefined) => {
       const isKept =
-        revision !== undefined && (await this.#parts.store.get(keys.revision(revision))) !== undefined;
+        revision !== undefined && (await this.#deps.store.get(keys.revision(revision))) !== undefined;
       const { spec, file } = isKept ? await revisions.record(revision) : folder.rendered;
-      return parseSpecInTurns(spec, file);
+      return parseSpecAsync(spec, file);
     };
     const base = progress.attempts.findLast(({ outcome }) => outcome.status !== 'failed');
     const edits = editsBetween(await specOf(base?.revision), await specOf(wantedRevision(rollouts)));
@@ -246,10 +246,10 @@ export class GitSource {
   }
 
   async #current(): Promise<Source | undefined> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     const stored = await readSource(store);
     if (stored === undefined) return undefined;
-    const progress = await caughtUp(this.#parts, stored.value.progress);
+    const progress = await caughtUp(this.#deps, stored.value.progress);
     // The source's own revision, if it was stored meanwhile, would look like a change by hand.
     const isOutdated = (await store.get(keys.gitSource))?.modRevision !== stored.modRevision;
     return isOutdated ? this.#current() : { ...stored.value, progress };
@@ -268,16 +268,16 @@ export class GitSource {
   #store(change: (progress: Progress) => Progress): Promise<void> {
     return this.#update(async (source) => {
       const { settings, progress } = required(source);
-      return { settings, progress: change(await caughtUp(this.#parts, progress)) };
+      return { settings, progress: change(await caughtUp(this.#deps, progress)) };
     });
   }
 
   #setUp(change: (old: Setup | undefined) => Promise<Setup>): Promise<void> {
-    const { store, rollouts } = this.#parts;
+    const { store, rollouts } = this.#deps;
     return this.#setups.run(async () => {
       const old = (await readSource(store))?.value.settings;
       const { settings, credentials } = await change(
-        old && { settings: old, credentials: await readCredentials(this.#parts, old.url) },
+        old && { settings: old, credentials: await readCredentials(this.#deps, old.url) },
       );
       const isMoved = (['url', 'branch', 'folder', 'environment'] as const).some(
         (key) => old?.[key] !== settings[key],
@@ -291,13 +291,13 @@ export class GitSource {
             progress: { ...progress, waiting: null, ...(isMoved && { base: null, permit: null }) },
           };
         },
-        credentialsWrite(this.#parts, settings.url, credentials),
+        credentialsWrite(this.#deps, settings.url, credentials),
       );
     });
   }
 
   #update(change: (source: Source | undefined) => Promise<Source>, ...more: Write[]): Promise<void> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     return commitWithRetry(store, 'The Git source', async () => {
       const stored = await readSource(store);
       const compare = [{ key: keys.gitSource, modRevision: stored?.modRevision ?? 0 }];

@@ -6,17 +6,20 @@ import type { Store } from '../../base/store/store.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { readRollout } from '../../fleet/rollout/stored.js';
 import { isByController, type RevisionRecord, type Revisions } from '../../records/manifests/revisions.js';
-import { type News, type Outcome, type Progress, withNews } from './progress.js';
+import { type ClusterChanges, type Outcome, type Progress, withClusterChanges } from './progress.js';
 
 /** Where the news come from. */
-export interface NewsSources {
+export interface ClusterChangesDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
 }
 
 /** The progress with all that has happened since it was stored. */
-export async function caughtUp({ store, revisions }: NewsSources, progress: Progress): Promise<Progress> {
-  const newer: News['revisions'][number][] = [];
+export async function caughtUp(
+  { store, revisions }: ClusterChangesDeps,
+  progress: Progress,
+): Promise<Progress> {
+  const newer: ClusterChanges['revisions'][number][] = [];
   for await (const page of revisions.pages({ after: progress.seen }))
     newer.push(
       ...page.map(({ number, author, door, createdAt }) => ({
@@ -30,7 +33,7 @@ export async function caughtUp({ store, revisions }: NewsSources, progress: Prog
   const last = progress.attempts.at(-1);
   const outcome = last && (await outcomeOf(store, last.revision, last.outcome));
   const restored = (await getJson<RestoredMark>(store, keys.restored))?.value;
-  return withNews(progress, { revisions: newer, outcome, restored });
+  return withClusterChanges(progress, { revisions: newer, outcome, restored });
 }
 
 async function outcomeOf(store: Store, revision: number, known: Outcome): Promise<Outcome | undefined> {

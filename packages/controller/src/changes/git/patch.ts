@@ -5,12 +5,12 @@ import {
   editYaml,
   type GitPatch,
   isMapping,
-  parseSpecInTurns,
+  parseSpecAsync,
   plainText,
   type RenderedSpec,
   renderSpecFolder,
   type SpecFiles,
-  setInYamlInTurns,
+  setInYamlAsync,
   type ValueEdit,
 } from '@shoal/common';
 import { unifiedDiff } from '../../records/manifests/unified-diff.js';
@@ -38,7 +38,7 @@ export function editsBetween(before: unknown, after: unknown, path: readonly str
 
 /** Those of the edits that a rendered spec lacks. */
 export async function lackedEdits(edits: readonly ValueEdit[], rendered: RenderedSpec): Promise<ValueEdit[]> {
-  const spec = await parseSpecInTurns(rendered.spec, rendered.file);
+  const spec = await parseSpecAsync(rendered.spec, rendered.file);
   return edits.filter(({ path, value }) => !isDeepStrictEqual(valueAt(spec, path), value));
 }
 
@@ -106,7 +106,7 @@ async function editFile(
   // The editor knows no tags, so they become part of a plain text for the time.
   const text = texts.get(file)?.replace(/!(file|include) /g, 'SHOAL_TAG_$1 ');
   if (text === undefined) return;
-  const root = (await setInYamlInTurns(text, []))?.value;
+  const root = (await setInYamlAsync(text, []))?.value;
   const [, named = ''] = /^SHOAL_TAG_file +["']?(.+?)["']?$/.exec(String(valueAt(root, edit.path))) ?? [];
   if (followsFiles && typeof edit.value === 'string' && texts.has(posix.normalize(named))) {
     texts.set(posix.normalize(named), edit.value);
@@ -114,7 +114,7 @@ async function editFile(
   }
   const nested = edit.path.reduceRight((value: unknown, key) => ({ [key]: value }), edit.value);
   const result = isMapping(root)
-    ? await setInYamlInTurns(text, [edit])
+    ? await setInYamlAsync(text, [edit])
     : { text: editYaml(text, Object(nested)), value: nested };
   // Other programs may read it too, so JSON must stay JSON.
   const indent = /^[ \t]+/m.exec(text)?.[0] ?? '  ';

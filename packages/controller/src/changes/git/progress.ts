@@ -19,7 +19,7 @@ export interface Attempt extends Pick<Content, 'hash' | 'rest'> {
 }
 
 /** What people have allowed for one commit. */
-export interface Permit {
+export interface Approval {
   readonly commit: string;
   readonly despite: readonly WaitingCommit['reason'][];
   /** See `Policy`. */
@@ -41,12 +41,12 @@ export interface Progress {
   readonly isChanged: boolean;
   /** The next commit is applied even if its content is that of the last attempt. */
   readonly isForced: boolean;
-  readonly permit: Permit | null;
+  readonly permit: Approval | null;
   readonly waiting: WaitingCommit | null;
 }
 
 /** What has happened in the cluster since a `Progress` was stored. */
-export interface News {
+export interface ClusterChanges {
   /** Those after `seen`, oldest first. The source's own are never among them. */
   readonly revisions: readonly Pick<RevisionRecord, 'number' | 'author' | 'door' | 'createdAt'>[];
   /** Of the last attempt; undefined if its rollout is no longer stored. */
@@ -65,7 +65,10 @@ export function beginProgress(seen: number, restoredAt: number): Progress {
 }
 
 /** Takes note of the news. Revisions of people and tokens pause the source; moves and undos by the controller don't. */
-export function withNews(progress: Progress, { revisions, outcome, restored }: News): Progress {
+export function withClusterChanges(
+  progress: Progress,
+  { revisions, outcome, restored }: ClusterChanges,
+): Progress {
   const last = progress.attempts.at(-1);
   const byHand = revisions.find((revision) => !isByController(revision));
   let { paused } = progress;
@@ -115,7 +118,7 @@ export function withSameContent(progress: Progress, commit: RevisionCommit): Pro
 }
 
 /** After a person has allowed a commit in spite of a reason to wait. */
-export function withPermit(progress: Progress, commit: string, reason: WaitingCommit['reason']): Progress {
+export function withApproval(progress: Progress, commit: string, reason: WaitingCommit['reason']): Progress {
   const old = progress.permit?.commit === commit ? progress.permit : { commit, despite: [] };
   return { ...progress, permit: { ...old, despite: [...new Set([...old.despite, reason])] }, waiting: null };
 }

@@ -1,5 +1,5 @@
 import {
-  parseSpecInTurns,
+  parseSpecAsync,
   plainText,
   type RenderedSpec,
   renderSpecFolder,
@@ -57,7 +57,7 @@ export async function readHead(
   try {
     const files = await treeFiles(repository, { commit: id, folder: settings.folder }, signal);
     rendered = await renderSpecFolder(files, settings.environment || undefined);
-    const spec = await parseSpecInTurns(rendered.spec, rendered.file);
+    const spec = await parseSpecAsync(rendered.spec, rendered.file);
     return { ...known, content: contentOf(spec, rendered), folder: { files, rendered } };
   } catch (thrown) {
     const error = rendered?.locateError(thrown) ?? thrown;

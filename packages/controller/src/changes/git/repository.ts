@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { plainText, type RevisionCommit, ShoalError } from '@shoal/common';
 import type { Access } from './access.js';
 import { fetchFailure, tooLarge } from './fetch-failure.js';
-import { type Ending, missingProgram, type Run, runProgram } from './run-program.js';
+import { missingProgram, type ProcessResult, type Run, runProgram } from './run-program.js';
 import type { Signers } from './signers.js';
 import type { Settings } from './source.js';
 
@@ -154,7 +154,7 @@ export class Repository {
       'remote.origin.partialCloneFilter': `blob:limit=${largestBlob + 1}`,
     };
     const timer = setInterval(measure, 100);
-    let ending: Ending;
+    let ending: ProcessResult;
     try {
       const run = { env: access.env, timeoutMs, signal: AbortSignal.any([signal, full.signal]) };
       ending = await this.#withFiles(access.files, (cwd) => this.#git(args, { ...run, cwd }, config));
@@ -184,7 +184,7 @@ export class Repository {
     }
   }
 
-  #git(args: readonly string[], run: Run, config: Access['config'] = {}): Promise<Ending> {
+  #git(args: readonly string[], run: Run, config: Access['config'] = {}): Promise<ProcessResult> {
     const entries = Object.entries({ ...fixedConfig, ...config });
     const env = {
       GIT_DIR: this.#copy?.path ?? this.#home,

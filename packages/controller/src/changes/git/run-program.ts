@@ -12,7 +12,7 @@ export interface Run {
 }
 
 /** How a program ended. */
-export interface Ending {
+export interface ProcessResult {
   readonly isOk: boolean;
   readonly stdout: Buffer;
   /** Its last part. */
@@ -33,7 +33,7 @@ export function missingProgram(name: string): ShoalError {
  * Runs a program until it ends. At a limit or the signal, it is killed with all that it has started.
  * @throws ShoalError `git-missing`, `git-timeout`, `git-repository-too-large`; the reason of the signal
  */
-export async function runProgram(name: string, args: readonly string[], run: Run): Promise<Ending> {
+export async function runProgram(name: string, args: readonly string[], run: Run): Promise<ProcessResult> {
   const { cwd = '/', input = '', timeoutMs = 30_000, signal } = run;
   signal.throwIfAborted();
   const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', LC_ALL: 'C', ...run.env };

@@ -12,13 +12,13 @@ import type { SpecChanges } from '../spec-changes.js';
 import type { SpecPlanner } from '../spec-planner.js';
 import { serviceHashes } from './content.js';
 import { decide, type Facts, type Obstacle } from './decide.js';
-import { caughtUp, type NewsSources } from './news.js';
+import { type ClusterChangesDeps, caughtUp } from './news.js';
 import { type Progress, withAttempt, withSameContent } from './progress.js';
 import { type Head, obstacleOf } from './read-head.js';
 import { type RemovalSources, removalsOf } from './removals.js';
 import type { Settings, Source } from './source.js';
 
-export interface TakeComponents extends NewsSources, RemovalSources {
+export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
@@ -60,22 +60,22 @@ function transactionOf({ value, modRevision }: Stored<Source>, progress: Progres
  * what has happened in the cluster. Returns whether it should be called again soon.
  */
 export async function takeCommit(
-  parts: TakeComponents,
+  deps: TakeDeps,
   source: Stored<Source>,
   head: Head | undefined,
 ): Promise<boolean> {
-  const { store, logger, now } = parts;
+  const { store, logger, now } = deps;
   const { settings, progress: old } = source.value;
   // Read first: if the rollout has ended, the progress then has its outcome.
-  const { newest } = parts.rollouts;
+  const { newest } = deps.rollouts;
   const rollingOut =
     newest === undefined || isRolloutEnded(newest.status) || onlyRetries(newest)
       ? undefined
       : newest.revision;
-  let progress = await caughtUp(parts, old);
+  let progress = await caughtUp(deps, old);
   if (head !== undefined) {
     const next = await act(
-      parts,
+      deps,
       source,
       { progress, candidate: head, role: settings.rights.role, rollingOut },
       head,
@@ -98,7 +98,7 @@ export async function takeCommit(
 }
 
 async function act(
-  parts: TakeComponents,
+  deps: TakeDeps,
   source: Stored<Source>,
   facts: Facts,
   head: Head,
@@ -113,7 +113,7 @@ async function act(
   if (decision === 'nothing') return { ...progress, waiting: null };
   if (typeof decision === 'object') return wait(decision);
   try {
-    const result = await planAndApply(parts, source, facts, head);
+    const result = await planAndApply(deps, source, facts, head);
     return result === 'stored' || 'attempts' in result ? result : wait(result);
   } catch (thrown) {
     if (!ShoalError.is(thrown)) throw thrown;
@@ -125,12 +125,12 @@ async function act(
 }
 
 async function planAndApply(
-  parts: TakeComponents,
+  deps: TakeDeps,
   source: Stored<Source>,
   facts: Facts,
   { commit, content, folder }: Head,
 ): Promise<Progress | Obstacle | 'stored'> {
-  const { planner, specChanges, rollouts, manifests, isPaused } = parts;
+  const { planner, specChanges, rollouts, manifests, isPaused } = deps;
   const { progress } = facts;
   if (folder === undefined || 'reason' in content) return progress;
   const { spec, file, blueprints, secretFiles } = folder.rendered;
@@ -143,7 +143,7 @@ async function planAndApply(
   const actor = actorOf(source.value.settings);
   // The commit may still have to wait for a person, so it must not use a secret or reach a registry yet.
   const plan = await planner.plan({ ...text, onNodes: false, isPreview: true }, actor);
-  const decision = decide({ ...facts, removals: await removalsOf(plan, parts) });
+  const decision = decide({ ...facts, removals: await removalsOf(plan, deps) });
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
   const { active } = rollouts.head;
@@ -164,5 +164,5 @@ async function planAndApply(
     },
     actor,
   );
-  return changed ? 'stored' : caughtUp(parts, after(revision));
+  return changed ? 'stored' : caughtUp(deps, after(revision));
 }

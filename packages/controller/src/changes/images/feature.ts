@@ -3,12 +3,12 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { type ArchiveSources, listArchives } from './list-archives.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly listImages: () => Promise<OperationOutput<'image.list'>>;
 }
 
 /** The archives of container images that the controller serves. */
-const operations: Rows<ImageOperations, Used> = {
+const operations: Rows<ImageOperations, OperationDeps> = {
   'image.list': {
     summary: 'List the container images that the controller serves',
     role: 'viewer',

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { createBlueprintSet, type LoadedBlueprint, parseYaml, type Spec } from '@shoal/common';
 import type { Test } from 'tap';
 import { TestAuthority } from '../../records/certificates/openssl.test.support.js';
-import { ImagePins, type ImagePinsComponents, type PinInput, type PinnedSpec } from './image-pins.js';
-import type { Patience } from './registries.js';
+import { ImagePins, type ImagePinsDeps, type PinInput, type PinnedSpec } from './image-pins.js';
+import type { RetryPolicy } from './registries.js';
 
 const container = { image: '{{ params.image }}', registry: '{{ params.registry | json }}' };
 const parameters = { image: { type: 'string' }, registry: { type: 'object', default: {} } };
@@ -16,14 +16,14 @@ const blueprints = createBlueprintSet([
 ] as unknown as LoadedBlueprint[]);
 
 /** Long enough for a busy machine. */
-export const patient: Patience = { timeoutMs: 120_000, pausesMs: [1, 1] };
+export const patient: RetryPolicy = { timeoutMs: 120_000, pausesMs: [1, 1] };
 
-export function createPins(parts: Partial<ImagePinsComponents> = {}): ImagePins {
+export function createPins(deps: Partial<ImagePinsDeps> = {}): ImagePins {
   const patience = { first: patient, again: { ...patient, pausesMs: [] } };
   return new ImagePins({
     archives: { find: async () => undefined, all: async () => [] },
     patience,
-    ...parts,
+    ...deps,
   });
 }
 

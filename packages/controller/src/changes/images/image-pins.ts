@@ -17,11 +17,11 @@ import {
 } from '@shoal/common';
 import type { Disclosure } from '../../records/vault/disclosure.js';
 import type { Architectures } from './image-manifest.js';
-import { type Patience, Registries } from './registries.js';
+import { Registries, type RetryPolicy } from './registries.js';
 import { RegistryError } from './registry-error.js';
 import { type Finding, type ImageSources, type WantedImage, wantedImages } from './wanted-images.js';
 
-export interface ImagePinsComponents {
+export interface ImagePinsDeps {
   readonly archives: {
     find(reference: ImageReference): Promise<PinnedImage | undefined>;
     all(): Promise<readonly { readonly name: string }[]>;
@@ -30,7 +30,7 @@ export interface ImagePinsComponents {
   readonly allowedRegistries?: readonly string[] | undefined;
   readonly proxy?: ProxySettings | undefined;
   /** For a name without an earlier pin, and with one. Default: 20 s with 2 retries; 5 s without retries. */
-  readonly patience?: { readonly first: Patience; readonly again: Patience };
+  readonly patience?: { readonly first: RetryPolicy; readonly again: RetryPolicy };
 }
 
 export interface PinInput extends ImageSources {
@@ -81,11 +81,11 @@ const lostArchive =
 
 /** Turns the names of a spec's images into digests, so that all nodes run the same. */
 export class ImagePins {
-  readonly #parts: ImagePinsComponents;
+  readonly #deps: ImagePinsDeps;
   readonly #registries = new Registries();
 
-  constructor(parts: ImagePinsComponents) {
-    this.#parts = parts;
+  constructor(deps: ImagePinsDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -111,7 +111,7 @@ export class ImagePins {
       known: new Set(pins.map(({ digest }) => digest)),
       timeouts: new Map(),
     };
-    const archived = (await this.#parts.archives.all()).map(({ name }) => name);
+    const archived = (await this.#deps.archives.all()).map(({ name }) => name);
     const { images, warnings, errors } = decide(tasks, await this.#findAll(tasks, round), archived);
     for (const { service, name, earlier } of all.filter(isKept))
       images[service] = { [name]: earlier as PinnedImage, ...images[service] };
@@ -140,7 +140,7 @@ export class ImagePins {
   }
 
   async #find({ reference, login, earlier }: Task, round: Round): Promise<Found | RegistryError> {
-    const { archives, allowedRegistries, patience = defaultPatience } = this.#parts;
+    const { archives, allowedRegistries, patience = defaultPatience } = this.#deps;
     const archived = await archives.find(reference);
     if (archived !== undefined) return foundIn(archived);
     // Before the digest, because nodes would connect too.
@@ -161,7 +161,7 @@ export class ImagePins {
       return new RegistryError('refused', `The login is invalid: ${access.replace(/\.?$/, '.')}`);
     const options = {
       access,
-      proxy: this.#parts.proxy,
+      proxy: this.#deps.proxy,
       known: round.known,
       ...(earlier ? patience.again : patience.first),
     };

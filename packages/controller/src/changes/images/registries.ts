@@ -23,14 +23,14 @@ export interface ResolvedTag {
 }
 
 /** How long to try. */
-export interface Patience {
+export interface RetryPolicy {
   /** For all requests about one name. */
   readonly timeoutMs: number;
   /** The pause before each retry of a request. */
   readonly pausesMs: readonly number[];
 }
 
-export interface ResolveOptions extends Patience {
+export interface ResolveOptions extends RetryPolicy {
   readonly access: RegistryAccess;
   readonly proxy?: ProxySettings | undefined;
   /** Digests that were checked before. Their manifests aren't read again. */

@@ -1,14 +1,14 @@
 import type { MemberState } from '@shoal/common';
 import t from 'tap';
-import { Absences, type AbsencesComponents } from './absences.js';
+import { AbsenceTracker, type AbsenceTrackerDeps } from './absences.js';
 
 function watched(): {
-  absences: Absences;
+  absences: AbsenceTracker;
   set(at: number, isConnected: boolean, member?: MemberState): void;
 } {
   let now = { at: 0, isConnected: false, member: undefined as MemberState | undefined };
   let changed = (_name: string): void => undefined;
-  const absences = new Absences({
+  const absences = new AbsenceTracker({
     nodes: {
       places: () => [{ name: 'a', site: 'default' }],
       has: () => true,
@@ -19,7 +19,7 @@ function watched(): {
     },
     membership: { member: () => now.member && { state: now.member } },
     monotonic: () => now.at,
-  } as unknown as AbsencesComponents);
+  } as unknown as AbsenceTrackerDeps);
   return {
     absences,
     set(at, isConnected, member) {

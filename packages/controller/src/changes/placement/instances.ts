@@ -1,4 +1,4 @@
-import { byPreference, criteriaOf, inTurns, type Turn } from './node-order.js';
+import { byPreference, criteriaOf, type RankedNode, roundRobin } from './node-order.js';
 import type { Occupancy } from './occupancy.js';
 import { type Criterion, type Demand, type Placed, replaceAfterMs, type Stop } from './question.js';
 
@@ -115,19 +115,19 @@ export class Instances {
     );
   }
 
-  #arriving(settleMs: number): Turn[] {
+  #arriving(settleMs: number): RankedNode[] {
     const order = (a: Occupancy, b: Occupancy): number =>
       Number(this.#isRecent(a)) - Number(this.#isRecent(b)) || byPreference(a, b);
-    return inTurns(this.#free(settleMs), this.#group, this.#atSite, order);
+    return roundRobin(this.#free(settleMs), this.#group, this.#atSite, order);
   }
 
   /** Not starting an instance costs less than stopping one. */
-  #leaving(nodes: readonly Occupancy[]): Turn[] {
+  #leaving(nodes: readonly Occupancy[]): RankedNode[] {
     const cost = (node: Occupancy): number => (this.#starts.has(node.host.name) ? -1 : this.#worth(node));
     const costs = new Map(nodes.map((node) => [node, cost(node)]));
     const order = (a: Occupancy, b: Occupancy): number =>
       (costs.get(a) ?? 0) - (costs.get(b) ?? 0) || byPreference(b, a);
-    return inTurns(nodes, this.#group, (node) => -this.#atSite(node), order);
+    return roundRobin(nodes, this.#group, (node) => -this.#atSite(node), order);
   }
 
   /** Such nodes come last: one of the others, if it stayed free, could cause a move for an even spread right away. */

@@ -2,7 +2,7 @@ import type { Occupancy } from './occupancy.js';
 import type { Criterion } from './question.js';
 
 /** A node in the order in which a service uses nodes, or gives them up. */
-export interface Turn {
+export interface RankedNode {
   readonly node: Occupancy;
   readonly group: string;
   /** The weight of its group when its turn comes. */
@@ -15,12 +15,12 @@ export function byPreference(a: Occupancy, b: Occupancy): number {
 }
 
 /** Sorts nodes by the weight of their group, which grows by one with each of its nodes, and then by `order`. */
-export function inTurns(
+export function roundRobin(
   nodes: readonly Occupancy[],
   groupOf: (node: Occupancy) => string,
   firstWeight: (node: Occupancy) => number,
   order: (a: Occupancy, b: Occupancy) => number,
-): Turn[] {
+): RankedNode[] {
   const weights = new Map<string, number>();
   const turns = nodes.toSorted(order).map((node) => {
     const group = groupOf(node);
@@ -32,7 +32,10 @@ export function inTurns(
 }
 
 /** For each turn, the most important criterion by which its node is better than one of the later ones. */
-export function criteriaOf(turns: readonly Turn[], isRecent: (node: Occupancy) => boolean): Criterion[] {
+export function criteriaOf(
+  turns: readonly RankedNode[],
+  isRecent: (node: Occupancy) => boolean,
+): Criterion[] {
   const groups = new Set<string>();
   const groupsByWeight = new Map<number, number>();
   let hasRecent = false;

@@ -19,18 +19,18 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { Absences } from './absences.js';
+import type { AbsenceTracker } from './absences.js';
 import { place } from './place.js';
 import type { Demand, Host } from './question.js';
 import { placementView, shortageText } from './reasons.js';
 
-export interface PlacerComponents {
+export interface PlacerDeps {
   readonly nodes: Pick<
     Nodes,
     'places' | 'addressedPlaces' | 'facts' | 'connection' | 'measured' | 'desiredServices'
   >;
   readonly drains: Pick<DrainRequests, 'get'>;
-  readonly absences: Pick<Absences, 'of'>;
+  readonly absences: Pick<AbsenceTracker, 'of'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
@@ -65,15 +65,15 @@ export function moveAfterMs({ placement: { moveAfter = '2m' } = {} }: ServiceSpe
 
 /** Asks `place` about a spec and the cluster as it is now. */
 export class Placer {
-  readonly #parts: PlacerComponents;
+  readonly #deps: PlacerDeps;
 
-  constructor(parts: PlacerComponents) {
-    this.#parts = parts;
+  constructor(deps: PlacerDeps) {
+    this.#deps = deps;
   }
 
   /** All nodes, sorted by name. */
   hosts(): Host[] {
-    const { nodes, drains, absences } = this.#parts;
+    const { nodes, drains, absences } = this.#deps;
     return nodes.places().map(({ name, site }) => {
       const { isMissing, forMs } = absences.of(name);
       const stateOf = (): Host['state'] => {
@@ -94,7 +94,7 @@ export class Placer {
   /** `spec`: as it was written. */
   async place(spec: Spec, blueprints: BlueprintSet, options: PlacerOptions = {}): Promise<SpecPlacement> {
     const { before, coming, versionOf } = await this.#newest();
-    const nodes = this.#parts.nodes.addressedPlaces();
+    const nodes = this.#deps.nodes.addressedPlaces();
     const desired = this.#desired();
     const placement: Record<string, readonly string[]> = {};
     const all: { readonly demand: Demand; readonly isChanged: boolean; readonly lacks: number }[] = [];
@@ -146,7 +146,7 @@ export class Placer {
     coming: Map<string, readonly string[]>;
     versionOf: (service: ServiceSpec) => string | undefined;
   }> {
-    const { rollouts, manifests, nodes } = this.#parts;
+    const { rollouts, manifests, nodes } = this.#deps;
     const revision = wantedRevision(rollouts);
     if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
     const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
@@ -163,7 +163,7 @@ export class Placer {
 
   /** The nodes that should run each service now. After a failed rollout, that can differ from every revision. */
   #desired(): Map<string, string[]> {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const desired = new Map<string, string[]>();
     for (const { name } of nodes.places()) {
       for (const service of nodes.desiredServices(name)) {
@@ -180,7 +180,7 @@ export class Placer {
     desired: readonly string[],
     coming: readonly string[] = desired,
   ): Pick<Demand, 'current' | 'spare'> {
-    const { nodes, drains } = this.#parts;
+    const { nodes, drains } = this.#deps;
     const staying = new Set(coming);
     const isSpare = (node: string): boolean =>
       !staying.has(node) ||

@@ -1,13 +1,13 @@
 import type { RouteOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { Routes, type RoutesComponents } from './routes.js';
+import { Routes, type RoutesDeps } from './routes.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly routes: Pick<Routes, 'test'>;
 }
 
-const operations: Rows<RouteOperations, Used> = {
+const operations: Rows<RouteOperations, OperationDeps> = {
   'route.test': {
     summary: 'Show the route, rules and backend for a request, without sending it',
     role: 'viewer',
@@ -21,8 +21,8 @@ const operations: Rows<RouteOperations, Used> = {
 export const routes = feature({
   name: 'routes',
   operations,
-  open(needs: RoutesComponents) {
-    const routes = new Routes(needs);
+  open(deps: RoutesDeps) {
+    const routes = new Routes(deps);
     return {
       parts: { routes },
       notices: () => routes.notices(),

@@ -7,8 +7,8 @@ import {
 } from '@shoal/common';
 import t from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
-import { Reach } from '../../base/callers/reach.js';
-import { Routes, type RoutesComponents } from './routes.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
+import { Routes, type RoutesDeps } from './routes.js';
 
 const places = [
   { name: 'b1', site: 'berlin' },
@@ -31,8 +31,8 @@ const routes = new Routes({
       blueprints: createBlueprintSet([haproxy as unknown as LoadedBlueprint]),
     }),
   },
-  scopes: { reach: (actor: Actor) => new Reach(actor, layout) },
-} as unknown as RoutesComponents);
+  scopes: { reach: (actor: Actor) => new ResolvedScope(actor, layout) },
+} as unknown as RoutesDeps);
 
 async function tested(scope: Scope | undefined, names: object = {}): Promise<string> {
   const actor = { name: 'ann', role: 'viewer', scope } as Actor;

@@ -8,9 +8,9 @@ import {
   type Notice,
   type OperationInput,
   type OperationOutput,
+  ruleBypasses,
   ShoalError,
   testRoute,
-  unguardedWays,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -20,7 +20,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SpecChecker } from '../spec-checker.js';
 
-export interface RoutesComponents {
+export interface RoutesDeps {
   readonly nodes: Pick<Nodes, 'places' | 'view'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -30,10 +30,10 @@ export interface RoutesComponents {
 
 /** Reads the routes of the load balancers from the spec. */
 export class Routes {
-  readonly #parts: RoutesComponents;
+  readonly #deps: RoutesDeps;
 
-  constructor(parts: RoutesComponents) {
-    this.#parts = parts;
+  constructor(deps: RoutesDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -41,7 +41,7 @@ export class Routes {
    * @throws ShoalError like `testRoute` and `SpecChecker.check`, `permission_denied`, `not_found`
    */
   async test(input: OperationInput<'route.test'>, actor: Actor): Promise<OperationOutput<'route.test'>> {
-    const { nodes, rollouts, scopes, checker } = this.#parts;
+    const { nodes, rollouts, scopes, checker } = this.#deps;
     const { service, node, spec, file = 'cluster.yaml' } = input;
     const reach = scopes.reach(actor);
     reach.check({ service, node });
@@ -70,16 +70,16 @@ export class Routes {
 
   /** Maintenance pages that are on, and ways around access rules. `isShown`: by node and service. */
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
-    const all = await this.#balancers(wantedRevision(this.#parts.rollouts));
+    const all = await this.#balancers(wantedRevision(this.#deps.rollouts));
     const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
-    const ways = unguardedWays(shown).map(({ service: name, text }) =>
+    const ways = ruleBypasses(shown).map(({ service: name, text }) =>
       createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),
     );
     return [...ways, ...maintenanceNotices(shown)];
   }
 
   async #balancers(revision: number): Promise<Balancer[]> {
-    const { manifests, nodes } = this.#parts;
+    const { manifests, nodes } = this.#deps;
     return revision === 0 ? [] : balancersOf(await manifests.content(revision), nodes.places());
   }
 }

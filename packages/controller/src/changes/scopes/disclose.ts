@@ -4,7 +4,7 @@ import type { Disclose, OutsideUse } from '../../records/vault/disclosure.js';
 import type { Vault } from '../../records/vault/vault.js';
 import type { Scopes } from './scopes.js';
 
-export interface DiscloseComponents {
+export interface DiscloseDeps {
   readonly vault: Pick<Vault, 'newest' | 'reveal'>;
   readonly scopes: Pick<Scopes, 'hiddenNames'>;
   readonly audit: Pick<AuditLog, 'record'>;
@@ -12,7 +12,7 @@ export interface DiscloseComponents {
 }
 
 /** Reveals secrets for uses outside the cluster: it checks the caller's scope, and records each use as `secret.use`. */
-export function createDisclose({ vault, scopes, audit, now }: DiscloseComponents): Disclose {
+export function createDisclose({ vault, scopes, audit, now }: DiscloseDeps): Disclose {
   return async (actor, unstored = []) => {
     const hidden = (await scopes.hiddenNames(actor))?.secrets;
     const allows = (name: string): boolean => hidden?.has(name) !== true;

@@ -1,11 +1,11 @@
 import type { EventKind } from '@shoal/common';
 import t from 'tap';
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import { type EventFilter, fits } from '../../observe/timeline/event-index.js';
 import { scopedTimeline } from './scoped-telemetry.js';
 
 const layout = { siteOf: (node: string) => (node.startsWith('b') ? 'berlin' : 'paris'), runs: () => true };
-const berlin = new Reach({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
+const berlin = new ResolvedScope({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
 
 /** Whether a caller whose scope is Berlin gets such an event. */
 async function isListed(kind: EventKind, service: string | null, nodes: string[]): Promise<boolean> {

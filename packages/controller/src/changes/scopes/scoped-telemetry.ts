@@ -1,5 +1,5 @@
 import { type EventKind, inScope } from '@shoal/common';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
@@ -10,12 +10,12 @@ type Traffic = Pick<TrafficStorage, 'query'>;
 type Events = Pick<Timeline, 'list' | 'follow'>;
 
 /** The log lines in a scope. The storage filters, so that limits count only these. */
-export function scopedLogs(logs: Logs, reach: Reach): Logs {
+export function scopedLogs(logs: Logs, scope: ResolvedScope): Logs {
   const limited = <Query extends LogQuery>(query: Query): Query => {
-    reach.check(query);
+    scope.check(query);
     return {
       ...query,
-      within: { hasNode: (node: string) => reach.hasSiteOf(node), services: reach.scope.services },
+      within: { hasNode: (node: string) => scope.hasSiteOf(node), services: scope.scope.services },
     };
   };
   return {
@@ -27,19 +27,19 @@ export function scopedLogs(logs: Logs, reach: Reach): Logs {
 }
 
 /** The metrics of the services in a scope, and of their hosts. */
-export function scopedStats(stats: Stats, reach: Reach): Stats {
+export function scopedStats(stats: Stats, scope: ResolvedScope): Stats {
   const isShown = (node: string, metric: string): boolean =>
-    metric.startsWith('service.') ? reach.has(node, metric.split('.')[1]) : reach.touches(node);
+    metric.startsWith('service.') ? scope.has(node, metric.split('.')[1]) : scope.touches(node);
   return {
     async query(query, onMissing) {
-      reach.check(query);
+      scope.check(query);
       return (await stats.query(query, onMissing)).filter(({ node, metric }) => isShown(node, metric));
     },
     latest(only) {
-      reach.check({ node: only });
+      scope.check({ node: only });
       return stats
         .latest(only)
-        .filter(({ node }) => reach.touches(node))
+        .filter(({ node }) => scope.touches(node))
         .map(({ node, at, values }) => ({
           node,
           at,
@@ -50,20 +50,20 @@ export function scopedStats(stats: Stats, reach: Reach): Stats {
 }
 
 /** The requests in a scope. The storage filters, so that sums and percentiles contain only these. */
-export function scopedTraffic(traffic: Traffic, reach: Reach): Traffic {
+export function scopedTraffic(traffic: Traffic, scope: ResolvedScope): Traffic {
   return {
     query(query) {
-      reach.check(query);
-      return traffic.query(query, reach.scope);
+      scope.check(query);
+      return traffic.query(query, scope.scope);
     },
   };
 }
 
 /** The events in a scope. */
-export function scopedTimeline(timeline: Events, reach: Reach): Events {
+export function scopedTimeline(timeline: Events, scope: ResolvedScope): Events {
   const limited = <Filter extends EventFilter>(filter: Filter): Filter => {
-    reach.check(filter);
-    return { ...filter, isShown: (event: IndexedEvent) => isEventShown(event, reach) };
+    scope.check(filter);
+    return { ...filter, isShown: (event: IndexedEvent) => isEventShown(event, scope) };
   };
   return {
     list: (filter, limit) => timeline.list(limited(filter), limit),
@@ -94,11 +94,11 @@ const hostKinds: readonly EventKind[] = [
 
 function isEventShown(
   { kind, node, nodes = node === null ? [] : [node], service }: IndexedEvent,
-  reach: Reach,
+  scope: ResolvedScope,
 ): boolean {
   if (sharedKinds.includes(kind)) return true;
-  if (nodes.length === 0) return service !== null && inScope(reach.scope, { service });
-  if (service === null && hostKinds.includes(kind)) return nodes.some((name) => reach.touches(name));
+  if (nodes.length === 0) return service !== null && inScope(scope.scope, { service });
+  if (service === null && hostKinds.includes(kind)) return nodes.some((name) => scope.touches(name));
   // An event about several nodes may quote any of them.
-  return nodes.every((name) => reach.has(name, service ?? undefined));
+  return nodes.every((name) => scope.has(name, service ?? undefined));
 }

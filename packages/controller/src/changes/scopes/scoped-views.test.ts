@@ -1,11 +1,11 @@
 import type { MaintenanceRunView, NodeView, Plan, RolloutView } from '@shoal/common';
 import t from 'tap';
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import { scopedNode, scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
 
 const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };
-const berlin = new Reach({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
-const web = new Reach({ name: 'wim', scope: { services: ['web'] } }, layout);
+const berlin = new ResolvedScope({ name: 'bea', scope: { sites: ['berlin'] } }, layout);
+const web = new ResolvedScope({ name: 'wim', scope: { services: ['web'] } }, layout);
 
 t.test('a node shows nothing of services outside the scope', async (t) => {
   const both = [

@@ -7,53 +7,53 @@ import {
   type RolloutNodeView,
   type RolloutView,
 } from '@shoal/common';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 
 const hidden = 'The details are outside your scope';
 
 /** The nodes that have something in the scope, without what is outside. */
-export function scopedNodes(nodes: readonly NodeView[], reach: Reach): NodeView[] {
-  return nodes.filter(({ name }) => reach.touches(name)).map((node) => scopedNode(node, reach));
+export function scopedNodes(nodes: readonly NodeView[], scope: ResolvedScope): NodeView[] {
+  return nodes.filter(({ name }) => scope.touches(name)).map((node) => scopedNode(node, scope));
 }
 
 /** A node without the services that are outside the scope. */
-export function scopedNode(view: NodeView, reach: Reach): NodeView {
+export function scopedNode(view: NodeView, scope: ResolvedScope): NodeView {
   const { retry, certificates, failed, ...node } = view;
-  const isOwn = ({ service }: { readonly service: string }): boolean => reach.has(node.name, service);
+  const isOwn = ({ service }: { readonly service: string }): boolean => scope.has(node.name, service);
   return {
     ...node,
     services: node.services.filter(isOwn),
     drifts: node.drifts.filter(isOwn),
-    draining: scopedDrains(node.name, node.draining, reach),
-    drainAsked: scopedDrains(node.name, node.drainAsked, reach),
-    failed: failed && { ...failed, failure: scopedFailure(node.name, failed.failure, reach) },
+    draining: scopedDrains(node.name, node.draining, scope),
+    drainAsked: scopedDrains(node.name, node.drainAsked, scope),
+    failed: failed && { ...failed, failure: scopedFailure(node.name, failed.failure, scope) },
     ...(retry !== undefined && isOwn(retry) ? { retry } : {}),
     ...(certificates === undefined ? {} : { certificates: certificates.filter(isOwn) }),
   };
 }
 
 /** The drained services of a node that are in the scope. `*` means all. */
-export function scopedDrains(node: string, services: readonly string[], reach: Reach): string[] {
-  return services.filter((service) => (service === '*' ? reach.touches(node) : reach.has(node, service)));
+export function scopedDrains(node: string, services: readonly string[], scope: ResolvedScope): string[] {
+  return services.filter((service) => (service === '*' ? scope.touches(node) : scope.has(node, service)));
 }
 
-function scopedFailure(node: string, failure: FailureView, reach: Reach): FailureView {
-  return reach.has(node, failure.service) ? failure : { ...failure, message: hidden, output: '' };
+function scopedFailure(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
+  return scope.has(node, failure.service) ? failure : { ...failure, message: hidden, output: '' };
 }
 
 /** A rollout with the progress of all nodes, but only the messages in the scope. */
-export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolean): RolloutView {
+export function scopedRollout(rollout: RolloutView, scope: ResolvedScope, mayAct: boolean): RolloutView {
   const nodes = rollout.nodes.map(
     ({ retry, evidence, ...node }): RolloutNodeView => ({
       ...node,
-      ...(evidence && { evidence: evidence.filter(({ service }) => reach.has(node.node, service)) }),
-      failure: node.failure && scopedFailure(node.node, node.failure, reach),
-      ...(retry !== undefined && reach.has(node.node, retry.service) ? { retry } : {}),
+      ...(evidence && { evidence: evidence.filter(({ service }) => scope.has(node.node, service)) }),
+      failure: node.failure && scopedFailure(node.node, node.failure, scope),
+      ...(retry !== undefined && scope.has(node.node, retry.service) ? { retry } : {}),
     }),
   );
   // The notice quotes why a node is retrying.
   const quotesOthers = rollout.nodes.some(
-    ({ node, retry }) => retry !== undefined && !reach.has(node, retry.service),
+    ({ node, retry }) => retry !== undefined && !scope.has(node, retry.service),
   );
   const notice = rollout.notice && {
     ...rollout.notice,
@@ -62,7 +62,7 @@ export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolea
   };
   const { watch } = rollout;
   const isShown =
-    !watch?.service || nodes.every(({ node, batch }) => batch === 0 || reach.has(node, watch.service));
+    !watch?.service || nodes.every(({ node, batch }) => batch === 0 || scope.has(node, watch.service));
   return {
     ...rollout,
     ...(watch && !isShown && { watch: { ...watch, text: hidden } }),
@@ -74,8 +74,8 @@ export function scopedRollout(rollout: RolloutView, reach: Reach, mayAct: boolea
 }
 
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */
-export function scopedRun(run: MaintenanceRunView, reach: Reach): MaintenanceRunView {
-  const has = (node: string) => reach.has(node, run.kind === 'service' ? run.params['service'] : undefined);
+export function scopedRun(run: MaintenanceRunView, scope: ResolvedScope): MaintenanceRunView {
+  const has = (node: string) => scope.has(node, run.kind === 'service' ? run.params['service'] : undefined);
   const failedOutside = run.nodes.some(({ node }) => !has(node) && run.cause.startsWith(`${node}:`));
   return {
     ...run,
@@ -85,21 +85,21 @@ export function scopedRun(run: MaintenanceRunView, reach: Reach): MaintenanceRun
 }
 
 /** A plan without what nodes report about services outside the scope, such as their drift. */
-export function scopedPlan(plan: Plan, reach: Reach): Plan {
+export function scopedPlan(plan: Plan, scope: ResolvedScope): Plan {
   const nodes = plan.nodes.map((planned) => {
     const { node, refused, differences } = planned;
     return {
       ...planned,
       differences: differences.flatMap((found) => {
-        if (reach.has(node, found.service)) return [found];
+        if (scope.has(node, found.service)) return [found];
         // The node would refuse the whole change, so that must be shown.
         return found.problem === '' ? [] : [{ ...found, difference: '', problem: hidden }];
       }),
-      refused: refused === '' || reach.has(node, refused.split('/')[0]) ? refused : hidden,
+      refused: refused === '' || scope.has(node, refused.split('/')[0]) ? refused : hidden,
     };
   });
   const rehearsed = plan.rollout.rehearsed?.filter(({ service }) =>
-    nodes.every(({ node, services }) => !services.includes(service) || reach.has(node, service)),
+    nodes.every(({ node, services }) => !services.includes(service) || scope.has(node, service)),
   );
   return { ...plan, nodes, rollout: { ...plan.rollout, ...(rehearsed && { rehearsed }) } };
 }

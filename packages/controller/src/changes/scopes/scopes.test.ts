@@ -1,7 +1,7 @@
 import { createBlueprintSet, parseSpec, type Spec } from '@shoal/common';
 import t from 'tap';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import { Scopes, type ScopesComponents } from './scopes.js';
+import { Scopes, type ScopesDeps } from './scopes.js';
 
 const blueprints = createBlueprintSet([
   {
@@ -43,7 +43,7 @@ function running(active: RevisionContent): Scopes {
     targets: { get: () => undefined, revisions: () => [] },
     rollouts: { head: { active: 1, latest: 1 } },
     vault: { newest: () => 'v1', value: () => ({ createdBy: 'wim' }) },
-  } as unknown as ScopesComponents);
+  } as unknown as ScopesDeps);
 }
 
 t.test("the caller who set a secret can't start to use it while only others do", async (t) => {

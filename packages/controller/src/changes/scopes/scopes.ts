@@ -13,7 +13,7 @@ import {
   withLogins,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -33,7 +33,7 @@ import { changesOutside, changesOutsideAt, noContent, withFuturePlaces } from '.
 /** How many things a refusal names. */
 const named = 5;
 
-export interface ScopesComponents {
+export interface ScopesDeps {
   readonly manifests: Pick<Manifests, 'content' | 'spec'>;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured'>;
   readonly targets: Pick<Targets, 'get' | 'revisions'>;
@@ -47,16 +47,16 @@ export interface ScopesComponents {
  * in the queue of commits. They throw ShoalError `permission_denied`, and pass for callers without a scope.
  */
 export class Scopes {
-  readonly #parts: ScopesComponents;
+  readonly #deps: ScopesDeps;
 
-  constructor(parts: ScopesComponents) {
-    this.#parts = parts;
+  constructor(deps: ScopesDeps) {
+    this.#deps = deps;
   }
 
   /** The nodes and services in the caller's scope. */
-  reach(caller: Caller): Reach {
-    const { nodes, manifests, rollouts } = this.#parts;
-    return new Reach(caller, {
+  reach(caller: Caller): ResolvedScope {
+    const { nodes, manifests, rollouts } = this.#deps;
+    return new ResolvedScope(caller, {
       siteOf: (node) => nodes.place(node)?.site,
       runs: (node, name) => {
         if (nodes.measured(node)?.services.some(({ service }) => service === name)) return true;
@@ -82,7 +82,7 @@ export class Scopes {
     const { scope } = caller;
     if (scope === undefined) return wanted.secrets;
     await this.#checkCreated(created, caller);
-    const { vault } = this.#parts;
+    const { vault } = this.#deps;
     const users = await this.#users('secret', scope);
     const current = this.#current();
     const kept = Object.entries((await this.#content(Math.max(...current))).secrets).filter(
@@ -99,7 +99,7 @@ export class Scopes {
     const isOwn = (kind: ReferenceKind, name: string): boolean =>
       (kind === 'secret' && (isRestore || created?.secrets.includes(name) === true)) ||
       this.#setter(kind, name) === caller.name;
-    const places = this.#parts.nodes.places();
+    const places = this.#deps.nodes.places();
     const before = await Promise.all(current.map((revision) => this.#content(revision)));
     const foreign = (kind: ReferenceKind, present: ReferenceUsers): string[] =>
       [
@@ -133,7 +133,7 @@ export class Scopes {
 
   /** Checks that neither continuing nor undoing the newest rollout affects anything outside the scope. */
   async checkRollout(caller: Caller): Promise<void> {
-    const { newest } = this.#parts.rollouts;
+    const { newest } = this.#deps.rollouts;
     if (caller.scope === undefined || newest === undefined) return;
     const { revision, from, nodes } = newest;
     const undone = nodes
@@ -169,7 +169,7 @@ export class Scopes {
     if (scope === undefined) return;
     for (const revision of new Set(this.#protected())) {
       const content = await this.#content(revision);
-      const places = withFuturePlaces(this.#parts.nodes.places(), [content]);
+      const places = withFuturePlaces(this.#deps.nodes.places(), [content]);
       for (const [service, definition] of Object.entries(content.spec.services)) {
         if (content.blueprints.get(definition.blueprint)?.name !== name) continue;
         const isOutside =
@@ -187,7 +187,7 @@ export class Scopes {
   async checkCertificate(name: string, caller: Caller, isRestore = false): Promise<void> {
     await this.#checkChange('certificate', name, caller);
     if (caller.scope === undefined || !isRestore) return;
-    const { certificateStore } = this.#parts;
+    const { certificateStore } = this.#deps;
     const newest = certificateStore.get(name);
     if (newest === undefined || newest.updatedBy === caller.name) return;
     const previous = await certificateStore.previous(name);
@@ -223,7 +223,7 @@ export class Scopes {
   async hiddenNames(caller: Caller): Promise<HiddenNames | undefined> {
     const { scope } = caller;
     if (scope === undefined) return undefined;
-    const { vault, certificateStore } = this.#parts;
+    const { vault, certificateStore } = this.#deps;
     const hidden = async (kind: ReferenceKind, all: readonly string[]): Promise<Set<string>> => {
       const users = await this.#users(kind, scope);
       return new Set(all.filter((name) => !this.#isUsable(kind, name, users, caller)));
@@ -277,7 +277,7 @@ export class Scopes {
     whole: readonly number[],
     single: readonly NodeRevision[],
   ): Promise<string[]> {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const found: string[] = [];
     for (const revision of whole)
       found.push(...changesOutside(scope, await this.#content(revision), content, nodes.places()));
@@ -293,12 +293,12 @@ export class Scopes {
 
   /** The active revision, and the one that is being rolled out. */
   #current(): readonly number[] {
-    const { head, newest } = this.#parts.rollouts;
+    const { head, newest } = this.#deps.rollouts;
     return newest === undefined || isRolloutEnded(newest.status) ? [head.active] : [head.active, head.latest];
   }
 
   #targets(): NodeRevision[] {
-    const { nodes, targets } = this.#parts;
+    const { nodes, targets } = this.#deps;
     return nodes.places().flatMap(({ name }) => targets.get(name) ?? []);
   }
 
@@ -306,7 +306,7 @@ export class Scopes {
     const {
       head: { active, latest },
       newest,
-    } = this.#parts.rollouts;
+    } = this.#deps.rollouts;
     if (newest !== undefined && !isRolloutEnded(newest.status))
       return `If that is part of revision ${latest}, wait for its rollout to end: shoal rollout watch`;
     if (active !== latest && newest?.undone === false)
@@ -317,7 +317,7 @@ export class Scopes {
   }
 
   async #users(kind: ReferenceKind, scope: Scope): Promise<ReferenceUsers> {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const usersIn = async (revisions: readonly number[]): Promise<ReferenceUsers> => {
       const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
       return referenceUsers(kind, scope, contents, nodes.places());
@@ -329,13 +329,13 @@ export class Scopes {
 
   /** A revision that was rolled back grants nothing, but it can be retried, so what it uses stays protected. */
   #protected(): number[] {
-    const { targets, rollouts } = this.#parts;
+    const { targets, rollouts } = this.#deps;
     return [rollouts.head.active, rollouts.head.latest, ...targets.revisions()];
   }
 
   /** Who set the newest version; undefined if there is none. */
   #setter(kind: ReferenceKind, name: string): string | undefined {
-    const { vault, certificateStore } = this.#parts;
+    const { vault, certificateStore } = this.#deps;
     // Signing keys belong to the cluster.
     if (kind === 'signing key') return undefined;
     return kind === 'secret'
@@ -345,7 +345,7 @@ export class Scopes {
 
   /** A service with a count belongs to every node that it may move to. */
   async #content(revision: number): Promise<RevisionContent> {
-    return revision === 0 ? noContent : completed(asWritten(await this.#parts.manifests.content(revision)));
+    return revision === 0 ? noContent : completed(asWritten(await this.#deps.manifests.content(revision)));
   }
 }
 

@@ -23,7 +23,7 @@ export interface UploadRecord {
   readonly uploadedBy: string;
 }
 
-export interface UploadCatalogComponents {
+export interface UploadCatalogDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
@@ -35,12 +35,12 @@ export interface UploadCatalogComponents {
 
 /** Which uploads exist, whom they belong to, and what uses them. */
 export class UploadCatalog {
-  readonly #parts: UploadCatalogComponents;
+  readonly #deps: UploadCatalogDeps;
   /** By a manifest's content, which equal nodes share. */
   readonly #downloads = new WeakMap<Buffer, Promise<Download[]>>();
 
-  constructor(parts: UploadCatalogComponents) {
-    this.#parts = parts;
+  constructor(deps: UploadCatalogDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -48,7 +48,7 @@ export class UploadCatalog {
    * services that it may change.
    */
   async records(caller?: Caller): Promise<UploadRecord[]> {
-    const { store, manifests, rollouts, resolver } = this.#parts;
+    const { store, manifests, rollouts, resolver } = this.#deps;
     const all = (await listJson<UploadRecord>(store, keys.uploads)).sort(
       (a, b) => b.uploadedAt - a.uploadedAt,
     );
@@ -68,7 +68,7 @@ export class UploadCatalog {
   /** The stored revisions that use each checksum, oldest first. It reads all revisions. */
   async history(): Promise<Map<string, number[]>> {
     const history = new Map<string, number[]>();
-    for await (const page of this.#parts.revisions.pages({}))
+    for await (const page of this.#deps.revisions.pages({}))
       for (const { number, uploads = [] } of page)
         for (const sha256 of uploads) {
           if (!history.has(sha256)) history.set(sha256, []);
@@ -80,7 +80,7 @@ export class UploadCatalog {
   /** `history`, and the downloads of the revisions that nodes still need. */
   async uses(): Promise<Map<string, number[]>> {
     const uses = await this.history();
-    for (const { name } of this.#parts.nodes.places())
+    for (const { name } of this.#deps.nodes.places())
       for (const { sha256, revision } of await this.downloads(name)) {
         const known = uses.get(sha256) ?? [];
         if (!known.includes(revision))
@@ -94,7 +94,7 @@ export class UploadCatalog {
 
   /** The downloads in the manifests that a node needs, those of the newest revision first. */
   async downloads(node: string): Promise<(Download & { readonly revision: number })[]> {
-    const { nodes, manifests } = this.#parts;
+    const { nodes, manifests } = this.#deps;
     const place = nodes.place(node);
     const all = [];
     for (const revision of [...this.neededRevisions([node])].sort((a, b) => b - a)) {
@@ -110,9 +110,9 @@ export class UploadCatalog {
 
   /** The revisions that these nodes run, should run, or would return to. Default: all nodes. */
   neededRevisions(
-    names: readonly string[] = this.#parts.nodes.places().map(({ name }) => name),
+    names: readonly string[] = this.#deps.nodes.places().map(({ name }) => name),
   ): ReadonlySet<number> {
-    const { rollouts, nodes, targets } = this.#parts;
+    const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
       head: rollouts.head,
       newest: rollouts.newest,
@@ -125,10 +125,10 @@ export class UploadCatalog {
 
   /** Whether one of the node's services uses the upload. */
   async isFor(node: string, sha256: string): Promise<boolean> {
-    const place = this.#parts.nodes.place(node);
+    const place = this.#deps.nodes.place(node);
     for (const revision of this.neededRevisions([node])) {
       // After a restored backup, a node can report an unknown revision.
-      const content = await this.#parts.manifests.content(revision).catch(() => noContent);
+      const content = await this.#deps.manifests.content(revision).catch(() => noContent);
       const services = uploadUses(content).flatMap((use) =>
         use.sha256 === sha256 ? (content.spec.services[use.service] ?? []) : [],
       );

@@ -15,7 +15,7 @@ import { avoidLocal } from '../images/local-addresses.js';
 import type { UploadRecord } from './catalog.js';
 import type { Download } from './manifest-downloads.js';
 import { partialName } from './upload-files.js';
-import type { Uploads, UploadsComponents } from './uploads.js';
+import type { Uploads, UploadsDeps } from './uploads.js';
 
 /** How long a node's request waits for a fetch. It must end well before the node's deadline. */
 const waitMs = 5000;
@@ -23,19 +23,19 @@ const waitMs = 5000;
 const keepFailureMs = 2000;
 const checkQuotaEveryBytes = 8 * 2 ** 20;
 
-export type DownloadCacheComponents = UploadsComponents & {
+export type DownloadCacheDeps = UploadsDeps & {
   readonly config: { readonly proxy?: ProxySettings | undefined };
 };
 
 /** Fetches downloads for nodes that can't reach them, and keeps each as an upload of its service. */
 export class DownloadCache {
-  readonly #parts: DownloadCacheComponents;
+  readonly #deps: DownloadCacheDeps;
   readonly #uploads: Uploads;
   readonly #jobs = new Map<string, Promise<void>>();
   readonly #stopping = new AbortController();
 
-  constructor(parts: DownloadCacheComponents, uploads: Uploads) {
-    this.#parts = parts;
+  constructor(deps: DownloadCacheDeps, uploads: Uploads) {
+    this.#deps = deps;
     this.#uploads = uploads;
   }
 
@@ -50,7 +50,7 @@ export class DownloadCache {
     sha256: string,
     offset: number,
   ): Promise<{ data?: Buffer; bytes?: number; pending?: true }> {
-    const { uploadCatalog } = this.#parts;
+    const { uploadCatalog } = this.#deps;
     const named = (await uploadCatalog.isFor(node, sha256))
       ? []
       : (await uploadCatalog.downloads(node)).filter((one) => one.sha256 === sha256);
@@ -69,14 +69,14 @@ export class DownloadCache {
 
   /** Everyone can read checksums in the spec, so naming one must not give access to somebody's release. */
   async #isStored({ service, sha256, takesUploads }: Download): Promise<boolean> {
-    const record = await getJson<UploadRecord>(this.#parts.store, keys.upload(service, sha256));
+    const record = await getJson<UploadRecord>(this.#deps.store, keys.upload(service, sha256));
     return record !== undefined && (!takesUploads || record.value.uploadedBy === byController.name);
   }
 
   /** Resolves when a controller has an intact copy. Nodes that ask at the same time share the work. */
   #provide(download: Download, isStored: boolean): Promise<void> {
     const { service, sha256, url, takesUploads } = download;
-    const { uploadReplicas } = this.#parts;
+    const { uploadReplicas } = this.#deps;
     const key = hashOf(`${service} ${sha256} ${url} ${isStored}`).slice(0, 32);
     const run = async (): Promise<void> => {
       try {
@@ -106,7 +106,7 @@ export class DownloadCache {
     const {
       config,
       uploadReplicas: { local },
-    } = this.#parts;
+    } = this.#deps;
     const answer = await stream(url, {
       proxy: config.proxy,
       variables: 'always',

@@ -1,16 +1,16 @@
 import type { UploadOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { DownloadCache, type DownloadCacheComponents } from './download-cache.js';
+import { DownloadCache, type DownloadCacheDeps } from './download-cache.js';
 import { uploadsSection } from './settings.js';
-import { UploadKeeper, type UploadKeeperComponents } from './upload-keeper.js';
+import { UploadKeeper, type UploadKeeperDeps } from './upload-keeper.js';
 import { Uploads } from './uploads.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly uploads: Pick<Uploads, 'write' | 'add' | 'list' | 'remove'>;
 }
 
-const operations: Rows<UploadOperations, Used> = {
+const operations: Rows<UploadOperations, OperationDeps> = {
   'upload.write': {
     summary: 'Send a part of a release',
     role: 'operator',
@@ -49,10 +49,10 @@ export const uploads = feature({
   name: 'uploads',
   settings: uploadsSection,
   operations,
-  open(needs: UploadKeeperComponents & DownloadCacheComponents) {
-    const uploadKeeper = new UploadKeeper(needs);
-    const uploads = new Uploads(needs);
-    const downloadCache = new DownloadCache(needs, uploads);
+  open(deps: UploadKeeperDeps & DownloadCacheDeps) {
+    const uploadKeeper = new UploadKeeper(deps);
+    const uploads = new Uploads(deps);
+    const downloadCache = new DownloadCache(deps, uploads);
     return {
       parts: { uploads, downloadCache, uploadKeeper },
       running: {

@@ -5,7 +5,7 @@ import {
   problemsError,
   ShoalError,
   type Spec,
-  setInYamlInTurns,
+  setInYamlAsync,
   shortUpload,
   type UploadUse,
   uploadChecksum,
@@ -23,7 +23,7 @@ import type { UploadReplicas } from './replicas.js';
 
 type SpecWithBlueprints = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
-export interface ReleasesComponents {
+export interface ReleasesDeps {
   readonly uploadCatalog: Pick<UploadCatalog, 'records' | 'history'>;
   readonly uploadReplicas: Pick<UploadReplicas, 'read'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -40,15 +40,15 @@ export interface ReleaseRequest {
 
 /** Decides and checks which uploads the services of a spec run. */
 export class Releases {
-  readonly #parts: ReleasesComponents;
+  readonly #deps: ReleasesDeps;
 
-  constructor(parts: ReleasesComponents) {
-    this.#parts = parts;
+  constructor(deps: ReleasesDeps) {
+    this.#deps = deps;
   }
 
   /** The revision whose uploads are kept. A failed one counts while nodes still have it: data may be migrated. */
   get revision(): number {
-    const { rollouts } = this.#parts;
+    const { rollouts } = this.#deps;
     const { newest } = rollouts;
     const isLeft =
       newest !== undefined &&
@@ -71,14 +71,14 @@ export class Releases {
   ): Promise<{ document: YamlDocument; warnings: string[] }> {
     const { document, spec, blueprints } = written;
     const { services } = (await this.#current()).spec;
-    const own = (await this.#parts.uploadCatalog.records()).filter(({ uploadedBy }) => uploadedBy === author);
+    const own = (await this.#deps.uploadCatalog.records()).filter(({ uploadedBy }) => uploadedBy === author);
     const { edits, warnings } = chooseReleases(spec, blueprints, {
       deployed: new Map(Object.entries(uploads)),
       current: new Map(Object.entries(services).map(([name, service]) => [name, releaseOf(service)])),
       newest: new Map(own.toReversed().map(({ service, reference }) => [service, reference])),
     });
     if (edits.length === 0) return { document, warnings };
-    const edited = await setInYamlInTurns(document.text, edits);
+    const edited = await setInYamlAsync(document.text, edits);
     if (edited !== undefined) return { document: { ...document, ...edited }, warnings };
     const names = [...new Set(edits.map(({ path }) => path[1]))].join(', ');
     throw new ShoalError(
@@ -113,7 +113,7 @@ export class Releases {
       if (!(await this.#exists(sha256))) throw invalid(`this cluster has no such upload. Add it: ${command}`);
       if (
         caller.scope &&
-        !(await this.#parts.uploadCatalog.records(caller)).some((one) => one.sha256 === sha256)
+        !(await this.#deps.uploadCatalog.records(caller)).some((one) => one.sha256 === sha256)
       )
         throw outsideScope(caller, `the upload in ${path.join('.')}`, `Upload your own: ${command}`);
     }
@@ -139,7 +139,7 @@ export class Releases {
       if (service === undefined || 'extends' in service || Object.hasOwn(uploads, name)) continue;
       const [current, next] = [releaseOf(before), releaseOf(service)];
       if (current === undefined || current === next || service.params?.['upload'] === '') continue;
-      history ??= await this.#parts.uploadCatalog.history();
+      history ??= await this.#deps.uploadCatalog.history();
       const earlier = history.get(uploadChecksum(next) ?? '')?.findLast((number) => number < this.revision);
       if (next !== undefined && earlier === undefined) continue;
       const other = next === undefined ? 'another source' : `that of revision ${earlier}`;
@@ -156,10 +156,10 @@ export class Releases {
   }
 
   async #exists(sha256: string): Promise<boolean> {
-    return (await this.#parts.uploadReplicas.read(sha256, 0)) !== null;
+    return (await this.#deps.uploadReplicas.read(sha256, 0)) !== null;
   }
 
   async #current(): Promise<RevisionContent> {
-    return this.revision === 0 ? noContent : this.#parts.manifests.content(this.revision);
+    return this.revision === 0 ? noContent : this.#deps.manifests.content(this.revision);
   }
 }

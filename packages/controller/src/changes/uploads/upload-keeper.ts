@@ -4,14 +4,14 @@ import type { Roster } from '../../base/roster/roster.js';
 import { keys } from '../../base/store/keys.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import type { UploadsComponents } from './uploads.js';
+import type { UploadsDeps } from './uploads.js';
 
 const syncEveryMs = 60_000;
 /** Not at the start: after a restored backup, nodes must first report the revisions that it lacks. */
 const cleanEveryMs = 3_600_000;
 const keepUnfinishedMs = 24 * 3_600_000;
 
-export interface UploadKeeperComponents extends UploadsComponents {
+export interface UploadKeeperDeps extends UploadsDeps {
   readonly roster?: Pick<Roster, 'onChange'> | undefined;
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
   readonly isPaused: () => boolean;
@@ -20,16 +20,16 @@ export interface UploadKeeperComponents extends UploadsComponents {
 
 /** Gives each controller a copy of each upload, and removes expired ones. */
 export class UploadKeeper {
-  readonly #parts: UploadKeeperComponents;
+  readonly #deps: UploadKeeperDeps;
   readonly #jobs = new SerialQueue();
   readonly #stopping = new AbortController();
 
-  constructor(parts: UploadKeeperComponents) {
-    this.#parts = parts;
+  constructor(deps: UploadKeeperDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { roster, logger } = this.#parts;
+    const { roster, logger } = this.#deps;
     const { signal } = this.#stopping;
     const inBackground = (job: () => Promise<void>) => (): void =>
       void this.#jobs
@@ -58,8 +58,8 @@ export class UploadKeeper {
 
   /** One for each service whose release the leader lacks. */
   async notices(): Promise<Notice[]> {
-    const uses = (await this.#parts.revisionsInUse()).flatMap(uploadUses);
-    const files = uses.length === 0 ? [] : await this.#parts.uploadReplicas.local.list();
+    const uses = (await this.#deps.revisionsInUse()).flatMap(uploadUses);
+    const files = uses.length === 0 ? [] : await this.#deps.uploadReplicas.local.list();
     const missing = uses.filter(({ sha256 }) => !files.some(({ file }) => file === sha256));
     return [...new Set(missing.map(({ service }) => service))].map((name) =>
       createNotice({
@@ -75,7 +75,7 @@ export class UploadKeeper {
 
   /** Removes what no stored revision uses, once it is old enough. */
   async clean(): Promise<void> {
-    const { store, uploadCatalog, uploadReplicas, queue, config, isPaused, now } = this.#parts;
+    const { store, uploadCatalog, uploadReplicas, queue, config, isPaused, now } = this.#deps;
     const { keepUnusedMs } = config.uploads;
     const inventories = await uploadReplicas.inventories();
     await queue.run(async () => {
@@ -106,7 +106,7 @@ export class UploadKeeper {
   }
 
   async #sync(): Promise<void> {
-    const { uploadCatalog, uploadReplicas, revisionsInUse, logger } = this.#parts;
+    const { uploadCatalog, uploadReplicas, revisionsInUse, logger } = this.#deps;
     const all = [...(await revisionsInUse()).flatMap(uploadUses), ...(await uploadCatalog.records())];
     if (all.length === 0) return;
     const checksums = new Set(all.flatMap(({ sha256 }) => sha256 ?? []));

@@ -19,7 +19,7 @@ import type { UploadReplicas } from './replicas.js';
 import type { UploadSettings } from './settings.js';
 import { freeSpaceHint, partialName, type Transfer } from './upload-files.js';
 
-export interface UploadsComponents {
+export interface UploadsDeps {
   readonly config: { readonly uploads: UploadSettings };
   readonly store: Store;
   readonly uploadCatalog: UploadCatalog;
@@ -31,10 +31,10 @@ export interface UploadsComponents {
 
 /** Receives, lists, serves and removes uploads. Each operation checks the caller's scope itself. */
 export class Uploads {
-  readonly #parts: UploadsComponents;
+  readonly #deps: UploadsDeps;
 
-  constructor(parts: UploadsComponents) {
-    this.#parts = parts;
+  constructor(deps: UploadsDeps) {
+    this.#deps = deps;
   }
 
   /** @throws ShoalError `upload-too-large`, `upload-no-space`, `outside-scope` */
@@ -48,7 +48,7 @@ export class Uploads {
       if (await this.#has(transfer, caller)) return { offset: transfer.bytes };
       await this.checkQuota(transfer);
     }
-    return { offset: await this.#parts.uploadReplicas.local.write({ ...transfer, offset, data }) };
+    return { offset: await this.#deps.uploadReplicas.local.write({ ...transfer, offset, data }) };
   }
 
   /** @throws ShoalError like `write` and `UploadFiles.commit` */
@@ -57,7 +57,7 @@ export class Uploads {
     caller: Caller,
     signal: AbortSignal,
   ): Promise<OperationOutput<'upload.add'>> {
-    const { uploadReplicas } = this.#parts;
+    const { uploadReplicas } = this.#deps;
     const transfer = transferOf(input, caller);
     if (!(await this.#has(transfer, caller))) {
       await this.checkQuota(transfer);
@@ -73,7 +73,7 @@ export class Uploads {
     { service, name, sha256, bytes }: OperationInput<'upload.add'>,
     caller: Caller,
   ): Promise<string> {
-    const { store, queue, now } = this.#parts;
+    const { store, queue, now } = this.#deps;
     const reference = `${name}@sha256:${sha256}`;
     const record: UploadRecord = {
       reference,
@@ -89,7 +89,7 @@ export class Uploads {
 
   /** Newest first. */
   async list(service: string | undefined, caller: Caller): Promise<UploadView[]> {
-    const { uploadCatalog, uploadReplicas, config } = this.#parts;
+    const { uploadCatalog, uploadReplicas, config } = this.#deps;
     if (service !== undefined) checkScope(service, caller);
     const records = (await uploadCatalog.records(caller)).filter(
       (one) => (service ?? one.service) === one.service,
@@ -114,7 +114,7 @@ export class Uploads {
     { service, sha256, force }: OperationInput<'upload.remove'>,
     caller: Caller,
   ): Promise<OperationOutput<'upload.remove'>> {
-    const { store, uploadCatalog, uploadReplicas, queue } = this.#parts;
+    const { store, uploadCatalog, uploadReplicas, queue } = this.#deps;
     return queue.run(async () => {
       const found = (await this.list(service, caller)).find((one) => one.sha256 === sha256);
       if (found === undefined)
@@ -137,14 +137,14 @@ export class Uploads {
 
   /** The next bytes for a node, and the size of the whole file. @throws ShoalError `upload-missing` */
   async part(node: string, sha256: string, offset: number): Promise<{ data: Buffer; bytes: number }> {
-    if (!(await this.#parts.uploadCatalog.isFor(node, sha256)))
+    if (!(await this.#deps.uploadCatalog.isFor(node, sha256)))
       throw new ShoalError('upload-missing', `no service on ${node} names this checksum in the spec`);
     return await this.read(sha256, offset);
   }
 
   /** Like `part`, for a caller that has checked the node's right. */
   async read(sha256: string, offset: number): Promise<{ data: Buffer; bytes: number }> {
-    const part = await this.#parts.uploadReplicas.read(sha256, offset);
+    const part = await this.#deps.uploadReplicas.read(sha256, offset);
     if (part === null)
       throw new ShoalError(
         'upload-missing',
@@ -155,7 +155,7 @@ export class Uploads {
 
   /** Specs show checksums to everyone, so a caller must send a file that belongs to others. */
   async #has({ sha256, bytes }: Transfer, caller: Caller): Promise<boolean> {
-    const { uploadCatalog, uploadReplicas } = this.#parts;
+    const { uploadCatalog, uploadReplicas } = this.#deps;
     const records = await uploadCatalog.records(caller);
     return (
       records.some((one) => one.sha256 === sha256 && one.bytes === bytes) &&
@@ -165,8 +165,8 @@ export class Uploads {
 
   /** @throws ShoalError `upload-no-space` */
   async checkQuota(transfer: Transfer): Promise<void> {
-    const { maxBytes } = this.#parts.config.uploads;
-    const used = (await this.#parts.uploadReplicas.local.list())
+    const { maxBytes } = this.#deps.config.uploads;
+    const used = (await this.#deps.uploadReplicas.local.list())
       .filter(({ file }) => file !== partialName(transfer) && file !== transfer.sha256)
       .reduce((sum, { bytes }) => sum + bytes, 0);
     if (used + transfer.bytes <= maxBytes) return;

@@ -8,7 +8,7 @@ import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
 import { CertificateStore } from '../../records/certificates/certificate-store.js';
 import type { Disclose } from '../../records/vault/disclosure.js';
-import { Acme, type AcmeComponents } from './acme.js';
+import { Acme, type AcmeDeps } from './acme.js';
 import type { AnswerChallenges } from './challenge-hosts.js';
 
 /** A CA that a test has started. */
@@ -33,8 +33,8 @@ export interface TestAcme {
 const sealingKey = randomBytes(32);
 
 /** Starts the ACME part, by default on a new store. It orders from `ca`, never from the default CA. */
-export async function startAcme(t: Test, ca: TestCa, parts: Partial<AcmeComponents> = {}): Promise<TestAcme> {
-  const { store = new MemoryStore() } = parts;
+export async function startAcme(t: Test, ca: TestCa, deps: Partial<AcmeDeps> = {}): Promise<TestAcme> {
+  const { store = new MemoryStore() } = deps;
   const clock = { aheadMs: 0 };
   const now = () => Date.now() + clock.aheadMs;
   const certificates = await CertificateStore.open({ store, sealingKey, now });
@@ -50,7 +50,7 @@ export async function startAcme(t: Test, ca: TestCa, parts: Partial<AcmeComponen
     logger: createLogger({ name: 'test', level: 'silent' }),
     now,
     timing: { answerMs: 30_000, repeatMs: 1 },
-    ...parts,
+    ...deps,
   });
   t.teardown(() => acme.stop());
   await acme.start();

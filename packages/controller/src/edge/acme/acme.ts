@@ -30,7 +30,7 @@ import { blockedUntil, newRenewal, type Renewal, replacing, viewOfRenewal } from
 import type { DnsProvider } from './settings.js';
 
 /** What `Acme` needs. */
-export interface AcmeComponents {
+export interface AcmeDeps {
   readonly store: Store;
   readonly certificateStore: CertificateStore;
   readonly disclose: Disclose;
@@ -60,7 +60,7 @@ const interrupted = new ShoalError('acme-interrupted', 'The controller stopped d
 
 /** Orders certificates from ACME CAs, and renews them. */
 export class Acme {
-  readonly #parts: AcmeComponents;
+  readonly #deps: AcmeDeps;
   readonly #stopping = new AbortController();
   readonly #runs = new Runs();
   readonly #accounts: Accounts;
@@ -70,12 +70,12 @@ export class Acme {
   #round: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: AcmeComponents) {
-    this.#parts = parts;
-    this.#accounts = new Accounts(parts.store, parts.sealingKey);
-    this.#renewals = new Renewals(parts.store);
+  constructor(deps: AcmeDeps) {
+    this.#deps = deps;
+    this.#accounts = new Accounts(deps.store, deps.sealingKey);
+    this.#renewals = new Renewals(deps.store);
     this.#planner = new Planner({
-      ...parts,
+      ...deps,
       renewals: this.#renewals,
       connect: (settings) => this.#connect(settings),
       signal: this.#stopping.signal,
@@ -83,7 +83,7 @@ export class Acme {
     this.#challengeHosts = new ChallengeHosts({
       accounts: this.#accounts,
       orders: () => [...this.#renewals.list(), ...this.#runs.jobs()].map(({ settings }) => settings),
-      answerChallenges: parts.answerChallenges,
+      answerChallenges: deps.answerChallenges,
       signal: this.#stopping.signal,
     });
   }
@@ -92,10 +92,10 @@ export class Acme {
   async start(): Promise<void> {
     await this.#renewals.load();
     // After a restore, certificates can be adopted from the nodes together with their renewals.
-    this.#parts.certificateStore.onChange((name) => {
+    this.#deps.certificateStore.onChange((name) => {
       this.#renewals
         .reload(name)
-        .catch((err: unknown) => this.#parts.logger.warn({ err }, 'renewal not read'));
+        .catch((err: unknown) => this.#deps.logger.warn({ err }, 'renewal not read'));
     });
     await this.#planner.failClaimed(interrupted);
     this.#timer = setInterval(() => void this.runIfDue(), checkEveryMs);
@@ -111,7 +111,7 @@ export class Acme {
   /** Undefined unless the certificate is from an ACME CA. */
   viewOf(name: string): AcmeView | undefined {
     const renewal = this.#renewalOf(name);
-    return renewal && viewOfRenewal(renewal, this.#parts.now());
+    return renewal && viewOfRenewal(renewal, this.#deps.now());
   }
 
   /**
@@ -121,8 +121,8 @@ export class Acme {
   async order(input: OperationInput<'certificate.order'>, actor: Actor): Promise<void> {
     const { name } = input;
     validateCertificateName(name);
-    const settings = orderSettingsOf(input, this.#parts.dnsProviders);
-    const secrets = await this.#parts.disclose(actor);
+    const settings = orderSettingsOf(input, this.#deps.dnsProviders);
+    const secrets = await this.#deps.disclose(actor);
     const registration = await registrationOf(input, (secret) =>
       secrets.reveal({ name: secret, purpose: 'acme-binding', to: settings.directory }),
     );
@@ -138,7 +138,7 @@ export class Acme {
     await this.#planner.followCertificate(name);
     const renewal = this.#renewalOf(name);
     if (renewal === undefined) throw new ShoalError('acme-order-unknown', `"${name}" isn't from an ACME CA`);
-    const now = this.#parts.now();
+    const now = this.#deps.now();
     const until = blockedUntil(renewal, now);
     if (until > now) {
       throw new ShoalError('acme-ca-limit', `The CA has asked not to retry before ${utcTime(until)}`, {
@@ -172,20 +172,20 @@ export class Acme {
     const tasks = this.#renewals.list().map((renewal) => () => this.#renewIfDue(renewal.name));
     const update = () => this.#challengeHosts.update();
     for (const task of [update, ...tasks, update]) {
-      if (this.#parts.isPaused() || this.#stopping.signal.aborted) return;
-      await task().catch((error: unknown) => this.#parts.logger.warn({ err: error }, 'ACME schedule failed'));
+      if (this.#deps.isPaused() || this.#stopping.signal.aborted) return;
+      await task().catch((error: unknown) => this.#deps.logger.warn({ err: error }, 'ACME schedule failed'));
     }
   }
 
   async #renewIfDue(name: string): Promise<void> {
     const renewal = await this.#planner.due(name);
-    if (renewal === undefined || this.#parts.isPaused()) return;
+    if (renewal === undefined || this.#deps.isPaused()) return;
     if (await this.#claim(renewal)) await this.#renew(renewal, scheduleName);
   }
 
   /** Undefined after the certificate was removed, or replaced from another source. */
   #renewalOf(name: string): Renewal | undefined {
-    return this.#parts.certificateStore.get(name)?.source === 'acme' ? this.#renewals.get(name) : undefined;
+    return this.#deps.certificateStore.get(name)?.source === 'acme' ? this.#renewals.get(name) : undefined;
   }
 
   async #claim(renewal: Renewal): Promise<boolean> {
@@ -204,7 +204,7 @@ export class Acme {
   }
 
   async #attempt(job: Job, progress: OrderProgress): Promise<void> {
-    const { certificateStore, checkHosts, dnsProviders, logger, now } = this.#parts;
+    const { certificateStore, checkHosts, dnsProviders, logger, now } = this.#deps;
     const { name, settings, by } = job;
     const { signal } = this.#stopping;
     const connection = this.#connect(settings);
@@ -238,7 +238,7 @@ export class Acme {
   }
 
   #connect(settings: OrderSettings): CaConnection {
-    const { proxy, now, timing } = this.#parts;
+    const { proxy, now, timing } = this.#deps;
     return new CaConnection({ ...settings, proxy, signal: this.#stopping.signal, now, timing });
   }
 }

@@ -10,7 +10,10 @@ interface RenewalInfo {
  * Asks a CA when to renew a certificate (RFC 9773), and learns its time.
  * @throws ShoalError if it doesn't answer
  */
-export async function askAdvice(connection: CaConnection, renewalId: string | undefined): Promise<Advice> {
+export async function fetchRenewalInfo(
+  connection: CaConnection,
+  renewalId: string | undefined,
+): Promise<Advice> {
   let info: RenewalInfo | undefined;
   try {
     const { renewalInfo } = await connection.directory();

@@ -7,7 +7,7 @@ import type { OrderSettings } from './order-settings.js';
 export type AnswerChallenges = (challenges: Challenges, signal: AbortSignal) => Promise<ChallengeAnswers>;
 
 /** What `ChallengeHosts` needs. */
-export interface ChallengeHostsComponents {
+export interface ChallengeHostsDeps {
   readonly accounts: Pick<Accounts, 'thumbprint'>;
   /** Of all certificates, and of the orders in progress. */
   readonly orders: () => readonly OrderSettings[];
@@ -17,16 +17,16 @@ export interface ChallengeHostsComponents {
 
 /** Keeps the balancers' list of hosts for HTTP-01 up to date. */
 export class ChallengeHosts {
-  readonly #parts: ChallengeHostsComponents;
+  readonly #deps: ChallengeHostsDeps;
   #sent: string | undefined;
 
-  constructor(parts: ChallengeHostsComponents) {
-    this.#parts = parts;
+  constructor(deps: ChallengeHostsDeps) {
+    this.#deps = deps;
   }
 
   /** Sends the list, and waits for the balancers. */
   async announce(): Promise<ChallengeAnswers> {
-    const { accounts, answerChallenges, signal } = this.#parts;
+    const { accounts, answerChallenges, signal } = this.#deps;
     const thumbprint = await accounts.thumbprint();
     const hosts = this.#hosts();
     this.#sent = hosts.join();
@@ -44,7 +44,7 @@ export class ChallengeHosts {
   }
 
   #hosts(): string[] {
-    const orders = this.#parts.orders().filter(({ dnsProvider }) => dnsProvider === undefined);
+    const orders = this.#deps.orders().filter(({ dnsProvider }) => dnsProvider === undefined);
     return [...new Set(orders.flatMap(({ hosts }) => hosts))].sort();
   }
 }

@@ -2,10 +2,10 @@ import type { CertificateDelivery } from '../../fleet/certificate-delivery/certi
 import { checkCovers } from '../../records/certificates/certificate-users.js';
 import { feature } from '../../records/feature/feature.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import { Acme, type AcmeComponents } from './acme.js';
+import { Acme, type AcmeDeps } from './acme.js';
 import { type AcmeSettings, acmeSection } from './settings.js';
 
-export interface Needs extends Omit<AcmeComponents, 'dnsProviders' | 'answerChallenges' | 'checkHosts'> {
+export interface FeatureDeps extends Omit<AcmeDeps, 'dnsProviders' | 'answerChallenges' | 'checkHosts'> {
   readonly config: { readonly acme?: AcmeSettings };
   readonly certificateDelivery: CertificateDelivery;
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
@@ -15,14 +15,13 @@ export interface Needs extends Omit<AcmeComponents, 'dnsProviders' | 'answerChal
 export const acme = feature({
   name: 'acme',
   settings: acmeSection,
-  open(needs: Needs) {
+  open(deps: FeatureDeps) {
     const acme = new Acme({
-      ...needs,
-      dnsProviders: needs.config.acme?.dnsProviders ?? [],
-      answerChallenges: (challenges, signal) =>
-        needs.certificateDelivery.answerChallenges(challenges, signal),
-      checkHosts: async (certificate) => checkCovers(certificate, await needs.revisionsInUse()),
-      logger: needs.logger.child({ part: 'acme' }),
+      ...deps,
+      dnsProviders: deps.config.acme?.dnsProviders ?? [],
+      answerChallenges: (challenges, signal) => deps.certificateDelivery.answerChallenges(challenges, signal),
+      checkHosts: async (certificate) => checkCovers(certificate, await deps.revisionsInUse()),
+      logger: deps.logger.child({ part: 'acme' }),
     });
     return { parts: { acme }, running: acme };
   },

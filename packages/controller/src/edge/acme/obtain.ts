@@ -23,7 +23,7 @@ export interface Job {
 }
 
 /** What a job needs. */
-export interface JobParts {
+export interface JobDeps {
   readonly accounts: Accounts;
   readonly connection: CaConnection;
   readonly dnsProviders: readonly DnsProvider[];
@@ -37,7 +37,7 @@ export interface JobParts {
 /** Gets a certificate and checks it. Chain and key are PEM. */
 export async function obtain(
   { settings, registration, replaces }: Job,
-  { accounts, connection, dnsProviders, announce, report, signal, now }: JobParts,
+  { accounts, connection, dnsProviders, announce, report, signal, now }: JobDeps,
 ): Promise<{ chain: string; key: string; issued: Issued }> {
   const provider =
     settings.dnsProvider === undefined ? undefined : findProvider(settings.dnsProvider, dnsProviders);

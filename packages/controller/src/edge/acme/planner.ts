@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { ignoreDiskFull, type Logger, type ShoalError } from '@shoal/common';
 import type { CertificateStore } from '../../records/certificates/certificate-store.js';
-import { askAdvice } from './ask-advice.js';
+import { fetchRenewalInfo } from './ask-advice.js';
 import type { CaConnection } from './ca-connection.js';
 import { CaError } from './ca-error.js';
 import { issuedOf } from './check-issued.js';
@@ -19,7 +19,7 @@ import {
 } from './schedule.js';
 
 /** What `Planner` needs. */
-export interface PlannerComponents {
+export interface PlannerDeps {
   readonly renewals: Renewals;
   readonly certificateStore: Pick<CertificateStore, 'get' | 'load'>;
   readonly connect: (settings: OrderSettings) => CaConnection;
@@ -30,22 +30,22 @@ export interface PlannerComponents {
 
 /** Applies the rules of `schedule.ts` to the stored renewals. */
 export class Planner {
-  readonly #parts: PlannerComponents;
+  readonly #deps: PlannerDeps;
 
-  constructor(parts: PlannerComponents) {
-    this.#parts = parts;
+  constructor(deps: PlannerDeps) {
+    this.#deps = deps;
   }
 
   /** Counts the previous leader's attempts as failed, so that restarts can't exceed the CA's limits. */
   async failClaimed(error: ShoalError): Promise<void> {
-    for (const renewal of this.#parts.renewals.list()) {
+    for (const renewal of this.#deps.renewals.list()) {
       if (renewal.claim !== undefined) await this.fail(renewal, error).catch(ignoreDiskFull);
     }
   }
 
   /** Brings a renewal up to date, and returns it if it is due. */
   async due(name: string): Promise<Renewal | undefined> {
-    const { renewals, now } = this.#parts;
+    const { renewals, now } = this.#deps;
     await this.followCertificate(name);
     const known = renewals.get(name);
     // Before the decision, because it also shows whether the clock has jumped.
@@ -56,8 +56,8 @@ export class Planner {
 
   /** Reserves a renewal for this controller. False if another one has it, or has just tried it. */
   claim(renewal: Renewal): Promise<boolean> {
-    const now = this.#parts.now();
-    return this.#parts.renewals.update(renewal, (present) =>
+    const now = this.#deps.now();
+    return this.#deps.renewals.update(renewal, (present) =>
       isClaimed(present, now) || present.failures !== renewal.failures
         ? undefined
         : { ...present, claim: { since: now, ms: claimMs } },
@@ -66,8 +66,8 @@ export class Planner {
 
   /** Asks the CA for its advice and its time. */
   async check(renewal: Renewal): Promise<void> {
-    const { renewals, connect, signal, logger, now } = this.#parts;
-    const answer = await askAdvice(connect(renewal.settings), renewal.issued.renewalId).catch(
+    const { renewals, connect, signal, logger, now } = this.#deps;
+    const answer = await fetchRenewalInfo(connect(renewal.settings), renewal.issued.renewalId).catch(
       (error: unknown) => {
         signal.throwIfAborted();
         logger.warn({ certificate: renewal.name, err: error }, 'no renewal advice from the CA');
@@ -80,14 +80,14 @@ export class Planner {
   /** Records a failed attempt. */
   async fail(renewal: Renewal, error: ShoalError): Promise<void> {
     const { reason, message, hint = '' } = error;
-    const failure = { at: this.#parts.now(), reason, message, hint };
+    const failure = { at: this.#deps.now(), reason, message, hint };
     const retryAfterMs = error instanceof CaError ? error.retryAfterMs : 0;
-    await this.#parts.renewals.update(renewal, (present) => afterFailure(present, failure, retryAfterMs));
+    await this.#deps.renewals.update(renewal, (present) => afterFailure(present, failure, retryAfterMs));
   }
 
   /** Updates a renewal after its certificate was removed, imported, or restored to its previous version. */
   async followCertificate(name: string): Promise<void> {
-    const { renewals, certificateStore, now } = this.#parts;
+    const { renewals, certificateStore, now } = this.#deps;
     const renewal = renewals.get(name);
     if (renewal === undefined || this.#isCurrent(renewal)) return;
     await certificateStore.load();
@@ -99,7 +99,7 @@ export class Planner {
   }
 
   #isCurrent({ name, issued }: Renewal): boolean {
-    const stored = this.#parts.certificateStore.get(name);
+    const stored = this.#deps.certificateStore.get(name);
     return stored?.source === 'acme' && stored.details[0]?.serial === issued.serial;
   }
 }

@@ -1,16 +1,16 @@
-import { BanKeeper, type BanStore, type BanSurroundings, type Spec } from '@shoal/common';
+import { type BanContext, BanKeeper, type BanStore, type Spec } from '@shoal/common';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 
-export interface ClusterBansComponents {
+export interface ClusterBansDeps {
   readonly bans: BanStore;
   readonly membership: Pick<Membership, 'members'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
 }
 
-function servicesOf({ services }: Spec): BanSurroundings['services'] {
+function servicesOf({ services }: Spec): BanContext['services'] {
   return Object.entries(services).flatMap(([name, { blueprint, params = {}, perSite = {}, perNode = {} }]) =>
     [params, ...Object.values(perSite), ...Object.values(perNode)].map((one) => ({
       name,
@@ -21,7 +21,7 @@ function servicesOf({ services }: Spec): BanSurroundings['services'] {
 }
 
 /** The bans, checked against all members and the newest revision. */
-export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansComponents): BanKeeper {
+export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansDeps): BanKeeper {
   return new BanKeeper(bans, async () => {
     const { latest } = rollouts.head;
     const services = latest === 0 ? [] : servicesOf((await manifests.content(latest)).spec);

@@ -1,14 +1,14 @@
 import type { BanKeeper, BanOperations, BanStore } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { type ClusterBansComponents, clusterBans } from './cluster-bans.js';
+import { type ClusterBansDeps, clusterBans } from './cluster-bans.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly bans: Pick<BanKeeper, 'list' | 'add' | 'remove'>;
 }
 
 /** Bans hold for the whole cluster, so callers with a scope can only list them. */
-const operations: Rows<BanOperations, Used> = {
+const operations: Rows<BanOperations, OperationDeps> = {
   'ban.list': {
     summary: 'List the addresses and networks that are blocked',
     role: 'viewer',
@@ -35,7 +35,7 @@ const operations: Rows<BanOperations, Used> = {
 export const bans = feature({
   name: 'bans',
   operations,
-  open: (needs: Omit<ClusterBansComponents, 'bans'> & { readonly banStore: BanStore }) => ({
-    parts: { bans: clusterBans({ ...needs, bans: needs.banStore }) },
+  open: (deps: Omit<ClusterBansDeps, 'bans'> & { readonly banStore: BanStore }) => ({
+    parts: { bans: clusterBans({ ...deps, bans: deps.banStore }) },
   }),
 });

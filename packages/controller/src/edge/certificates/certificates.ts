@@ -30,7 +30,7 @@ type Users = ReturnType<typeof certificateUsers>;
 /** Runs in the queue before a change, and may refuse it. */
 type Check = () => Promise<void>;
 
-export interface CertificatesComponents {
+export interface CertificatesDeps {
   readonly certificateStore: CertificateStore;
   /** The revisions that nodes run, or are about to run. */
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
@@ -54,31 +54,31 @@ export interface CertificatesComponents {
 
 /** Lists, adds, renews and removes the certificates that services use. */
 export class Certificates {
-  readonly #parts: CertificatesComponents;
+  readonly #deps: CertificatesDeps;
   /** Each import is a process. */
   readonly #imports = new SerialQueue();
   #known: { readonly from: readonly unknown[]; readonly users: Users } | undefined;
 
-  constructor(parts: CertificatesComponents) {
-    this.#parts = parts;
-    parts.certificateStore.onChange((name) => this.#recordVersion(name));
+  constructor(deps: CertificatesDeps) {
+    this.#deps = deps;
+    deps.certificateStore.onChange((name) => this.#recordVersion(name));
   }
 
   /** By name. */
   async list(): Promise<readonly CertificateView[]> {
     const users = await this.#users();
-    return this.#parts.certificateStore.list().map((one) => this.#view(one, users.get(one.name)));
+    return this.#deps.certificateStore.list().map((one) => this.#view(one, users.get(one.name)));
   }
 
   /** @throws ShoalError `not_found` */
   async get(name: string): Promise<CertificateView> {
     const users = await this.#users();
-    return this.#view(this.#parts.certificateStore.require(name), users.get(name));
+    return this.#view(this.#deps.certificateStore.require(name), users.get(name));
   }
 
   /** Imports files as a new version, unless the newest has the same chain. @throws ShoalError `invalid_input` */
   async add(input: Input<'certificate.add'>, actor: Actor, check?: Check): Promise<CertificateView> {
-    const { certificateStore, now } = this.#parts;
+    const { certificateStore, now } = this.#deps;
     const { name, files, password } = input;
     validateCertificateName(name);
     await check?.();
@@ -98,7 +98,7 @@ export class Certificates {
 
   /** @throws ShoalError `not_found`, `failed_precondition` for an imported certificate */
   async renew(input: Input<'certificate.renew'>, actor: Actor, check?: Check): Promise<CertificateView> {
-    const { certificateStore, acme } = this.#parts;
+    const { certificateStore, acme } = this.#deps;
     const { name } = input;
     if (input.previous === true) return this.#change(name, check, () => this.#restorePrevious(name, actor));
     if (certificateStore.get(name)?.source === 'acme') {
@@ -121,7 +121,7 @@ export class Certificates {
 
   /** @throws ShoalError `not_found`, `failed_precondition` */
   remove({ name, force = false }: Input<'certificate.remove'>, actor: Actor, check?: Check): Promise<void> {
-    const { certificateStore, acme, queue, timeline, logger } = this.#parts;
+    const { certificateStore, acme, queue, timeline, logger } = this.#deps;
     return queue.run(async () => {
       await check?.();
       certificateStore.require(name);
@@ -149,7 +149,7 @@ export class Certificates {
   }
 
   async #change(name: string, check: Check | undefined, run: () => Promise<void>): Promise<CertificateView> {
-    await this.#parts.queue.run(async () => {
+    await this.#deps.queue.run(async () => {
       await check?.();
       await run();
     });
@@ -157,7 +157,7 @@ export class Certificates {
   }
 
   async #restorePrevious(name: string, { name: by }: Actor): Promise<void> {
-    const { certificateStore, acme, now } = this.#parts;
+    const { certificateStore, acme, now } = this.#deps;
     certificateStore.require(name);
     const previous = await certificateStore.previous(name);
     if (previous === undefined) {
@@ -170,7 +170,7 @@ export class Certificates {
   }
 
   async #put(added: NewCertificate & { readonly hosts: readonly string[] }): Promise<void> {
-    const { certificateStore, revisionsInUse, acme, logger } = this.#parts;
+    const { certificateStore, revisionsInUse, acme, logger } = this.#deps;
     const { name, source, by } = added;
     checkCovers(added, await revisionsInUse());
     const { version } = await certificateStore.put(added);
@@ -180,19 +180,19 @@ export class Certificates {
 
   /** Also for versions from ACME. */
   #recordVersion(name: string): void {
-    const stored = this.#parts.certificateStore.get(name);
+    const stored = this.#deps.certificateStore.get(name);
     if (stored === undefined) return;
     const { updatedBy: by, version, notAfter } = stored;
     const until = notAfter === null ? "from the cluster's CA" : `valid until ${utcTime(notAfter)}`;
     const text = `${by} stored version ${version} of certificate ${name}, ${until}`;
-    this.#parts.timeline.add({ kind: 'certificate', by, text, link: `/certificates/${name}` });
+    this.#deps.timeline.add({ kind: 'certificate', by, text, link: `/certificates/${name}` });
   }
 
   /** Alerts ask every few seconds, so the answer is kept until revisions or nodes change. */
   async #users(): Promise<Users> {
-    if (this.#parts.certificateStore.list().length === 0) return new Map();
-    const contents = await this.#parts.revisionsInUse();
-    const places = this.#parts.places();
+    if (this.#deps.certificateStore.list().length === 0) return new Map();
+    const contents = await this.#deps.revisionsInUse();
+    const places = this.#deps.places();
     const from = [...contents, JSON.stringify(places)];
     const known = this.#known;
     if (known?.from.length === from.length && from.every((one, index) => one === known.from[index])) {
@@ -204,7 +204,7 @@ export class Certificates {
 
   #view(stored: StoredCertificate, usedBy: readonly CertificateUse[] = []): CertificateView {
     const { name, source, hosts, version, updatedAt, updatedBy } = stored;
-    const nodes = this.#parts.delivery.nodesOf(name);
+    const nodes = this.#deps.delivery.nodesOf(name);
     const chain = stored.source === 'cluster' ? [] : stored.details;
     const ends = nodes.flatMap(({ notAfter }) => notAfter ?? []);
     const warning = browserWarning(chain);
@@ -222,7 +222,7 @@ export class Certificates {
       updatedBy,
       usedBy,
       nodes,
-      acme: this.#parts.acme.viewOf(name) ?? null,
+      acme: this.#deps.acme.viewOf(name) ?? null,
     };
   }
 }

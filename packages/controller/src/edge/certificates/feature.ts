@@ -5,15 +5,15 @@ import type { CertificateDelivery } from '../../fleet/certificate-delivery/certi
 import { feature } from '../../records/feature/feature.js';
 import type { Acme } from '../acme/acme.js';
 import { Authorities, type AuthoritiesDeps } from './authorities.js';
-import { Certificates, type CertificatesComponents } from './certificates.js';
+import { Certificates, type CertificatesDeps } from './certificates.js';
 import { lifetimeNotices } from './lifetime-notices.js';
 import { operations } from './operations.js';
 import { certificateProblems } from './problems.js';
 import { Revocations, type RevocationsDeps } from './revocations.js';
 import { type CertificateScopes, scopedCertificates } from './scoped.js';
 
-export interface Needs
-  extends Omit<CertificatesComponents, 'delivery' | 'acme'>,
+export interface FeatureDeps
+  extends Omit<CertificatesDeps, 'delivery' | 'acme'>,
     AuthoritiesDeps,
     RevocationsDeps {
   readonly certificateDelivery: CertificateDelivery;
@@ -24,10 +24,10 @@ export interface Needs
 export const certificates = feature({
   name: 'certificates',
   operations,
-  async open(needs: Needs) {
-    const { acme, certificateDelivery, now } = needs;
-    const certificates = new Certificates({ ...needs, delivery: certificateDelivery });
-    const [authorities, revocations] = [new Authorities(needs), new Revocations(needs)];
+  async open(deps: FeatureDeps) {
+    const { acme, certificateDelivery, now } = deps;
+    const certificates = new Certificates({ ...deps, delivery: certificateDelivery });
+    const [authorities, revocations] = [new Authorities(deps), new Revocations(deps)];
     await authorities.load();
     return {
       parts: { certificates, authorities, acme, certificateDelivery },
@@ -35,7 +35,7 @@ export const certificates = feature({
       notices: async () => [
         ...(await authorities.notices()),
         ...(await revocations.notices()),
-        ...lifetimeNotices(needs.certificateStore.list()),
+        ...lifetimeNotices(deps.certificateStore.list()),
       ],
       conditions: async () => certificateProblems(await certificates.list(), now()),
       metrics(registry) {

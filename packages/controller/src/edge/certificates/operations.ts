@@ -5,7 +5,7 @@ import type { Acme } from '../acme/acme.js';
 import type { Authorities } from './authorities.js';
 import type { Certificates } from './certificates.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly certificates: Pick<Certificates, keyof Certificates>;
   readonly authorities: Pick<Authorities, 'renew'>;
   readonly acme: Pick<Acme, 'order' | 'follow'>;
@@ -13,7 +13,7 @@ export interface Used {
 }
 
 /** Certificates, without their keys. Operators may change them, for the same reason as secrets. */
-export const operations: Rows<CertificateOperations & AcmeOperations, Used> = {
+export const operations: Rows<CertificateOperations & AcmeOperations, OperationDeps> = {
   'certificate.list': {
     summary: 'List certificates and the services that use them',
     role: 'viewer',

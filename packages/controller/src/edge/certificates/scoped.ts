@@ -1,7 +1,7 @@
 import type { CertificateView } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
-import type { Reach } from '../../base/callers/reach.js';
-import type { Used } from './operations.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { OperationDeps } from './operations.js';
 
 /** Decides which certificates a caller may use and change. */
 export interface CertificateScopes {
@@ -17,11 +17,11 @@ export function scopedCertificates(
     acme,
     certificateDelivery,
     scopes,
-  }: Used & { readonly scopes: CertificateScopes },
-  reach: Reach,
-): Used {
-  const { caller } = reach;
-  const show = (view: CertificateView): CertificateView => scopedCertificate(view, reach);
+  }: OperationDeps & { readonly scopes: CertificateScopes },
+  scope: ResolvedScope,
+): OperationDeps {
+  const { caller } = scope;
+  const show = (view: CertificateView): CertificateView => scopedCertificate(view, scope);
   const check = (name: string, isRestore?: boolean) => (): Promise<void> =>
     scopes.checkCertificate(name, caller, isRestore);
   return {
@@ -56,16 +56,16 @@ export function scopedCertificates(
 }
 
 /** A certificate with only the services and nodes in the scope. */
-function scopedCertificate(certificate: CertificateView, reach: Reach): CertificateView {
+function scopedCertificate(certificate: CertificateView, scope: ResolvedScope): CertificateView {
   const usedBy = certificate.usedBy
-    .map(({ service, nodes }) => ({ service, nodes: nodes.filter((node) => reach.has(node, service)) }))
+    .map(({ service, nodes }) => ({ service, nodes: nodes.filter((node) => scope.has(node, service)) }))
     .filter(({ nodes }) => nodes.length > 0);
   const nodes = certificate.nodes
     .filter(({ node }) => usedBy.some((use) => use.nodes.includes(node)))
     // The problem may quote a service outside the scope.
     .map((state) => {
       const users = certificate.usedBy.filter((use) => use.nodes.includes(state.node));
-      return users.every(({ service }) => reach.has(state.node, service)) ? state : { ...state, problem: '' };
+      return users.every(({ service }) => scope.has(state.node, service)) ? state : { ...state, problem: '' };
     });
   return { ...certificate, usedBy, nodes };
 }

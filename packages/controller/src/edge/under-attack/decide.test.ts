@@ -3,7 +3,7 @@ import {
   decide,
   type Mode,
   neverAttacked,
-  type Observed,
+  type Observation,
   observe,
   startedByHand,
   stoppedByHand,
@@ -25,7 +25,7 @@ function switches(
   first: Mode = neverAttacked,
 ): number[] {
   let mode = first;
-  let observed: Observed | undefined;
+  let observed: Observation | undefined;
   const found: number[] = [];
   for (let at = 0; at <= minutes; at += 1) {
     const isOn = mode.attack !== null;

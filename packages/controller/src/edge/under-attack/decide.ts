@@ -13,7 +13,7 @@ export interface Mode {
 export const neverAttacked: Mode = { attack: null, pausedUntil: 0, last: null };
 
 /** What this controller has measured without a break. */
-export interface Observed {
+export interface Observation {
   /** Since when the rate is at or above the threshold; null: it isn't, or it is unknown. */
   readonly floodSince: number | null;
   /** Since when it is below; null: it isn't, or it is unknown. */
@@ -30,11 +30,11 @@ const blindMs = 3_600_000;
 
 /** Adds a measurement. `perSecond`: null if it is unknown. `before`: undefined for the first one. */
 export function observe(
-  before: Observed | undefined,
+  before: Observation | undefined,
   perSecond: number | null,
   { requestsPerSecond }: FloodThreshold,
   now: number,
-): Observed {
+): Observation {
   if (perSecond !== null && perSecond >= requestsPerSecond)
     return { floodSince: before?.floodSince ?? now, calmSince: null, floodAt: now };
   const calmSince = perSecond === null ? null : (before?.calmSince ?? now);
@@ -42,15 +42,15 @@ export function observe(
 }
 
 /** The threshold with what was measured. */
-export type Watched = FloodThreshold & Observed;
+export type ObservedThreshold = FloodThreshold & Observation;
 
 /** Whether the threshold has been passed for long enough. */
-export function isFlood({ floodSince, forMs }: Watched, now: number): boolean {
+export function isFlood({ floodSince, forMs }: ObservedThreshold, now: number): boolean {
   return floodSince !== null && now - floodSince >= forMs;
 }
 
 /** The mode after a measurement; the same object if nothing changes. `watched`: undefined without a threshold. */
-export function decide(mode: Mode, watched: Watched | undefined, now: number): Mode {
+export function decide(mode: Mode, watched: ObservedThreshold | undefined, now: number): Mode {
   const { attack } = mode;
   if (attack === null)
     return watched && now >= mode.pausedUntil && isFlood(watched, now) ? started(mode, watched, now) : mode;
@@ -71,7 +71,7 @@ function started(mode: Mode, { minimumMs }: FloodThreshold, now: number): Mode {
   return { ...mode, attack: { since: now, by: null, until: now + Math.max(minimumMs, grown) } };
 }
 
-function isOver({ floodSince, calmSince, floodAt, calmMs }: Watched, now: number): boolean {
+function isOver({ floodSince, calmSince, floodAt, calmMs }: ObservedThreshold, now: number): boolean {
   if (floodSince !== null) return false;
   return (calmSince !== null && now - calmSince >= calmMs) || now - floodAt >= Math.max(blindMs, calmMs);
 }

@@ -4,14 +4,14 @@ import { addGauge, addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { type UnderAttackSettings, underAttackSection } from './settings.js';
-import { UnderAttack, type UnderAttackComponents } from './under-attack.js';
+import { UnderAttack, type UnderAttackDeps } from './under-attack.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly underAttack: Pick<UnderAttack, 'view' | 'switchOn' | 'switchOff'>;
 }
 
 /** Help from protection services in a flood. */
-const operations: Rows<UnderAttackOperations, Used> = {
+const operations: Rows<UnderAttackOperations, OperationDeps> = {
   'under-attack.get': {
     summary: 'Show under-attack mode, its threshold and its providers',
     role: 'viewer',
@@ -44,7 +44,7 @@ function addMetrics(registry: Registry, mode: UnderAttack): void {
   );
 }
 
-export interface Needs extends Omit<UnderAttackComponents, 'settings'> {
+export interface FeatureDeps extends Omit<UnderAttackDeps, 'settings'> {
   readonly config: { readonly underAttack?: UnderAttackSettings };
 }
 
@@ -52,9 +52,9 @@ export const underAttack = feature({
   name: 'under-attack mode',
   settings: underAttackSection,
   operations,
-  async open(needs: Needs) {
-    const logger = needs.logger.child({ part: 'under-attack' });
-    const underAttack = await UnderAttack.open({ ...needs, settings: needs.config.underAttack, logger });
+  async open(deps: FeatureDeps) {
+    const logger = deps.logger.child({ part: 'under-attack' });
+    const underAttack = await UnderAttack.open({ ...deps, settings: deps.config.underAttack, logger });
     return {
       parts: { underAttack },
       running: underAttack,

@@ -11,7 +11,7 @@ import type { StoredState } from './state.js';
 /** A check that fails this often in a row is more than a hiccup. */
 const patience = 5;
 
-export interface SwitcherComponents {
+export interface SwitcherDeps {
   readonly state: StoredState;
   /** While true, no provider is called. */
   readonly isPaused: () => boolean;
@@ -27,7 +27,7 @@ export interface SwitcherComponents {
 /** Keeps one provider in the desired state, and retries. A slow provider doesn't delay the others. */
 export class Switcher {
   readonly provider: Provider;
-  readonly #parts: SwitcherComponents;
+  readonly #deps: SwitcherDeps;
   readonly #backoff = new Backoff({ first: 2000, longest: 60_000 });
   #dueAt = 0;
   #blockedUntil = 0;
@@ -36,9 +36,9 @@ export class Switcher {
   #answeredAt: number | null = null;
   #failure: { readonly text: string; readonly count: number; readonly isLasting: boolean } | undefined;
 
-  constructor(provider: Provider, parts: SwitcherComponents) {
+  constructor(provider: Provider, deps: SwitcherDeps) {
     this.provider = provider;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** Whether the problem in the view needs a person. */
@@ -50,7 +50,7 @@ export class Switcher {
 
   view(): ProtectionProviderView {
     const { id, name, kind } = this.provider;
-    const { mode, changes } = this.#parts.state.value;
+    const { mode, changes } = this.#deps.state.value;
     const change = changes[id];
     return {
       name,
@@ -77,7 +77,7 @@ export class Switcher {
   }
 
   async #run(): Promise<void> {
-    const { isPaused, signal, now } = this.#parts;
+    const { isPaused, signal, now } = this.#deps;
     const isDue = () => now() >= this.#blockedUntil && (this.#isHurried || now() >= this.#dueAt);
     while (!signal.aborted && !isPaused() && isDue()) {
       this.#isHurried = false;
@@ -86,7 +86,7 @@ export class Switcher {
   }
 
   async #align(): Promise<void> {
-    const { state, isPaused, report, checkMs, proxy, signal, now } = this.#parts;
+    const { state, isPaused, report, checkMs, proxy, signal, now } = this.#deps;
     const { id, name, kind } = this.provider;
     const wasAsked = await this.provider.align({
       attack: state.value.mode.attack,
@@ -110,7 +110,7 @@ export class Switcher {
   }
 
   #failed(thrown: unknown): void {
-    const { logger, now } = this.#parts;
+    const { logger, now } = this.#deps;
     const text = messageOf(thrown);
     if (text !== this.#failure?.text) logger.warn({ provider: this.provider.name }, text);
     const count = (this.#failure?.count ?? 0) + 1;

@@ -12,7 +12,15 @@ import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { Condition } from '../../records/feature/condition.js';
 import { createCloudflare } from './cloudflare.js';
 import { underAttackConditions } from './conditions.js';
-import { decide, isFlood, type Mode, observe, startedByHand, stoppedByHand, type Watched } from './decide.js';
+import {
+  decide,
+  isFlood,
+  type Mode,
+  type ObservedThreshold,
+  observe,
+  startedByHand,
+  stoppedByHand,
+} from './decide.js';
 import { type FloodSources, type Measurement, measure } from './measure.js';
 import type { UnderAttackSettings } from './settings.js';
 import { type State, StoredState } from './state.js';
@@ -23,7 +31,7 @@ const tickMs = 2000;
 /** How long a request by hand waits for the providers, ms. */
 const answerMs = 10_000;
 
-export interface UnderAttackComponents extends FloodSources {
+export interface UnderAttackDeps extends FloodSources {
   readonly settings: UnderAttackSettings | undefined;
   readonly proxy?: ProxySettings | undefined;
   readonly cluster: { readonly name: string };
@@ -38,22 +46,22 @@ export interface UnderAttackComponents extends FloodSources {
 
 /** Asks protection services for help in a flood, and undoes that afterwards. */
 export class UnderAttack {
-  readonly #parts: UnderAttackComponents;
+  readonly #deps: UnderAttackDeps;
   readonly #state: StoredState;
   readonly #switchers: readonly Switcher[];
   readonly #stopping = new AbortController();
   #measured: Measurement | undefined;
-  #watched: Watched | undefined;
+  #watched: ObservedThreshold | undefined;
   #timer: NodeJS.Timeout | undefined;
   #deciding: Promise<void> | undefined;
   #isFailing = false;
 
-  private constructor(parts: UnderAttackComponents, state: StoredState) {
-    this.#parts = parts;
+  private constructor(deps: UnderAttackDeps, state: StoredState) {
+    this.#deps = deps;
     this.#state = state;
-    const { settings, cluster } = parts;
+    const { settings, cluster } = deps;
     const shared = {
-      ...parts,
+      ...deps,
       state,
       signal: this.#stopping.signal,
       report: (text: string) => this.#report(text),
@@ -67,8 +75,8 @@ export class UnderAttack {
   }
 
   /** Continues with the stored state. */
-  static async open(parts: UnderAttackComponents): Promise<UnderAttack> {
-    const opened = new UnderAttack(parts, await StoredState.open(parts.store));
+  static async open(deps: UnderAttackDeps): Promise<UnderAttack> {
+    const opened = new UnderAttack(deps, await StoredState.open(deps.store));
     opened.#timer = setInterval(() => void opened.tick(), tickMs).unref();
     return opened;
   }
@@ -83,7 +91,7 @@ export class UnderAttack {
 
   /** Measures, decides, and calls the providers that are due. It runs every two seconds, and never rejects. */
   async tick(): Promise<void> {
-    if (this.#parts.isPaused()) {
+    if (this.#deps.isPaused()) {
       this.#measured = undefined;
       this.#watched = undefined;
       return;
@@ -97,7 +105,7 @@ export class UnderAttack {
 
   view(): UnderAttackView {
     const { attack, pausedUntil } = this.#state.value.mode;
-    const threshold = this.#parts.settings?.threshold;
+    const threshold = this.#deps.settings?.threshold;
     return {
       attack,
       threshold:
@@ -107,7 +115,7 @@ export class UnderAttack {
               services: threshold.services,
               requestsPerSecond: threshold.requestsPerSecond,
               measured: this.#measured?.perSecond ?? null,
-              pausedUntil: pausedUntil > this.#parts.now() ? pausedUntil : null,
+              pausedUntil: pausedUntil > this.#deps.now() ? pausedUntil : null,
             },
       providers: [...this.#switchers.map((switcher) => switcher.view()), ...this.#abandoned()],
     };
@@ -118,7 +126,7 @@ export class UnderAttack {
     const failing = this.#switchers.filter(({ isFailing }) => isFailing).map((switcher) => switcher.view());
     return underAttackConditions(this.view(), {
       failing: [...failing, ...this.#abandoned()],
-      isFlood: this.#watched !== undefined && isFlood(this.#watched, this.#parts.now()),
+      isFlood: this.#watched !== undefined && isFlood(this.#watched, this.#deps.now()),
       missing: this.#measured?.missing ?? [],
     });
   }
@@ -135,7 +143,7 @@ export class UnderAttack {
       });
     }
     await this.#state.update(({ mode, changes }) => ({
-      mode: startedByHand(mode, by, forMs, this.#parts.now()),
+      mode: startedByHand(mode, by, forMs, this.#deps.now()),
       changes: unconfirmed(changes),
     }));
     this.#report(`${by} switched under-attack mode on for ${lengthOfTime(forMs)}`, by, 'warning');
@@ -146,7 +154,7 @@ export class UnderAttack {
   async switchOff(by: string, pauseMs: number): Promise<UnderAttackView> {
     const forgotten = this.#abandoned();
     await this.#state.update(({ changes }) => ({
-      mode: stoppedByHand(pauseMs, this.#parts.now()),
+      mode: stoppedByHand(pauseMs, this.#deps.now()),
       changes: Object.fromEntries(Object.entries(changes).filter(([id]) => this.#isConfigured(id))),
     }));
     this.#report(`${by} switched under-attack mode off`, by);
@@ -171,11 +179,11 @@ export class UnderAttack {
   }
 
   async #decide(): Promise<void> {
-    const { settings, logger, now } = this.#parts;
+    const { settings, logger, now } = this.#deps;
     try {
       const threshold = settings?.threshold;
       if (threshold !== undefined) {
-        this.#measured = measure(this.#parts, threshold, now());
+        this.#measured = measure(this.#deps, threshold, now());
         this.#watched = {
           ...threshold,
           ...observe(this.#watched, this.#measured.perSecond, threshold, now()),
@@ -214,8 +222,8 @@ export class UnderAttack {
   }
 
   #report(text: string, by: string | null = null, severity: 'info' | 'warning' = 'info'): void {
-    this.#parts.logger.info(text);
-    this.#parts.timeline.add({ kind: 'under-attack', severity, by, text, link: '/protection' });
+    this.#deps.logger.info(text);
+    this.#deps.timeline.add({ kind: 'under-attack', severity, by, text, link: '/protection' });
   }
 
   #isConfigured(id: string): boolean {

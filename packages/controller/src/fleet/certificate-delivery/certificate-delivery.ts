@@ -15,11 +15,11 @@ import type { Nodes } from '../nodes/nodes.js';
 import { type RemovedNode, recordSerial } from '../nodes/service-serials.js';
 import type { Session } from '../nodes/session.js';
 import { KeySetSupply } from './key-set-supply.js';
-import { certificateNames, keySetsOf, NodeNeeds, type NodeNeedsComponents } from './node-needs.js';
-import { ServiceAuthority, type ServiceAuthorityComponents } from './service-authority.js';
-import { SupplySender, type Throwaway } from './supply-sender.js';
+import { certificateNames, keySetsOf, NodeNeeds, type NodeNeedsDeps } from './node-needs.js';
+import { ServiceAuthority, type ServiceAuthorityDeps } from './service-authority.js';
+import { type DryRunCertificates, SupplySender } from './supply-sender.js';
 
-export interface DeliveryComponents extends ServiceAuthorityComponents, NodeNeedsComponents {
+export interface DeliveryDeps extends ServiceAuthorityDeps, NodeNeedsDeps {
   readonly clusterId: string;
   readonly certificateStore: CertificateStore;
   readonly keySetStore: KeySetStore;
@@ -36,7 +36,7 @@ interface DryRun {
   readonly node: string;
   /** Of all certificates in its manifest. */
   readonly names: readonly string[];
-  readonly throwaway: Throwaway | undefined;
+  readonly throwaway: DryRunCertificates | undefined;
 }
 
 /** How long to wait for nodes to answer challenges, in ms. */
@@ -46,7 +46,7 @@ const dryRunDays = 1 / 24;
 
 /** Brings certificates, signing keys and ACME challenges to the nodes that use them, without rollouts. */
 export class CertificateDelivery {
-  readonly #parts: DeliveryComponents;
+  readonly #deps: DeliveryDeps;
   readonly #authority: ServiceAuthority;
   readonly #needs: NodeNeeds;
   readonly #keySets: KeySetSupply;
@@ -57,14 +57,14 @@ export class CertificateDelivery {
   readonly #stopping = new AbortController();
   readonly #unsubscribe: (() => void)[] = [];
 
-  constructor(parts: DeliveryComponents) {
-    const { nodes, certificateStore } = parts;
-    this.#parts = parts;
-    this.#authority = new ServiceAuthority(parts);
-    this.#needs = new NodeNeeds(parts);
-    this.#keySets = new KeySetSupply(parts);
+  constructor(deps: DeliveryDeps) {
+    const { nodes, certificateStore } = deps;
+    this.#deps = deps;
+    this.#authority = new ServiceAuthority(deps);
+    this.#needs = new NodeNeeds(deps);
+    this.#keySets = new KeySetSupply(deps);
     this.#sender = new SupplySender({
-      ...parts,
+      ...deps,
       authority: this.#authority,
       needs: this.#needs,
       keySets: this.#keySets,
@@ -76,7 +76,7 @@ export class CertificateDelivery {
     nodes.onChange(lookAgain, ['presence', 'supply']);
     nodes.holds.onReleased(() => this.#sender.forgetCa());
     this.#unsubscribe.push(
-      parts.keySetStore.onChange(() => void nodes.repeatOffers()),
+      deps.keySetStore.onChange(() => void nodes.repeatOffers()),
       certificateStore.onChange((name) => {
         // Clients may have to trust the CA before a service uses it.
         if (certificateStore.get(name)?.source === 'cluster') this.#sender.readCa();
@@ -105,7 +105,7 @@ export class CertificateDelivery {
   async renewAuthority(): Promise<void> {
     await this.#authority.renew();
     this.#sender.forgetCa();
-    await this.#parts.nodes.repeatOffers();
+    await this.#deps.nodes.repeatOffers();
   }
 
   /** Adds the certificates of these nodes to the CRL, and sends it. Returns the ids of all nodes in it. */
@@ -117,7 +117,7 @@ export class CertificateDelivery {
 
   /** The nodes that use a certificate or should use it, by name. */
   nodesOf(name: string): CertificateNodeView[] {
-    const { nodes, certificateStore } = this.#parts;
+    const { nodes, certificateStore } = this.#deps;
     const newest = certificateStore.get(name)?.version;
     return nodes.places().flatMap(({ name: node }): CertificateNodeView[] => {
       const used = nodes.measured(node)?.supply?.certificates.find((one) => one.name === name);
@@ -139,7 +139,7 @@ export class CertificateDelivery {
    * `failed_precondition` during a hold that doesn't allow it
    */
   async sign(node: string, name: string, csrPem: string): Promise<SignedCertificate> {
-    const { store, nodes, certificateStore, logger, now } = this.#parts;
+    const { store, nodes, certificateStore, logger, now } = this.#deps;
     nodes.holds.check('node.sign');
     // A backup from before the CA must not get another one, which the nodes' peers wouldn't trust.
     if (nodes.holds.isHeld) await this.#authority.certificatePem();
@@ -197,7 +197,7 @@ export class CertificateDelivery {
    * They aren't stored here: after a start, nodes keep theirs until the next call.
    */
   async answerChallenges(challenges: Challenges, signal: AbortSignal): Promise<ChallengeAnswers> {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const digest = challengesDigest(challenges);
     this.#sender.challenges = challenges;
     await nodes.repeatOffers();

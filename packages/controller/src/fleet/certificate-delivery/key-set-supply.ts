@@ -15,7 +15,7 @@ import { versionOf } from '../../records/signing-keys/key-set.js';
 import type { KeySetStore } from '../../records/signing-keys/key-set-store.js';
 import type { Session } from '../nodes/session.js';
 
-export interface KeySetSupplyComponents {
+export interface KeySetSupplyDeps {
   readonly clusterId: string;
   readonly keySetStore: Pick<KeySetStore, 'get' | 'contentOf'>;
   readonly logger: Logger;
@@ -24,25 +24,25 @@ export interface KeySetSupplyComponents {
 
 /** Makes the part of a node's supply that has its signing keys. */
 export class KeySetSupply {
-  readonly #parts: KeySetSupplyComponents;
+  readonly #deps: KeySetSupplyDeps;
   /** By algorithm. They never sign, so all dry runs share them. */
   readonly #throwaway = new Map<string, Promise<TokenKey>>();
 
-  constructor(parts: KeySetSupplyComponents) {
-    this.#parts = parts;
+  constructor(deps: KeySetSupplyDeps) {
+    this.#deps = deps;
   }
 
   /** Changes whenever `sealed` would have other content. */
   describe(needs: readonly KeySetNeed[]): unknown[] {
     return needs.map(({ name, isPublic }) => {
-      const set = this.#parts.keySetStore.get(name);
+      const set = this.#deps.keySetStore.get(name);
       return [set && versionOf(set), isPublic];
     });
   }
 
   /** Sets that can't be decrypted are logged and left out; the node then keeps the version in force. */
   sealed(session: Session, needs: readonly KeySetNeed[]): SuppliedKeySet[] {
-    const { keySetStore, logger } = this.#parts;
+    const { keySetStore, logger } = this.#deps;
     return needs.flatMap(({ name, isPublic }) => {
       const set = keySetStore.get(name);
       try {
@@ -62,7 +62,7 @@ export class KeySetSupply {
   ): Promise<SuppliedKeySet[]> {
     const sets = needs.map(async ({ name }) => {
       const { algorithm, cacheMs, tokenMs } = keySettingsOf(spec.signingKeys?.[name] ?? {});
-      const key = this.#throwaway.get(algorithm) ?? createTokenKey('dry run', algorithm, this.#parts.now());
+      const key = this.#throwaway.get(algorithm) ?? createTokenKey('dry run', algorithm, this.#deps.now());
       this.#throwaway.set(algorithm, key);
       return this.#seal(session, name, randomBytes(8).toString('hex'), {
         serial: 0,
@@ -81,7 +81,7 @@ export class KeySetSupply {
     content: KeySetContent,
   ): SuppliedKeySet[] {
     if (publicKey === undefined) return [];
-    const context = keySetForNode(this.#parts.clusterId, node, name, version);
+    const context = keySetForNode(this.#deps.clusterId, node, name, version);
     return [{ name, version, sealed: sealForKey(JSON.stringify(content), publicKey, context) }];
   }
 }

@@ -14,7 +14,7 @@ import type { Manifests, NodePlace } from '../../records/manifests/manifests.js'
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 
-export interface NodeNeedsComponents {
+export interface NodeNeedsDeps {
   readonly nodes: Pick<Nodes, 'place' | 'reportedAddress' | 'reconcile' | 'certificates'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepare'>;
@@ -44,10 +44,10 @@ export function keySetsOf(manifests: readonly Manifest[]): KeySetNeed[] {
  * it run, never from what the node claims.
  */
 export class NodeNeeds {
-  readonly #parts: NodeNeedsComponents;
+  readonly #deps: NodeNeedsDeps;
 
-  constructor(parts: NodeNeedsComponents) {
-    this.#parts = parts;
+  constructor(deps: NodeNeedsDeps) {
+    this.#deps = deps;
   }
 
   /** The names of its certificates, sorted. */
@@ -77,14 +77,14 @@ export class NodeNeeds {
   needsCrl(node: string): boolean {
     return (
       this.#manifests(node).some(({ services }) => services.some(usesCrl)) ||
-      this.#parts.nodes.certificates.removed.some(({ name }) => name === node)
+      this.#deps.nodes.certificates.removed.some(({ name }) => name === node)
     );
   }
 
   /** What a certificate is valid for on this node. */
   hosts(node: string, { source, hosts }: StoredCertificate): readonly string[] {
     if (source !== 'cluster') return hosts;
-    const { nodes, membership } = this.#parts;
+    const { nodes, membership } = this.#deps;
     // A node may advertise a host name, which must not become a way to get a certificate for that name.
     const address = [nodes.reportedAddress(node), membership.member(node)?.address]
       .map((known) => (known ? parseAddress(known, 0).host : ''))
@@ -94,7 +94,7 @@ export class NodeNeeds {
   }
 
   #manifests(node: string): Manifest[] {
-    const { nodes, targets } = this.#parts;
+    const { nodes, targets } = this.#deps;
     const place = nodes.place(node);
     const target = targets.get(node);
     if (place === undefined || target === undefined) return [];
@@ -105,7 +105,7 @@ export class NodeNeeds {
   }
 
   #manifestAt(place: NodePlace, revision: number): Manifest | undefined {
-    const { nodes, manifests } = this.#parts;
+    const { nodes, manifests } = this.#deps;
     if (revision !== 0 && manifests.spec(revision) === undefined) {
       // It may not be in the store any more.
       manifests.prepare(revision).then(

@@ -20,7 +20,7 @@ interface StoredAuthority {
   readonly sealedKey: string;
 }
 
-export interface ServiceAuthorityComponents {
+export interface ServiceAuthorityDeps {
   readonly store: Store;
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
@@ -41,11 +41,11 @@ const context = ['shoal CA for services'];
 
 /** The cluster's CA for services. It is created at first use, and Shoal's own ports don't trust it. */
 export class ServiceAuthority {
-  readonly #parts: ServiceAuthorityComponents;
+  readonly #deps: ServiceAuthorityDeps;
   readonly #queue = new SerialQueue();
 
-  constructor(parts: ServiceAuthorityComponents) {
-    this.#parts = parts;
+  constructor(deps: ServiceAuthorityDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -58,14 +58,14 @@ export class ServiceAuthority {
 
   /** A new CA. It isn't stored, so nobody trusts it. */
   createUnstored(): Promise<CertificateAuthority> {
-    const { clusterName, now } = this.#parts;
+    const { clusterName, now } = this.#deps;
     return CertificateAuthority.create({ clusterName, now: now(), forServices: true });
   }
 
   /** Its certificate as PEM. @throws ShoalError `not_found` if it hasn't been used yet */
   certificatePem(): Promise<string> {
     return this.#queue.run(async () => {
-      const stored = await getJson<StoredAuthority>(this.#parts.store, keys.serviceAuthority);
+      const stored = await getJson<StoredAuthority>(this.#deps.store, keys.serviceAuthority);
       if (stored !== undefined) return stored.value.certificatePem;
       throw new ShoalError('certificate-ca-missing', 'The cluster has no CA for services yet', {
         hint: 'It is created with its first certificate: shoal certificate add NAME --cluster',
@@ -75,13 +75,13 @@ export class ServiceAuthority {
 
   /** When it expires, ms since the epoch; undefined if it hasn't been used yet. */
   async expiresAt(): Promise<number | undefined> {
-    const stored = await getJson<StoredAuthority>(this.#parts.store, keys.serviceAuthority);
+    const stored = await getJson<StoredAuthority>(this.#deps.store, keys.serviceAuthority);
     return stored && caExpiry(stored.value.certificatePem);
   }
 
   /** Replaces its certificate with one for ten more years, if it has been used. Throws like `open`. */
   renew(): Promise<void> {
-    const { store, now } = this.#parts;
+    const { store, now } = this.#deps;
     return this.#queue.run(async () => {
       if ((await this.expiresAt()) === undefined) return;
       const certificatePem = await (await this.#open()).issueRenewal(now());
@@ -100,8 +100,8 @@ export class ServiceAuthority {
   trust(removed: readonly RemovedNode[] = []): Promise<Trust> {
     return this.#queue.run(async () => {
       const authority = await this.#open();
-      const crl = await updateCrl(this.#parts, authority, removed).catch((err: unknown) => {
-        this.#parts.logger.error({ err }, "the list of revoked certificates can't be updated");
+      const crl = await updateCrl(this.#deps, authority, removed).catch((err: unknown) => {
+        this.#deps.logger.error({ err }, "the list of revoked certificates can't be updated");
       });
       return { caPem: authority.certificatePem, crlPem: crl?.pem ?? '', revoked: crl?.nodeIds ?? [] };
     });
@@ -113,7 +113,7 @@ export class ServiceAuthority {
   }
 
   async #open(): Promise<CertificateAuthority> {
-    const { store, sealingKey, logger } = this.#parts;
+    const { store, sealingKey, logger } = this.#deps;
     if (ShoalError.is(sealingKey)) throw sealingKey;
     const key = keys.serviceAuthority;
     const stored = await getJson<StoredAuthority>(store, key);

@@ -16,7 +16,7 @@ import type { KeySetSupply } from './key-set-supply.js';
 import type { NodeNeeds } from './node-needs.js';
 import type { ServiceAuthority, Trust } from './service-authority.js';
 
-export interface SupplySenderComponents {
+export interface SupplySenderDeps {
   readonly clusterId: string;
   readonly certificateStore: Pick<CertificateStore, 'get' | 'unseal'>;
   readonly authority: Pick<ServiceAuthority, 'open' | 'trust'>;
@@ -27,7 +27,7 @@ export interface SupplySenderComponents {
 }
 
 /** Certificates that exist only during a dry run, and the CA that issues them. */
-export interface Throwaway {
+export interface DryRunCertificates {
   readonly certificates: readonly ClusterCertificate[];
   readonly authority: CertificateAuthority;
 }
@@ -37,7 +37,7 @@ const retryMs = 10_000;
 
 /** Sends each connected node its certificates, signing keys and challenges, whenever they change. */
 export class SupplySender {
-  readonly #parts: SupplySenderComponents;
+  readonly #deps: SupplySenderDeps;
   /** Describes what was last sent on each connection. */
   readonly #sent = new WeakMap<Session, string>();
   /** Undefined: not known since the start, so nodes keep theirs. */
@@ -48,8 +48,8 @@ export class SupplySender {
   /** By `performance.now()`. */
   #failedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: SupplySenderComponents) {
-    this.#parts = parts;
+  constructor(deps: SupplySenderDeps) {
+    this.#deps = deps;
   }
 
   /** Reads the CA again before the next supply: the store may have been replaced. */
@@ -60,7 +60,7 @@ export class SupplySender {
   /** Sends a changed CA or CRL to the nodes. */
   useTrust(trust: Trust): Promise<void> {
     this.#trust = trust;
-    return this.#parts.nodes.repeatOffers();
+    return this.#deps.nodes.repeatOffers();
   }
 
   /** Starts to read or create the CA if necessary. All nodes are looked at again when that has ended. */
@@ -70,7 +70,7 @@ export class SupplySender {
 
   /** Sends the node's supply if it has changed. False: it isn't ready, so offers have to wait. */
   send(session: Session): boolean {
-    const { needs, keySets } = this.#parts;
+    const { needs, keySets } = this.#deps;
     const { node } = session;
     if (!session.can('takesCertificates')) return true;
     const needed = needs.of(node);
@@ -110,18 +110,18 @@ export class SupplySender {
   async forCheck(
     session: Session,
     names: readonly string[],
-    throwaway?: Throwaway,
+    throwaway?: DryRunCertificates,
   ): Promise<CertificateSupply> {
     const unstored = throwaway?.certificates ?? [];
     const stored = this.#stored(names.filter((name) => !unstored.some((one) => one.name === name)));
     // Opening the cluster's CA would create it.
     const { certificatePem } =
-      stored.length === 0 && throwaway ? throwaway.authority : await this.#parts.authority.open();
+      stored.length === 0 && throwaway ? throwaway.authority : await this.#deps.authority.open();
     return { certificates: this.#sealed(session, [...stored, ...unstored]), caPem: certificatePem };
   }
 
   #stored(names: readonly string[]): StoredCertificate[] {
-    return names.flatMap((name) => this.#parts.certificateStore.get(name) ?? []);
+    return names.flatMap((name) => this.#deps.certificateStore.get(name) ?? []);
   }
 
   #hasTriedCa(): boolean {
@@ -131,7 +131,7 @@ export class SupplySender {
   }
 
   async #readCa(): Promise<void> {
-    const { authority, nodes, logger } = this.#parts;
+    const { authority, nodes, logger } = this.#deps;
     this.#isReading = true;
     try {
       this.#trust = await authority.trust();
@@ -145,7 +145,7 @@ export class SupplySender {
 
   /** Those that can't be encrypted are logged and left out; the node then keeps the version in force. */
   #sealed({ node, publicKey }: Session, certificates: readonly StoredCertificate[]): SuppliedCertificate[] {
-    const { clusterId, certificateStore, needs, logger } = this.#parts;
+    const { clusterId, certificateStore, needs, logger } = this.#deps;
     if (publicKey === undefined) return [];
     return certificates.flatMap((stored): SuppliedCertificate[] => {
       const { name, version } = stored;

@@ -6,7 +6,7 @@ import type { GossipKeys } from './gossip-keys.js';
 import { addGossipKeyMetrics } from './metrics.js';
 import { rotationNotices } from './rotation-notice.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly gossipKeys: Pick<
     GossipKeys,
     'view' | 'rotate' | 'ignore' | 'abort' | 'install' | 'use' | 'remove'
@@ -15,7 +15,7 @@ export interface Used {
 }
 
 /** The gossip keys, by fingerprint. No operation accepts or returns a key itself. */
-const operations: Rows<GossipKeyOperations, Used> = {
+const operations: Rows<GossipKeyOperations, OperationDeps> = {
   'gossip-key.list': {
     summary: 'Show the gossip keys, how many members hold and use each, and their rotation',
     role: 'viewer',
@@ -81,7 +81,7 @@ const operations: Rows<GossipKeyOperations, Used> = {
 export const gossipKeys = feature({
   name: 'gossip keys',
   operations,
-  open({ gossipKeys, events, now }: Used & { readonly now: () => number }) {
+  open({ gossipKeys, events, now }: OperationDeps & { readonly now: () => number }) {
     const notices = () => rotationNotices(gossipKeys.view(), now());
     return {
       parts: { gossipKeys, events },

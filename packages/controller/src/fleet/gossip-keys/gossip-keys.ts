@@ -6,7 +6,7 @@ import type { Membership } from '../../records/cluster/membership.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import { gatherTime } from '../nodes/gather-time.js';
-import type { Holds } from '../nodes/holds.js';
+import type { PauseReasons } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { HolderChanges } from './holder-changes.js';
 import type { KeyStore } from './key-store.js';
@@ -36,7 +36,7 @@ const gatherMs = 20;
  */
 const defaultSettleMs = 10_000;
 
-export interface GossipKeysComponents {
+export interface GossipKeysDeps {
   readonly keyStore: KeyStore;
   /** False: gossip isn't encrypted, so there is nothing to rotate. */
   readonly encrypted: boolean;
@@ -44,7 +44,7 @@ export interface GossipKeysComponents {
   readonly nodes: Pick<Nodes, 'keyHolders' | 'keyHolder' | 'sessions' | 'onChange' | 'view' | 'record'>;
   readonly events: EventBus;
   /** Default: never on hold. */
-  readonly holds?: Holds;
+  readonly holds?: PauseReasons;
   readonly logger: Logger;
   readonly now: () => number;
   readonly settleMs?: number;
@@ -59,7 +59,7 @@ export interface GossipKeysComponents {
  * reconnects, and continues.
  */
 export class GossipKeys {
-  readonly #parts: GossipKeysComponents;
+  readonly #deps: GossipKeysDeps;
   readonly #settleMs: number;
   readonly #queue = new SerialQueue();
   #timer: NodeJS.Timeout | undefined;
@@ -70,21 +70,21 @@ export class GossipKeys {
   /** Fingerprints of the keys that were last sent to members. */
   #sent: string;
 
-  constructor(parts: GossipKeysComponents) {
-    this.#parts = parts;
-    this.#sent = namesOf(parts.keyStore.ring);
-    this.#settleMs = parts.settleMs ?? defaultSettleMs;
+  constructor(deps: GossipKeysDeps) {
+    this.#deps = deps;
+    this.#sent = namesOf(deps.keyStore.ring);
+    this.#settleMs = deps.settleMs ?? defaultSettleMs;
   }
 
   /** Continues the rotation in progress. */
   start(): void {
-    if (!this.#parts.encrypted) return;
+    if (!this.#deps.encrypted) return;
     const look = (name: string): void => {
-      if (this.#changes.isNew(name, this.#parts.nodes.keyHolder(name)))
+      if (this.#changes.isNew(name, this.#deps.nodes.keyHolder(name)))
         this.#wakeIn(gatherTime(gatherMs, this.#changes.size));
     };
-    this.#parts.nodes.onChange(look, ['presence', 'gossipKeys']);
-    this.#parts.holds?.onReleased(() => {
+    this.#deps.nodes.onChange(look, ['presence', 'gossipKeys']);
+    this.#deps.holds?.onReleased(() => {
       // Agents that connected during the hold got no keys.
       this.#sent = '';
       this.#wakeIn(0);
@@ -103,11 +103,11 @@ export class GossipKeys {
 
   /** The current keys, the primary one first; none if gossip isn't encrypted. Secret. */
   current(): readonly Buffer[] {
-    return this.#parts.encrypted ? this.#parts.keyStore.keys() : [];
+    return this.#deps.encrypted ? this.#deps.keyStore.keys() : [];
   }
 
   view(): GossipKeysView {
-    if (!this.#parts.encrypted) return { encrypted: false, members: 0, keys: [], rotation: null };
+    if (!this.#deps.encrypted) return { encrypted: false, members: 0, keys: [], rotation: null };
     return gossipKeysView(this.#ring, this.#observe());
   }
 
@@ -193,8 +193,8 @@ export class GossipKeys {
    * a rotation already runs. Returns whether it rotates them: without encryption there is nothing to rotate.
    */
   async removing(node: string, by: Actor, remove: () => Promise<void>): Promise<boolean> {
-    const record = this.#parts.nodes.record(node);
-    if (!this.#parts.encrypted || record === undefined) {
+    const record = this.#deps.nodes.record(node);
+    if (!this.#deps.encrypted || record === undefined) {
       await remove();
       return false;
     }
@@ -203,7 +203,7 @@ export class GossipKeys {
     try {
       await remove();
     } catch (error) {
-      const isThere = this.#parts.nodes.record(node)?.enrolledAt === removal.enrolledAt;
+      const isThere = this.#deps.nodes.record(node)?.enrolledAt === removal.enrolledAt;
       if (isThere) await this.#change(() => forgetRemoval(this.#ring, removal));
       throw error;
     }
@@ -212,19 +212,19 @@ export class GossipKeys {
   }
 
   get #ring(): KeyRing {
-    return this.#parts.keyStore.ring;
+    return this.#deps.keyStore.ring;
   }
 
   #newKey(): string {
-    return this.#parts.keyStore.newKey();
+    return this.#deps.keyStore.newKey();
   }
 
   #checkNodes(names: readonly string[]): void {
-    for (const name of names) this.#parts.nodes.view(name);
+    for (const name of names) this.#deps.nodes.view(name);
   }
 
   #observe(): KeyObservation {
-    const { nodes, membership, now } = this.#parts;
+    const { nodes, membership, now } = this.#deps;
     const members = nodes.keyHolders();
     members.set(controllerName, { presence: 'connected', enrolledAt: 0, keys: membership.keyState() });
     return { at: now(), members };
@@ -233,7 +233,7 @@ export class GossipKeys {
   /** Applies an operator's change, then everything that follows from it. */
   #change(next: (seen: KeyObservation) => KeyRing): Promise<GossipKeysView> {
     return this.#queue.run(async () => {
-      if (!this.#parts.encrypted) {
+      if (!this.#deps.encrypted) {
         throw new ShoalError('gossip-not-encrypted', "Gossip isn't encrypted, so there are no keys", {
           hint: 'To encrypt it, set gossip.encrypt in controller.yaml.',
         });
@@ -262,7 +262,7 @@ export class GossipKeys {
   }
 
   #tryLater(error: unknown): void {
-    this.#parts.logger.error({ err: error }, 'gossip key rotation not advanced; trying again');
+    this.#deps.logger.error({ err: error }, 'gossip key rotation not advanced; trying again');
     this.#wakeIn(retryMs);
   }
 
@@ -270,7 +270,7 @@ export class GossipKeys {
   async #settle(): Promise<void> {
     this.#sendKeys();
     for (;;) {
-      if (this.#stopped || this.#parts.holds?.isHeld) return;
+      if (this.#stopped || this.#deps.holds?.isHeld) return;
       const seen = this.#observe();
       const options = { settleMs: this.#settleMs, newKey: () => this.#newKey() };
       const next = advance(this.#ring, seen, options);
@@ -280,7 +280,7 @@ export class GossipKeys {
     this.#publish();
     if (runningRotation(this.#ring) === null) return;
     const due = nextDeadline(this.#ring, this.#settleMs) ?? Number.POSITIVE_INFINITY;
-    this.#wakeIn(Math.min(idleCheckMs, Math.max(0, due - this.#parts.now())));
+    this.#wakeIn(Math.min(idleCheckMs, Math.max(0, due - this.#deps.now())));
   }
 
   /** Stores a ring, then acts on it. */
@@ -290,10 +290,10 @@ export class GossipKeys {
     const changed = next.rotation !== before.rotation ? next.rotation : null;
     const hasEntered = changed !== null && changed.stage !== before.rotation?.stage;
     const audit = hasEntered ? this.#auditOf(changed) : [];
-    await this.#parts.keyStore.put(next, audit);
+    await this.#deps.keyStore.put(next, audit);
     if (hasEntered) {
       const { id, stage, from, to, reason } = changed;
-      this.#parts.logger.info({ rotation: id, stage, from, to, reason }, 'gossip key rotation');
+      this.#deps.logger.info({ rotation: id, stage, from, to, reason }, 'gossip key rotation');
     }
     this.#sendKeys();
     this.#publish();
@@ -304,9 +304,9 @@ export class GossipKeys {
    * that it can read messages from the others.
    */
   #sendKeys(): void {
-    const { membership, nodes } = this.#parts;
+    const { membership, nodes } = this.#deps;
     const names = namesOf(this.#ring);
-    if (names === this.#sent || this.#parts.holds?.isHeld) return;
+    if (names === this.#sent || this.#deps.holds?.isHeld) return;
     const keys = this.current();
     membership.useKeys(keys);
     for (const session of nodes.sessions()) session.outbox.put({ gossipKeys: [...keys] });
@@ -322,7 +322,7 @@ export class GossipKeys {
     if (!beginsByItself && stage !== 'done') return [];
     return [
       auditWrite({
-        at: this.#parts.now(),
+        at: this.#deps.now(),
         actor: by,
         operation: 'gossip-key.rotate',
         input: { rotation: id, from, to, ...(reason === '' ? {} : { reason }) },
@@ -336,7 +336,7 @@ export class GossipKeys {
     const text = JSON.stringify(keys);
     if (text === this.#published) return;
     this.#published = text;
-    this.#parts.events.publish({ type: 'gossip-keys', keys });
+    this.#deps.events.publish({ type: 'gossip-keys', keys });
   }
 }
 

@@ -1,9 +1,9 @@
 import { ShoalError } from '@shoal/common';
 import {
-  type Asker,
   type KeyObservation,
   type KeyRing,
   type Removal,
+  type Requester,
   type RingKey,
   type Rotation,
   runningRotation,
@@ -50,9 +50,9 @@ export function refuseWhenFull({ keys }: KeyRing): void {
   });
 }
 
-export interface Beginning {
+export interface RotationRequest {
   readonly at: number;
-  readonly by: Asker;
+  readonly by: Requester;
   readonly reason: string;
   readonly ignored: readonly string[];
   readonly newKey: () => string;
@@ -62,7 +62,7 @@ export interface Beginning {
  * Starts a rotation to a new key.
  * @throws ShoalError `conflict` while one runs
  */
-export function beginRotation(ring: KeyRing, { at, by, reason, ignored, newKey }: Beginning): KeyRing {
+export function beginRotation(ring: KeyRing, { at, by, reason, ignored, newKey }: RotationRequest): KeyRing {
   refuseWhileRunning(ring);
   const to = newKey();
   const rotation: Rotation = {

@@ -11,7 +11,7 @@ export interface RingKey {
 }
 
 /** Who requested something, as named in audit records. */
-export type Asker = Pick<Actor, 'name' | 'door'>;
+export type Requester = Pick<Actor, 'name' | 'door'>;
 
 /**
  * `installing`: members receive the new key; `using`: they start to encrypt with it; `removing`: they drop
@@ -28,7 +28,7 @@ export interface Rotation {
   readonly to: string;
   /** Why it started automatically; empty: an operator requested it. */
   readonly reason: string;
-  readonly by: Asker;
+  readonly by: Requester;
   readonly startedAt: number;
   readonly stageAt: number;
   readonly endedAt: number | null;
@@ -46,7 +46,7 @@ export interface Removal {
   readonly node: string;
   /** Distinguishes it from a later node with the same name. */
   readonly enrolledAt: number;
-  readonly by: Asker;
+  readonly by: Requester;
 }
 
 /**

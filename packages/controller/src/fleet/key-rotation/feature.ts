@@ -2,16 +2,16 @@ import type { KeySetView, SigningKeyOperations } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { NodeNeeds, type NodeNeedsComponents } from '../certificate-delivery/node-needs.js';
+import { NodeNeeds, type NodeNeedsDeps } from '../certificate-delivery/node-needs.js';
 import { signingKeyProblems } from './problems.js';
-import { SigningKeys, type SigningKeysComponents } from './signing-keys.js';
+import { SigningKeys, type SigningKeysDeps } from './signing-keys.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly signingKeys: Pick<SigningKeys, 'list' | 'get' | 'rotate' | 'remove'>;
 }
 
 /** Signing keys, without their private parts. A change affects everyone who validates, so it takes no scope. */
-const operations: Rows<SigningKeyOperations, Used> = {
+const operations: Rows<SigningKeyOperations, OperationDeps> = {
   'key.list': {
     summary: 'List the sets of signing keys',
     role: 'viewer',
@@ -48,12 +48,12 @@ const operations: Rows<SigningKeyOperations, Used> = {
 export const signingKeys = feature({
   name: 'signing keys',
   operations,
-  open(needs: Omit<SigningKeysComponents, 'needs'> & NodeNeedsComponents) {
-    const signingKeys = new SigningKeys({ ...needs, needs: new NodeNeeds(needs) });
+  open(deps: Omit<SigningKeysDeps, 'needs'> & NodeNeedsDeps) {
+    const signingKeys = new SigningKeys({ ...deps, needs: new NodeNeeds(deps) });
     return {
       parts: { signingKeys },
       running: signingKeys,
-      conditions: () => signingKeyProblems(signingKeys.list(), needs.now()),
+      conditions: () => signingKeyProblems(signingKeys.list(), deps.now()),
     };
   },
   // Everyone may see public keys, as in the spec. Of their users, a caller only sees those in its scope.

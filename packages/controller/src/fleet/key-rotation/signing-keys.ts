@@ -30,7 +30,7 @@ import { type KeyEvent, keyEvents } from './events.js';
 import { holdersOn } from './holders.js';
 import { keySetView } from './view.js';
 
-export interface SigningKeysComponents {
+export interface SigningKeysDeps {
   readonly keySetStore: KeySetStore;
   readonly nodes: Pick<Nodes, 'places' | 'measured' | 'connection' | 'onChange'>;
   readonly needs: Pick<NodeNeeds, 'servicesWithKeySet'>;
@@ -52,19 +52,19 @@ const longestMs = 5000;
 
 /** Rotates the signing keys, by their schedules and on request. It only exists while the controller leads. */
 export class SigningKeys {
-  readonly #parts: SigningKeysComponents;
+  readonly #deps: SigningKeysDeps;
   #unsubscribe: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** By `performance.now()`. */
   #looksAt = Number.POSITIVE_INFINITY;
   #looking: Promise<void> = Promise.resolve();
 
-  constructor(parts: SigningKeysComponents) {
-    this.#parts = parts;
+  constructor(deps: SigningKeysDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { keySetStore, nodes, timeline } = this.#parts;
+    const { keySetStore, nodes, timeline } = this.#deps;
     this.#unsubscribe = keySetStore.onChange((before, after) => {
       for (const event of after ? keyEvents(before, after) : [])
         timeline.add({ kind: 'signing-key', ...event });
@@ -83,18 +83,18 @@ export class SigningKeys {
   }
 
   list(): KeySetView[] {
-    return this.#parts.keySetStore.list().map(({ name }) => this.get(name));
+    return this.#deps.keySetStore.list().map(({ name }) => this.get(name));
   }
 
   /** @throws ShoalError `not_found` */
   get(name: string): KeySetView {
-    const set = this.#parts.keySetStore.require(name);
-    return keySetView(set, this.#holders(set), this.#parts.now());
+    const set = this.#deps.keySetStore.require(name);
+    return keySetView(set, this.#holders(set), this.#deps.now());
   }
 
   /** @throws ShoalError `not_found`, `resource_exhausted`, `failed_precondition` without secrets.key */
   rotate({ name, now: isAtOnce }: OperationInput<'key.rotate'>, actor: Actor): Promise<KeySetView> {
-    const { keySetStore, queue } = this.#parts;
+    const { keySetStore, queue } = this.#deps;
     return queue.run(async () => {
       await this.#followSpec(keySetStore.require(name));
       const set = keySetStore.require(name);
@@ -115,7 +115,7 @@ export class SigningKeys {
 
   /** @throws ShoalError `not_found`, `failed_precondition` */
   remove(name: string, { name: by }: Actor): Promise<void> {
-    const { keySetStore, queue, timeline } = this.#parts;
+    const { keySetStore, queue, timeline } = this.#deps;
     return queue.run(async () => {
       const nodes = [...new Set(this.#holders(keySetStore.require(name)).map(({ node }) => node))];
       if (nodes.length > 0 || (await this.#declared(name)) !== undefined) {
@@ -130,7 +130,7 @@ export class SigningKeys {
   }
 
   #lookIn(ms: number): void {
-    const { keySetStore, queue } = this.#parts;
+    const { keySetStore, queue } = this.#deps;
     const at = performance.now() + ms;
     if (this.#unsubscribe === undefined || at >= this.#looksAt || keySetStore.list().length === 0) return;
     clearTimeout(this.#timer);
@@ -142,7 +142,7 @@ export class SigningKeys {
   }
 
   async #look(): Promise<void> {
-    const { keySetStore, isPaused, logger, now } = this.#parts;
+    const { keySetStore, isPaused, logger, now } = this.#deps;
     const startedAt = now();
     for (const { name } of keySetStore.list()) {
       if (this.#unsubscribe === undefined || isPaused()) break;
@@ -158,7 +158,7 @@ export class SigningKeys {
   }
 
   async #takeSteps(name: string): Promise<void> {
-    const { keySetStore, now } = this.#parts;
+    const { keySetStore, now } = this.#deps;
     await this.#followSpec(keySetStore.require(name));
     await this.#change(keySetStore.require(name), (set) =>
       set.keys.length === 1 ? set : advance(set, this.#holders(set), now()),
@@ -170,22 +170,22 @@ export class SigningKeys {
   /** A set that is no longer declared loses its schedule. */
   async #followSpec(known: KeySet): Promise<void> {
     const settings = (await this.#declared(known.name)) ?? { ...known.settings, rotateEveryMs: null };
-    await this.#change(known, (set) => withSettings(set, settings, this.#parts.now()));
+    await this.#change(known, (set) => withSettings(set, settings, this.#deps.now()));
   }
 
   /** Most looks change nothing, and needn't read the store. */
   async #change(known: KeySet, change: (set: KeySet) => KeySet): Promise<void> {
-    if (change(known) !== known) await this.#parts.keySetStore.change(known.name, change);
+    if (change(known) !== known) await this.#deps.keySetStore.change(known.name, change);
   }
 
   async #addKey({ name, settings }: KeySet, add: typeof publish, by: string): Promise<void> {
-    const { keySetStore, now } = this.#parts;
+    const { keySetStore, now } = this.#deps;
     const key = await keySetStore.createKey(name, settings.algorithm, by);
     await keySetStore.change(name, (set) => add(set, key, now()));
   }
 
   async #declared(name: string): Promise<KeySettings | undefined> {
-    const entries = (await this.#parts.revisionsInUse()).flatMap(({ spec }) =>
+    const entries = (await this.#deps.revisionsInUse()).flatMap(({ spec }) =>
       Object.entries(spec.signingKeys ?? {}),
     );
     const declared = new Map(entries).get(name);
@@ -193,7 +193,7 @@ export class SigningKeys {
   }
 
   #holders(set: KeySet): KeyHolderView[] {
-    const { nodes, needs } = this.#parts;
+    const { nodes, needs } = this.#deps;
     return nodes.places().flatMap(({ name: node }) =>
       holdersOn(set, {
         node,

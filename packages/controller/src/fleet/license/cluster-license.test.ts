@@ -1,7 +1,7 @@
 import { createLogger, createSigningKey, type Lease, verifyDocument } from '@shoal/common';
 import t from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { Holds } from '../nodes/holds.js';
+import { PauseReasons } from '../nodes/holds.js';
 import { openClusterLicense } from './cluster-license.js';
 import { hour, type World, world } from './license-world.test.support.js';
 
@@ -17,7 +17,12 @@ async function granting(w: World, store = w.store, isShared = false): Promise<(n
     store,
     isShared,
     cluster: { id: 'c1', signingKey },
-    nodes: { places: () => [], holds: new Holds(), measured: () => null, renewLeases: () => undefined },
+    nodes: {
+      places: () => [],
+      holds: new PauseReasons(),
+      measured: () => null,
+      renewLeases: () => undefined,
+    },
     events: { publish: () => undefined },
     logger,
   });

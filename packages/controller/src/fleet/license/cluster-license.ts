@@ -17,7 +17,7 @@ import { StoredClock } from './stored-clock.js';
 const handoverMs = 60_000;
 
 /** Parts that license management needs. */
-export interface ClusterLicenseComponents {
+export interface ClusterLicenseDeps {
   readonly config: Pick<BaseConfig, 'leaseTtlMs' | 'license'>;
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   readonly readClock: () => ClockReading;
@@ -41,16 +41,16 @@ export interface ClusterLicense {
  * Checks the installed licenses and keeps checking them. When the license in force changes, every connected
  * node gets a new lease immediately.
  */
-export async function openClusterLicense(parts: ClusterLicenseComponents): Promise<ClusterLicense> {
-  const { config, store, cluster, nodes, events, logger } = parts;
-  const clock = await StoredClock.open({ store, read: parts.readClock, logger });
-  if (parts.isShared) clock.bridge(handoverMs);
+export async function openClusterLicense(deps: ClusterLicenseDeps): Promise<ClusterLicense> {
+  const { config, store, cluster, nodes, events, logger } = deps;
+  const clock = await StoredClock.open({ store, read: deps.readClock, logger });
+  if (deps.isShared) clock.bridge(handoverMs);
   const license = await LicenseKeeper.open({
     store,
     clusterId: cluster.id,
-    trust: parts.trustedLicenseKeys,
+    trust: deps.trustedLicenseKeys,
     ...(config.license === undefined ? {} : { file: config.license }),
-    installsFile: parts.isShared === true,
+    installsFile: deps.isShared === true,
     leaseTtlMs: config.leaseTtlMs,
     clock,
     places: () => nodes.places(),

@@ -7,12 +7,12 @@ import { type ClusterLicense, renewLeases } from './cluster-license.js';
 import type { LicenseKeeper } from './license-keeper.js';
 import { addLicenseMetrics } from './metrics.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly license: Pick<LicenseKeeper, 'view' | 'install' | 'preview' | 'remove'>;
 }
 
 /** The cluster's license. The audit log records the hash of its text. */
-const operations: Rows<LicenseOperations, Used> = {
+const operations: Rows<LicenseOperations, OperationDeps> = {
   'license.get': {
     summary: 'Show the license, its limits, how much of them is used, and when it expires',
     role: 'viewer',
@@ -48,7 +48,7 @@ const operations: Rows<LicenseOperations, Used> = {
 /** How often due leases are renewed, ms. */
 const renewalMs = 5000;
 
-export interface Needs extends ClusterLicense {
+export interface FeatureDeps extends ClusterLicense {
   readonly nodes: Nodes;
   readonly logger: Logger;
 }
@@ -56,17 +56,17 @@ export interface Needs extends ClusterLicense {
 export const license = feature({
   name: 'license',
   operations,
-  open(needs: Needs) {
+  open(deps: FeatureDeps) {
     let timer: NodeJS.Timeout | undefined;
     return {
-      parts: { license: needs.license },
+      parts: { license: deps.license },
       serving: {
         start() {
-          timer = setInterval(() => renewLeases(needs, needs.leases.renewAfterMs), renewalMs);
+          timer = setInterval(() => renewLeases(deps, deps.leases.renewAfterMs), renewalMs);
         },
         stop: () => clearInterval(timer),
       },
-      metrics: (registry) => addLicenseMetrics(registry, needs, needs.nodes),
+      metrics: (registry) => addLicenseMetrics(registry, deps, deps.nodes),
     };
   },
 });

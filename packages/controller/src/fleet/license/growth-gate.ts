@@ -2,7 +2,7 @@ import { SerialQueue } from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 import { checkMove, checkNewNode, type GrowthLimits } from './growth.js';
 
-export interface GrowthGateComponents {
+export interface GrowthGateDeps {
   readonly limits: () => GrowthLimits;
   /** All nodes that are enrolled now. */
   readonly places: () => readonly NodePlace[];
@@ -13,17 +13,17 @@ export interface GrowthGateComponents {
  * requests can't exceed a limit together. Nodes that are already enrolled are never affected.
  */
 export class GrowthGate {
-  readonly #parts: GrowthGateComponents;
+  readonly #deps: GrowthGateDeps;
   readonly #queue = new SerialQueue();
   #refused = 0;
 
-  constructor(parts: GrowthGateComponents) {
-    this.#parts = parts;
+  constructor(deps: GrowthGateDeps) {
+    this.#deps = deps;
   }
 
   /** The limits in force. */
   get limits(): GrowthLimits {
-    return this.#parts.limits();
+    return this.#deps.limits();
   }
 
   /** How many nodes and moves were refused. */
@@ -36,7 +36,7 @@ export class GrowthGate {
    * @throws ShoalError `resource_exhausted`
    */
   check(node: NodePlace): void {
-    this.#judge(() => checkNewNode(node, this.#parts.places(), this.#parts.limits()));
+    this.#judge(() => checkNewNode(node, this.#deps.places(), this.#deps.limits()));
   }
 
   /**
@@ -55,7 +55,7 @@ export class GrowthGate {
   /** Like `enroll`, for a node that moves to another site. */
   move<T>(node: NodePlace, body: () => Promise<T>): Promise<T> {
     return this.#queue.run(() => {
-      this.#judge(() => checkMove(node, this.#parts.places(), this.#parts.limits()));
+      this.#judge(() => checkMove(node, this.#deps.places(), this.#deps.limits()));
       return body();
     });
   }

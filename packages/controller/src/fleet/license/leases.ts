@@ -5,7 +5,7 @@ const hourMs = 3_600_000;
 /** Term of a lease without a license, ms: 7 days. */
 const defaultTermMs = 168 * hourMs;
 
-export interface LeasesComponents {
+export interface LeasesDeps {
   readonly clusterId: string;
   readonly privateKeyPem: string;
   /** The license in force. */
@@ -27,18 +27,18 @@ export function leaseTermMs(effective: EffectiveLicense, ttlMs: number | undefin
 
 /** Grants leases to nodes, from the cluster's license or the free tier. */
 export class Leases {
-  readonly #parts: LeasesComponents;
+  readonly #deps: LeasesDeps;
   /** Last serials of nodes whose leases have higher serials than the next one here. */
   readonly #ahead = new Map<string, number>();
   #granted = 0;
 
-  constructor(parts: LeasesComponents) {
-    this.#parts = parts;
+  constructor(deps: LeasesDeps) {
+    this.#deps = deps;
   }
 
   /** The current tier. */
   get tier(): Tier {
-    return this.#parts.effective().tier;
+    return this.#deps.effective().tier;
   }
 
   /** Leases granted since the start. */
@@ -48,7 +48,7 @@ export class Leases {
 
   /** Term of a new lease, ms. */
   get termMs(): number {
-    return leaseTermMs(this.#parts.effective(), this.#parts.ttlMs);
+    return leaseTermMs(this.#deps.effective(), this.#deps.ttlMs);
   }
 
   /** When to renew a lease, ms after it was granted: an hour, or a third of the term if that is shorter. */
@@ -69,8 +69,8 @@ export class Leases {
    * @throws ShoalError `unavailable` if no serial is available
    */
   grant(node: string): SignedDocument {
-    const { clusterId, privateKeyPem, now } = this.#parts;
-    const effective = this.#parts.effective();
+    const { clusterId, privateKeyPem, now } = this.#deps;
+    const effective = this.#deps.effective();
     const { tier, limits } = effective;
     const license = isLicensed(effective) ? effective.license : null;
     const issuedAt = now();
@@ -99,7 +99,7 @@ export class Leases {
    * node that reports a wrong serial can't block others.
    */
   #serial(node: string): number {
-    const next = this.#parts.serial();
+    const next = this.#deps.serial();
     const last = this.#ahead.get(node) ?? 0;
     if (next > last || !Number.isSafeInteger(last + 1)) {
       this.#ahead.delete(node);

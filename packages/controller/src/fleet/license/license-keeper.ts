@@ -31,7 +31,7 @@ import { judgeText } from './judge.js';
 import { licenseChanges } from './license-changes.js';
 import { LicenseFile } from './license-file.js';
 import { LicenseLog } from './license-log.js';
-import { type LicenseSurroundings, licenseView, outcomeOf, warningsOf } from './license-view.js';
+import { type LicenseViewContext, licenseView, outcomeOf, warningsOf } from './license-view.js';
 import { checkNewLicense, withNewLicense } from './new-license.js';
 import { licensesOfTime, provenTime } from './proven-time.js';
 import { SeenLicenses } from './seen-licenses.js';
@@ -44,7 +44,7 @@ const unlicensedTermMs = 7 * 86_400_000;
 
 type LicenseTime = Pick<StoredClock, 'now' | 'doubt'>;
 
-export interface LicenseKeeperComponents {
+export interface LicenseKeeperDeps {
   readonly store: Store;
   readonly clusterId: string;
   readonly trust: TrustedLicenseKeys;
@@ -65,7 +65,7 @@ export interface LicenseKeeperComponents {
  * vendor.
  */
 export class LicenseKeeper {
-  readonly #parts: LicenseKeeperComponents;
+  readonly #deps: LicenseKeeperDeps;
   readonly #file: LicenseFile | undefined;
   readonly #listeners: (() => void)[] = [];
   readonly #changeListeners: ((change: LicenseChange) => void)[] = [];
@@ -81,25 +81,25 @@ export class LicenseKeeper {
   #stopped = false;
 
   private constructor(
-    parts: LicenseKeeperComponents,
+    deps: LicenseKeeperDeps,
     seen: SeenLicenses,
     installed: readonly StoredLicense[],
     file: LicenseFile | undefined,
   ) {
-    this.#parts = parts;
+    this.#deps = deps;
     this.#seen = seen;
-    this.#log = new LicenseLog(parts.logger);
+    this.#log = new LicenseLog(deps.logger);
     this.#installed = installed;
     this.#file = file;
   }
 
   /** Checks the installed licenses. The controller also starts if one is invalid. */
-  static async open(parts: LicenseKeeperComponents): Promise<LicenseKeeper> {
-    const { store, file } = parts;
+  static async open(deps: LicenseKeeperDeps): Promise<LicenseKeeper> {
+    const { store, file } = deps;
     const licenseFile =
-      file === undefined ? undefined : await LicenseFile.open(store, file, parts.installsFile);
+      file === undefined ? undefined : await LicenseFile.open(store, file, deps.installsFile);
     const keeper = new LicenseKeeper(
-      parts,
+      deps,
       await SeenLicenses.open(store),
       await readInstalled(store),
       licenseFile,
@@ -119,7 +119,7 @@ export class LicenseKeeper {
 
   /** Trusted time, ms since the epoch. */
   now(): number {
-    return this.#parts.clock.tick(this.#termMs());
+    return this.#deps.clock.tick(this.#termMs());
   }
 
   /** Called when the granted limits change. Listeners must not throw. */
@@ -144,7 +144,7 @@ export class LicenseKeeper {
     try {
       await this.check();
     } catch (error) {
-      this.#parts.logger.error({ err: error }, 'license check failed');
+      this.#deps.logger.error({ err: error }, 'license check failed');
       if (this.#timer !== undefined) this.start();
     }
   }
@@ -154,12 +154,12 @@ export class LicenseKeeper {
     clearTimeout(this.#timer);
     await this.#queue.idle();
     this.now();
-    await this.#keep([this.#parts.clock.write()]);
+    await this.#keep([this.#deps.clock.write()]);
   }
 
   /** Stores the result of a check, which applies even if it can't be stored. */
   async #keep(writes: readonly Write[]): Promise<void> {
-    const { store, logger } = this.#parts;
+    const { store, logger } = this.#deps;
     await store.transact({ writes }).catch((error: unknown) => {
       logger.error({ err: error }, 'license data not stored');
     });
@@ -168,7 +168,7 @@ export class LicenseKeeper {
   /** Time until a license starts or expires, but at most `checkMs`. */
   #nextCheckMs(): number {
     const { changesAt } = this.#effective;
-    const ms = changesAt === null ? checkMs : changesAt - this.#parts.clock.now + 1;
+    const ms = changesAt === null ? checkMs : changesAt - this.#deps.clock.now + 1;
     return Math.max(10, Math.min(checkMs, ms));
   }
 
@@ -180,14 +180,14 @@ export class LicenseKeeper {
   /** Reads the installed licenses from the store again, and checks them. */
   readAgain(): Promise<void> {
     return this.#queue.run(async () => {
-      this.#installed = await readInstalled(this.#parts.store);
+      this.#installed = await readInstalled(this.#deps.store);
       await this.#check();
     });
   }
 
   /** `requested`: the operator's change that caused this check. */
   async #check(requested?: LicenseChange): Promise<void> {
-    const { clock, logger } = this.#parts;
+    const { clock, logger } = this.#deps;
     let now = this.now();
     let { judged, writes: known } = await this.#judgeAll(this.#installed, now);
     const proven = provenTime(licensesOfTime(judged), { now, wall: clock.wall });
@@ -221,8 +221,7 @@ export class LicenseKeeper {
       for (const listener of this.#changeListeners) listener(change);
     if (granted(before) !== granted(this.#effective)) for (const listener of this.#listeners) listener();
     await this.#keep(writes);
-    if (this.#parts.installsFile && known.length > 0)
-      this.#installed = await readInstalled(this.#parts.store);
+    if (this.#deps.installsFile && known.length > 0) this.#installed = await readInstalled(this.#deps.store);
     if (this.#timer !== undefined) this.start();
   }
 
@@ -231,7 +230,7 @@ export class LicenseKeeper {
     installed: readonly StoredLicense[],
     now: number,
   ): Promise<{ readonly judged: readonly JudgedLicense[]; readonly writes: readonly Write[] }> {
-    const { trust, clusterId } = this.#parts;
+    const { trust, clusterId } = this.#deps;
     const judged = await Promise.all(installed.map((one) => this.#judge(one, now)));
     const ofFile = await this.#file?.judge(trust, { clusterId, now });
     return ofFile === undefined
@@ -240,7 +239,7 @@ export class LicenseKeeper {
   }
 
   #judge({ id, text, known }: StoredLicense, now: number): Promise<JudgedLicense> {
-    const { clusterId, trust } = this.#parts;
+    const { clusterId, trust } = this.#deps;
     return judgeText({ source: installedSource, id, text, known: known ?? null }, trust, { clusterId, now });
   }
 
@@ -251,7 +250,7 @@ export class LicenseKeeper {
    */
   async install(text: string, actor: Actor): Promise<InstalledLicenseView> {
     return this.#queue.run(async () => {
-      const { store } = this.#parts;
+      const { store } = this.#deps;
       const { license, time, next, writes } = await this.#prepareInstall(text, actor.name);
       const seen = this.#seen.with([license.id]);
       await store.transact({
@@ -298,7 +297,7 @@ export class LicenseKeeper {
    * @throws ShoalError why it is refused
    */
   async #prepareInstall(text: string, by: string) {
-    const { trust, clusterId, clock } = this.#parts;
+    const { trust, clusterId, clock } = this.#deps;
     const { license, time } = await checkNewLicense(text, {
       ...{ trust, clusterId, clock, now: this.now(), others: this.#good },
       wasSeen: (id) => this.#seen.has(id),
@@ -320,9 +319,9 @@ export class LicenseKeeper {
    */
   async remove(id: string | undefined, actor: Actor): Promise<LicenseView> {
     return this.#queue.run(async () => {
-      const removed = findInstalled(this.#installed, id, this.#parts.file);
+      const removed = findInstalled(this.#installed, id, this.#deps.file);
       const next = this.#installed.filter((one) => !removed.includes(one));
-      await this.#parts.store.transact({
+      await this.#deps.store.transact({
         writes: [
           ...installedWrites(this.#installed, next),
           auditWrite({
@@ -354,8 +353,8 @@ export class LicenseKeeper {
     return licenseView(this.#effective, this.#surroundings());
   }
 
-  #surroundings(time: LicenseTime = this.#parts.clock): LicenseSurroundings {
-    const { places, leaseTtlMs } = this.#parts;
+  #surroundings(time: LicenseTime = this.#deps.clock): LicenseViewContext {
+    const { places, leaseTtlMs } = this.#deps;
     return { places: places(), refusedMoves: this.#refusedMoves, leaseTtlMs, time };
   }
 

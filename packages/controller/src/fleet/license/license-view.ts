@@ -16,7 +16,7 @@ import { summaryOf } from './summary.js';
 import { licenseWarnings } from './warnings.js';
 
 /** What the view of a license depends on besides the license. */
-export interface LicenseSurroundings {
+export interface LicenseViewContext {
   /** All enrolled nodes. */
   readonly places: readonly NodePlace[];
   /** Why the license doesn't allow nodes to move to their configured sites, by node. */
@@ -29,7 +29,7 @@ export interface LicenseSurroundings {
 /** Everything about the license that needs attention. */
 export function warningsOf(
   effective: EffectiveLicense,
-  { places, refusedMoves, time }: LicenseSurroundings,
+  { places, refusedMoves, time }: LicenseViewContext,
 ): readonly LicenseWarningView[] {
   const names = new Set(places.map(({ name }) => name));
   return licenseWarnings({
@@ -43,8 +43,8 @@ export function warningsOf(
 }
 
 /** The license as operations return it. */
-export function licenseView(effective: EffectiveLicense, surroundings: LicenseSurroundings): LicenseView {
-  const { places, leaseTtlMs } = surroundings;
+export function licenseView(effective: EffectiveLicense, context: LicenseViewContext): LicenseView {
+  const { places, leaseTtlMs } = context;
   const { tier, limits, license, status, state, next, gap, coveredUntil, problems } = effective;
   return {
     tier,
@@ -65,7 +65,7 @@ export function licenseView(effective: EffectiveLicense, surroundings: LicenseSu
     gap,
     coveredUntil,
     problems,
-    warnings: warningsOf(effective, surroundings),
+    warnings: warningsOf(effective, context),
   };
 }
 

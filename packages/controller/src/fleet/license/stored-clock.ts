@@ -20,7 +20,7 @@ export interface PredictedTime {
   apply(): void;
 }
 
-export interface StoredClockComponents {
+export interface StoredClockDeps {
   readonly store: Store;
   /** Reads the host's clocks. */
   readonly read: () => ClockReading;
@@ -32,20 +32,20 @@ export interface StoredClockComponents {
  * logged.
  */
 export class StoredClock {
-  readonly #parts: StoredClockComponents;
+  readonly #deps: StoredClockDeps;
   readonly #clock: TrustedClock;
   /** `termMs` of the last `tick`. */
   #termMs = Number.POSITIVE_INFINITY;
 
-  private constructor(parts: StoredClockComponents, clock: TrustedClock) {
-    this.#parts = parts;
+  private constructor(deps: StoredClockDeps, clock: TrustedClock) {
+    this.#deps = deps;
     this.#clock = clock;
   }
 
   /** Continues from the stored time. */
-  static async open(parts: StoredClockComponents): Promise<StoredClock> {
-    const kept = await getJson(parts.store, keys.licenseClock);
-    return new StoredClock(parts, createTrustedClock(kept?.value, parts.read()));
+  static async open(deps: StoredClockDeps): Promise<StoredClock> {
+    const kept = await getJson(deps.store, keys.licenseClock);
+    return new StoredClock(deps, createTrustedClock(kept?.value, deps.read()));
   }
 
   /** Trusted time at the last `tick`, ms since the epoch. */
@@ -59,14 +59,14 @@ export class StoredClock {
 
   /** The wall clock, ms since the epoch. */
   get wall(): number {
-    return this.#parts.read().wall;
+    return this.#deps.read().wall;
   }
 
   /** Reads the clocks and returns the trusted time. `termMs`: see `TrustedClock`. */
   tick(termMs: number): number {
-    const { logger } = this.#parts;
+    const { logger } = this.#deps;
     this.#termMs = termMs;
-    for (const event of this.#clock.tick(this.#parts.read(), termMs)) {
+    for (const event of this.#clock.tick(this.#deps.read(), termMs)) {
       const level = event.kind === 'set-right' ? 'info' : 'warn';
       logger[level](event, describeClockEvent(event));
     }
@@ -75,7 +75,7 @@ export class StoredClock {
 
   /** If another host stored the time, follows the wall clock by up to `gapMs`. Call it before the first `tick`. */
   bridge(gapMs: number): void {
-    const { wall, bootId, hostId } = this.#parts.read();
+    const { wall, bootId, hostId } = this.#deps.read();
     const { state } = this.#clock;
     const isSameHost = bootId === state.bootId || (hostId !== undefined && hostId === state.hostId);
     if (!isSameHost) this.#clock.attest(Math.min(wall, state.floor + gapMs));
@@ -93,12 +93,12 @@ export class StoredClock {
    * that was never seen before.
    */
   predict(kind: 'attest' | 'restart', signedAt: number): PredictedTime {
-    const reading = this.#parts.read();
+    const reading = this.#deps.read();
     const clock = createTrustedClock(this.#clock.state, reading);
     clock[kind](signedAt, reading);
     clock.tick(reading, this.#termMs);
     const { now, doubt, state } = clock;
-    const apply = (): void => this.#clock[kind](signedAt, this.#parts.read());
+    const apply = (): void => this.#clock[kind](signedAt, this.#deps.read());
     return { now, doubt, write: putJson(keys.licenseClock, state), apply };
   }
 

@@ -27,7 +27,7 @@ export const allSubjects = [
 ] as const;
 
 /** The parts of a node that its reports change. */
-export interface Reported {
+export interface ReportedState {
   readonly measured: MeasuredState | null;
   readonly address: string | undefined;
   /** Digests; undefined: not reported. */
@@ -36,7 +36,7 @@ export interface Reported {
 }
 
 /** What a report has changed on an open connection. */
-export function changedSubjects(before: Reported, after: Reported): readonly NodeSubject[] {
+export function changedSubjects(before: ReportedState, after: ReportedState): readonly NodeSubject[] {
   const [was, is] = [before.measured, after.measured];
   if (was === null || is === null) return allSubjects;
   // For such small values, this is faster than `isDeepStrictEqual`.

@@ -34,7 +34,7 @@ const cloneHint =
  * Detects two hosts with the same identity, for example after cloning a machine, and distinguishes them from
  * one host whose agent reconnects.
  */
-export class Copies {
+export class CloneDetector {
   readonly #monotonic: () => number;
   readonly #linked = new WeakMap<Session, LinkedAgent>();
   readonly #refused = new Map<string, Refused>();

@@ -19,7 +19,7 @@ type Node = Pick<NodeView, 'name' | 'site' | 'agentVersion'>;
 const firstComplete = '0.2.0';
 
 /** Finds services that are missing from pools because an old agent can't gossip or read that many. */
-export class CutTags {
+export class TruncatedTags {
   readonly #spec: Pick<Spec, 'services'>;
   readonly #nodes: readonly Node[];
   readonly #old: readonly Node[];

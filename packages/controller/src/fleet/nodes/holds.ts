@@ -14,7 +14,7 @@ const harmless = [
 ];
 
 /** A reason why this controller must not change any node. */
-export interface Hold {
+export interface PauseReason {
   /** What is wrong and what to do. Its code identifies the hold. */
   readonly notice: Notice;
   /** Operations that stay possible, such as those that end the hold. */
@@ -28,8 +28,8 @@ export interface Hold {
  * operations that change something are refused. Reports, logs and stats still arrive. Holds aren't stored:
  * their owners set them again after a restart.
  */
-export class Holds {
-  readonly #byCode = new Map<string, Hold>();
+export class PauseReasons {
+  readonly #byCode = new Map<string, PauseReason>();
   readonly #listeners: (() => void)[] = [];
   readonly #heldListeners: (() => void)[] = [];
 
@@ -43,7 +43,7 @@ export class Holds {
   }
 
   /** Adds a hold, or replaces the one with the same code. */
-  set(hold: Hold): void {
+  set(hold: PauseReason): void {
     const { isHeld: wasHeld } = this;
     this.#byCode.set(hold.notice.code, hold);
     if (!wasHeld) for (const listener of this.#heldListeners) listener();

@@ -15,14 +15,14 @@ import type { RolloutQuery } from './observe.js';
 import { observeEntries } from './observe-entries.js';
 import type { ObservedNode, Presence } from './observed-node.js';
 import { Offers } from './offers.js';
-import { Places } from './places.js';
+import { PlaceIndex } from './places.js';
 import { presenceOf } from './presence.js';
 import type { Questions } from './questions.js';
 import type { MeasuredState } from './report.js';
 import type { Session } from './session.js';
 import type { Targets } from './targets.js';
 
-export interface NodesComponents {
+export interface NodesDeps {
   readonly store: Store;
   readonly targets: Targets;
   readonly drains: DrainRequests;
@@ -38,16 +38,16 @@ export interface NodesComponents {
 
 /** Answers questions about the nodes of the cluster. Only `Nodes` changes them. */
 export abstract class NodeDirectory {
-  readonly #parts: NodesComponents;
+  readonly #deps: NodesDeps;
   protected entries: Map<string, Entry> = new Map();
   /** Has the same nodes as `entries`. */
-  protected placed: Places = new Places();
+  protected placed: PlaceIndex = new PlaceIndex();
   readonly offers: Offers;
   readonly hosts: HostReports = new HostReports(() => this.monotonic());
 
-  constructor(parts: NodesComponents) {
-    this.#parts = parts;
-    this.offers = new Offers(parts);
+  constructor(deps: NodesDeps) {
+    this.#deps = deps;
+    this.offers = new Offers(deps);
   }
 
   protected entry(name: string): Entry {
@@ -155,7 +155,7 @@ export abstract class NodeDirectory {
   /** Observes all nodes for a rollout, whose revisions must be prepared. */
   observe(query: RolloutQuery): Map<string, ObservedNode> {
     return observeEntries(this.entries, query, {
-      ...this.#parts,
+      ...this.#deps,
       presence: (entry) => this.#presence(entry),
     });
   }
@@ -189,7 +189,7 @@ export abstract class NodeDirectory {
   }
 
   #presence(entry: Entry): Presence {
-    const { membership } = this.#parts;
+    const { membership } = this.#deps;
     // Connected nodes don't need the gossip's state, which is expensive to look up.
     const isLinked = entry.session !== null && entry.measured !== null;
     const state = isLinked ? undefined : membership.member(entry.record.name)?.state;
@@ -207,16 +207,16 @@ export abstract class NodeDirectory {
       facts: entry.facts,
       chosenAddress: this.hosts.naming(entry.record.name)?.chosenAddress,
       measured: entry.measured,
-      drainAsked: this.#parts.drains.get(entry.record.name),
+      drainAsked: this.#deps.drains.get(entry.record.name),
       connected: entry.session !== null,
       lastSeenAt: entry.lastSeenAt,
-      member: this.#parts.membership.member(entry.record.name)?.state ?? null,
+      member: this.#deps.membership.member(entry.record.name)?.state ?? null,
       desired,
-      now: this.#parts.now(),
+      now: this.#deps.now(),
     });
   }
 
   protected monotonic(): number {
-    return (this.#parts.monotonic ?? (() => performance.now()))();
+    return (this.#deps.monotonic ?? (() => performance.now()))();
   }
 }

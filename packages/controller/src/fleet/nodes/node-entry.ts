@@ -18,7 +18,7 @@ export interface Entry {
   measured: MeasuredState | null;
   lastSeenAt: number | null;
   /**
-   * Since when it has been disconnected, by `NodesComponents.monotonic`; initially the controller's start.
+   * Since when it has been disconnected, by `NodesDeps.monotonic`; initially the controller's start.
    */
   awaySince: number;
   session: Session | null;
@@ -27,7 +27,7 @@ export interface Entry {
   dirty: boolean;
 }
 
-/** A node without reports. `now`: by `NodesComponents.monotonic`. */
+/** A node without reports. `now`: by `NodesDeps.monotonic`. */
 export function newEntry(record: NodeRecord, now: number): Entry {
   return {
     record,

@@ -1,7 +1,7 @@
 import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
 import { certificateExpiry, isReadmitted, type NodeRecord } from '../../records/cluster/node-record.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
-import type { Writable } from './writable.js';
+import type { Mutable } from './writable.js';
 
 /** What a node's agent reported about itself when it last connected. */
 export interface NodeFacts {
@@ -53,7 +53,7 @@ function leaseOf({ measured, connected, now }: KnownNode): NodeView['lease'] {
 export function nodeView(node: KnownNode): NodeView {
   const { record, facts, measured, connected, lastSeenAt, member, desired } = node;
   const runs = measured !== null && measured.runningHash !== '';
-  const view: Writable<NodeView> = {
+  const view: Mutable<NodeView> = {
     name: record.name,
     site: record.site,
     address: facts?.address ?? '',

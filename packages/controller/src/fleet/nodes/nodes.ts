@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Hello__Output, type NodeReport__Output, ShoalError } from '@shoal/common';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
-import { allSubjects, changedSubjects, type NodeSubject, type Reported } from './changed-subjects.js';
-import { Copies, type LinkedAgent } from './copies.js';
-import { Holds } from './holds.js';
+import { allSubjects, changedSubjects, type NodeSubject, type ReportedState } from './changed-subjects.js';
+import { CloneDetector, type LinkedAgent } from './copies.js';
+import { PauseReasons } from './holds.js';
 import { NodeCertificates } from './node-certificates.js';
-import { NodeDirectory, type NodesComponents } from './node-directory.js';
+import { NodeDirectory, type NodesDeps } from './node-directory.js';
 import { type Entry, newEntry } from './node-entry.js';
 import type { NextEntries } from './offers.js';
-import { Places } from './places.js';
+import { PlaceIndex } from './places.js';
 import { Primaries } from './primaries.js';
 import { mergeReport } from './report.js';
 import type { Session } from './session.js';
@@ -29,19 +29,19 @@ const longestTurnMs = 25;
 
 /** Keeps the directory current: handles records, connections and reports, and sends nodes their targets. */
 export class Nodes extends NodeDirectory {
-  readonly #parts: NodesComponents;
+  readonly #deps: NodesDeps;
   readonly #listeners: { readonly listener: (node: string) => void; readonly subjects: Set<NodeSubject> }[] =
     [];
   readonly certificates: NodeCertificates;
-  readonly copies: Copies = new Copies(() => this.monotonic());
-  readonly holds: Holds = new Holds();
+  readonly copies: CloneDetector = new CloneDetector(() => this.monotonic());
+  readonly holds: PauseReasons = new PauseReasons();
   readonly primaries: Primaries = new Primaries();
   #timers: readonly NodeJS.Timeout[] = [];
 
-  constructor(parts: NodesComponents) {
-    super(parts);
-    this.#parts = parts;
-    this.certificates = new NodeCertificates(parts.store);
+  constructor(deps: NodesDeps) {
+    super(deps);
+    this.#deps = deps;
+    this.certificates = new NodeCertificates(deps.store);
     this.holds.onReleased(() => {
       for (const { node } of this.sessions()) this.drainChanged(node);
       void this.repeatOffers();
@@ -50,14 +50,14 @@ export class Nodes extends NodeDirectory {
 
   /** Reads the stored nodes and starts to follow the gossip. */
   async start(): Promise<void> {
-    const { store, membership } = this.#parts;
+    const { store, membership } = this.#deps;
     this.entries = await readNodes(store, this.monotonic());
-    this.placed = new Places([...this.entries.values()].map(({ record }) => record));
+    this.placed = new PlaceIndex([...this.entries.values()].map(({ record }) => record));
     await this.certificates.load();
     for (const { record } of this.entries.values()) this.certificates.track(record);
     for (const [name, { measured }] of this.entries) this.primaries.reported(name, measured, measured, 0);
     membership.onChange((member) => {
-      this.#parts.events.publish({ type: 'member', member });
+      this.#deps.events.publish({ type: 'member', member });
       if (this.entries.has(member.name)) this.#changed(member.name, ['presence']);
     });
     this.#timers = [
@@ -68,7 +68,7 @@ export class Nodes extends NodeDirectory {
 
   /** Reads records and revocations again. Agents of removed or replaced nodes must authenticate again. */
   async reload(): Promise<void> {
-    const { store, events } = this.#parts;
+    const { store, events } = this.#deps;
     const before = [...this.entries];
     const stored = await readNodes(store, this.monotonic());
     await this.certificates.load();
@@ -97,7 +97,7 @@ export class Nodes extends NodeDirectory {
   #changed(name: string, changed: readonly NodeSubject[] = allSubjects): void {
     const entry = this.entries.get(name);
     if (entry !== undefined) {
-      this.#parts.events.publish(() => ({ type: 'node', node: this.viewOf(entry) }));
+      this.#deps.events.publish(() => ({ type: 'node', node: this.viewOf(entry) }));
     }
     for (const { listener, subjects } of this.#listeners) {
       if (changed.some((subject) => subjects.has(subject))) listener(name);
@@ -154,7 +154,7 @@ export class Nodes extends NodeDirectory {
   }
 
   #forget(name: string): void {
-    const { targets, drains, events } = this.#parts;
+    const { targets, drains, events } = this.#deps;
     this.entries.delete(name);
     this.placed.delete(name);
     for (const part of [targets, drains, this.hosts]) part.forget(name);
@@ -185,7 +185,7 @@ export class Nodes extends NodeDirectory {
   seen(name: string): void {
     const entry = this.entries.get(name);
     if (entry === undefined) return;
-    entry.lastSeenAt = this.#parts.now();
+    entry.lastSeenAt = this.#deps.now();
     entry.dirty = true;
   }
 
@@ -201,14 +201,14 @@ export class Nodes extends NodeDirectory {
     if (address && entry.facts !== null) entry.facts = { ...entry.facts, address };
     if (report.host) this.hosts.reported(name, report.host);
     entry.measured = mergeReport(entry.measured, report);
-    this.primaries.reported(name, before.measured, entry.measured, this.#parts.now());
+    this.primaries.reported(name, before.measured, entry.measured, this.#deps.now());
     entry.dirty = true;
     if (hello !== undefined) this.offers.prepareBase(entry.measured.runningRevision);
     this.reconcile(name);
     this.#changed(name, hello === undefined ? changedSubjects(before, this.#reportedBy(entry)) : allSubjects);
   }
 
-  #reportedBy({ record: { name }, measured, facts }: Entry): Reported {
+  #reportedBy({ record: { name }, measured, facts }: Entry): ReportedState {
     const [nodeList, hostNames] = [this.hosts.nodeList(name), this.hosts.naming(name)?.hostsDigest];
     return { measured, address: facts?.address, nodeList, hostNames };
   }
@@ -220,13 +220,13 @@ export class Nodes extends NodeDirectory {
     try {
       this.offers.reconcile(entry, next);
     } catch (error) {
-      this.#parts.logger.error({ err: error, node: name }, 'manifest not offered; trying again');
+      this.#deps.logger.error({ err: error, node: name }, 'manifest not offered; trying again');
     }
   }
 
   /** Updates offers and views after a change of targets. */
   async targetsChanged(names: readonly string[]): Promise<void> {
-    await this.#eachInTurns(names, (name, index) => {
+    await this.#eachYielding(names, (name, index) => {
       const next = () =>
         names.slice(index + 1, index + nodesPerHead).flatMap((one) => this.entries.get(one) ?? []);
       this.reconcile(name, next);
@@ -236,11 +236,11 @@ export class Nodes extends NodeDirectory {
 
   /** Offers manifests to all nodes that need theirs and weren't offered it on their connection. */
   async repeatOffers(): Promise<void> {
-    await this.#eachInTurns([...this.entries.keys()], (name) => this.reconcile(name));
+    await this.#eachYielding([...this.entries.keys()], (name) => this.reconcile(name));
   }
 
   /** Handles the nodes in groups, so that offers can be sent and answers received in between. */
-  async #eachInTurns(names: readonly string[], act: (name: string, index: number) => void): Promise<void> {
+  async #eachYielding(names: readonly string[], act: (name: string, index: number) => void): Promise<void> {
     let since = performance.now();
     for (const [index, name] of names.entries()) {
       if (index > 0 && (index % offersAtOnce === 0 || performance.now() - since > longestTurnMs)) {
@@ -253,7 +253,7 @@ export class Nodes extends NodeDirectory {
 
   /** Call this after changing a node's drain request. */
   drainChanged(name: string): void {
-    const services = [...this.#parts.drains.get(name)];
+    const services = [...this.#deps.drains.get(name)];
     if (!this.holds.isHeld) this.entries.get(name)?.session?.outbox.put({ drain: { services } });
     this.#changed(name, ['drain']);
   }
@@ -269,6 +269,6 @@ export class Nodes extends NodeDirectory {
 
   /** Stores new reports. */
   persist(): Promise<void> {
-    return storeReports(this.entries, this.#parts);
+    return storeReports(this.entries, this.#deps);
   }
 }

@@ -10,7 +10,7 @@ import {
 } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
-import type { Writable } from './writable.js';
+import type { Mutable } from './writable.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
 
@@ -91,7 +91,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
   const { measured, next, back, target, touched, drainAsked } = known;
   const affected = touched === undefined ? [] : runsTouched(known, touched);
   const isStopped = (name: string) => measured?.services.some((one) => one.service === name && one.stopped);
-  const observed: Writable<ObservedNode> = {
+  const observed: Mutable<ObservedNode> = {
     presence: known.presence,
     site: known.site,
     rank: known.rank,

@@ -22,7 +22,7 @@ import { decideOffer } from './report.js';
 import type { Session } from './session.js';
 import type { Target, Targets } from './targets.js';
 
-export interface OffersComponents {
+export interface OffersDeps {
   readonly targets: Pick<Targets, 'get'>;
   readonly manifests: Pick<Manifests, 'at' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
   readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
@@ -37,7 +37,7 @@ const mostSecretBytes = 15 * 1024 * 1024;
 
 /** Offers nodes their target manifests. */
 export class Offers {
-  readonly #parts: OffersComponents;
+  readonly #deps: OffersDeps;
   readonly #documents: OfferedDocuments;
   /** Connections whose agents are too old for their manifest, which is logged once. */
   readonly #tooOld = new WeakSet<Session>();
@@ -51,9 +51,9 @@ export class Offers {
     delta: { offers: 0, bytes: 0 },
   };
 
-  constructor(parts: OffersComponents) {
-    this.#parts = parts;
-    this.#documents = new OfferedDocuments(parts.manifests);
+  constructor(deps: OffersDeps) {
+    this.#deps = deps;
+    this.#documents = new OfferedDocuments(deps.manifests);
   }
 
   /**
@@ -61,7 +61,7 @@ export class Offers {
    * compiled.
    */
   desired({ record }: Pick<Entry, 'record'>): CompiledManifest | ShoalError | undefined {
-    return this.#parts.manifests.at(record, this.#parts.targets.get(record.name)?.revision ?? 0);
+    return this.#deps.manifests.at(record, this.#deps.targets.get(record.name)?.revision ?? 0);
   }
 
   /** `supply` runs before each decision, and sends what manifests need. While it returns false, offers wait. */
@@ -82,7 +82,7 @@ export class Offers {
     if (desired === undefined || ShoalError.is(desired) || this.#isTooOld(session, desired)) return;
     const { hash, manifest } = desired;
     const { revision } = manifest;
-    const target = this.#parts.targets.get(record.name);
+    const target = this.#deps.targets.get(record.name);
     const { attempt = 0 } = target ?? {};
     const decision = decideOffer({ hash, revision, attempt }, measured, isOutstanding(entry));
     if (!decision.offer) return;
@@ -92,12 +92,12 @@ export class Offers {
       gate: this.#gateAt(manifest, target),
       ...this.#documentFor(entry, session, desired, next),
     }));
-    if (isSent) this.#parts.logger.info({ node: record.name, ...what }, 'manifest offered');
+    if (isSent) this.#deps.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
 
   /** @throws ShoalError if the node can't get this manifest: its agent is too old, or its secrets are too large */
   check(session: Session | null, next: CompiledManifest): void {
-    const { vault } = this.#parts;
+    const { vault } = this.#deps;
     const tooOld = agentTooOld(session, next, vault);
     if (tooOld !== undefined) throw tooOld;
     const { node, services } = next.manifest;
@@ -111,16 +111,16 @@ export class Offers {
   }
 
   #isTooOld(session: Session, desired: CompiledManifest): boolean {
-    const err = agentTooOld(session, desired, this.#parts.vault);
+    const err = agentTooOld(session, desired, this.#deps.vault);
     if (err === undefined) return false;
-    if (!this.#tooOld.has(session)) this.#parts.logger.error({ err }, 'manifest not offered');
+    if (!this.#tooOld.has(session)) this.#deps.logger.error({ err }, 'manifest not offered');
     this.#tooOld.add(session);
     return true;
   }
 
   #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
     return offeredGate(target ?? {}, () => {
-      const policy = this.#parts.manifests.spec(manifest.revision)?.rollout ?? {};
+      const policy = this.#deps.manifests.spec(manifest.revision)?.rollout ?? {};
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
       return (target && this.#gate(target, manifest)) ?? gateOf(policy, {}, target?.batch);
     });
@@ -133,7 +133,7 @@ export class Offers {
     desired: CompiledManifest,
     next: NextEntries,
   ): OfferedDocument['form'] {
-    const { manifests } = this.#parts;
+    const { manifests } = this.#deps;
     const runs = session.can('manifestDeltas') && measured !== null ? measured : undefined;
     const base =
       runs === undefined ? undefined : manifests.held(record, runs.runningRevision, runs.runningHash);
@@ -163,7 +163,7 @@ export class Offers {
    * case complete manifests are sent.
    */
   prepareBase(revision: number): void {
-    this.#parts.manifests.prepare(revision).catch(() => undefined);
+    this.#deps.manifests.prepare(revision).catch(() => undefined);
   }
 
   /**
@@ -171,7 +171,7 @@ export class Offers {
    * left out; the node then reports them as missing. `unstored`: see `Vault.sealFor`.
    */
   sealed(session: Session, manifest: Manifest, unstored?: readonly StoredValue[]): SealedSecret[] {
-    const { vault, logger } = this.#parts;
+    const { vault, logger } = this.#deps;
     const hasSecrets = manifest.services.some((service) => neededSecrets(service).length > 0);
     if (!hasSecrets || session.publicKey === undefined) return [];
     try {

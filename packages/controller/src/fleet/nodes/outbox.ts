@@ -1,5 +1,5 @@
 import type { ControllerMessage } from '@shoal/common';
-import type { Permit } from '../../base/roster/leadership.js';
+import type { LeadershipGuard } from '../../base/roster/leadership.js';
 
 /** The destination of an outbox: the writable side of a grpc-js stream. */
 export interface MessageSink {
@@ -7,7 +7,7 @@ export interface MessageSink {
   write(message: ControllerMessage): boolean;
   once(event: 'drain', listener: () => void): unknown;
   /** Messages wait while it isn't held. */
-  readonly permit?: Permit;
+  readonly permit?: LeadershipGuard;
 }
 
 /** Parts of which only the latest is sent. */

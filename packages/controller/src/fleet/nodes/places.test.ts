@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
-import { Places } from './places.js';
+import { PlaceIndex } from './places.js';
 
 const record = (name: string, site = 'default'): NodeRecord => ({
   name,
@@ -11,7 +11,7 @@ const record = (name: string, site = 'default'): NodeRecord => ({
 });
 
 t.test('places stay sorted while nodes join, move and leave', async (t) => {
-  const places = new Places([record('m'), record('c')]);
+  const places = new PlaceIndex([record('m'), record('c')]);
   const first = places.all;
   t.equal(places.all, first, 'reading sorts nothing');
   for (const name of ['z', 'a', 'e']) places.set(record(name));

@@ -2,7 +2,7 @@ import type { NodeRecord } from '../../records/cluster/node-record.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
 
 /** The part of each node's record that decides what it runs, kept sorted, because it is read far more often than changed. */
-export class Places {
+export class PlaceIndex {
   readonly #byName = new Map<string, NodePlace>();
   #sorted: readonly NodePlace[];
 

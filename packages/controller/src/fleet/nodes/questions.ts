@@ -26,7 +26,7 @@ import { parseMembers } from './members-result.js';
 import type { PendingAnswers } from './pending-answers.js';
 
 /** What an agent understands, according to its hello. Older agents lack some. */
-export type Ability = {
+export type Capability = {
   [K in keyof Hello__Output]-?: true extends Hello__Output[K] ? K : never;
 }[keyof Hello__Output];
 
@@ -50,10 +50,10 @@ const repairTimeoutMs = 600_000;
 /** What the controller can ask a connected agent. All throw ShoalError `deadline_exceeded` and `unavailable`. */
 export class Questions {
   readonly #node: string;
-  readonly #abilities: ReadonlySet<Ability>;
+  readonly #abilities: ReadonlySet<Capability>;
   readonly #pending: PendingAnswers;
 
-  constructor(node: string, abilities: ReadonlySet<Ability>, pending: PendingAnswers) {
+  constructor(node: string, abilities: ReadonlySet<Capability>, pending: PendingAnswers) {
     this.#node = node;
     this.#abilities = abilities;
     this.#pending = pending;
@@ -190,7 +190,7 @@ export class Questions {
     throw new ShoalError('service-request-failed', `Can't purge ${service} on ${this.#node}: ${error}`);
   }
 
-  #require(ability: Ability): void {
+  #require(ability: Capability): void {
     if (this.#abilities.has(ability)) return;
     throw new ShoalError('application-agent-too-old', `The agent on ${this.#node} is too old for this`, {
       hint: 'Upgrade it first: shoal upgrade',

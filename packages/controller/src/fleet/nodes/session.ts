@@ -10,7 +10,7 @@ import {
 } from '@shoal/common';
 import { type MessageSink, Outbox } from './outbox.js';
 import { PendingAnswers } from './pending-answers.js';
-import { type Ability, Questions } from './questions.js';
+import { type Capability, Questions } from './questions.js';
 
 /** Receives what an agent sends. Calls must not throw. */
 export interface SessionListener {
@@ -33,7 +33,7 @@ export class Session {
   readonly #listener: SessionListener;
   readonly #end: (reason: ShoalError | undefined) => void;
   readonly #pending: PendingAnswers;
-  readonly #abilities = new Set<Ability>();
+  readonly #abilities = new Set<Capability>();
   #received = 0;
   #begun = false;
   #awaitsFull = false;
@@ -73,7 +73,7 @@ export class Session {
   }
 
   /** Whether the agent has an ability. None before its hello. */
-  can(ability: Ability): boolean {
+  can(ability: Capability): boolean {
     return this.#abilities.has(ability);
   }
 
@@ -108,7 +108,7 @@ export class Session {
     }
     this.#begun = true;
     for (const [name, value] of Object.entries(hello))
-      if (value === true) this.#abilities.add(name as Ability);
+      if (value === true) this.#abilities.add(name as Capability);
     if (!hello.manifestDeltas) this.#abilities.delete('compressedManifests');
   }
 

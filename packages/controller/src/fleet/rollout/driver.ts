@@ -10,14 +10,14 @@ import type { Actor } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
-import type { Holds } from '../nodes/holds.js';
+import type { PauseReasons } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { Targets } from '../nodes/targets.js';
 import { previousOf } from './batches.js';
 import { type ChangeSummary, summarizeChange } from './change-summary.js';
 import { keepTime } from './clock.js';
 import { adoptions, proofs } from './keep-targets.js';
-import { type LeftBehind, leftBehindBy } from './left-behind.js';
+import { type Stragglers, stragglersOf } from './left-behind.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
@@ -30,13 +30,13 @@ import {
   withMigrated,
 } from './state.js';
 import { rolloutView } from './view.js';
-import { WakeUp } from './wake-up.js';
+import { WorkScheduler } from './wake-up.js';
 
 /** How often a running rollout is checked if nothing happens, ms: nodes become offline by time alone. */
 const idleCheckMs = 5000;
 const retryMs = 2000;
 
-export interface DriverComponents {
+export interface DriverDeps {
   readonly rollouts: Rollouts;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'spec' | 'dormant'>;
@@ -45,7 +45,7 @@ export interface DriverComponents {
   /** The driver runs in it, so that commits, observations and removals never overlap. */
   readonly queue: SerialQueue;
   /** Default: never on hold. */
-  readonly holds?: Holds;
+  readonly holds?: PauseReasons;
   /** Judges changed nodes by what clients get. Default: they succeed as soon as they run the revision. */
   readonly watcher?: {
     of(
@@ -57,7 +57,7 @@ export interface DriverComponents {
   readonly logger: Logger;
   /** Reads both clocks of the host. */
   readonly clocks: () => ClockReading;
-  /** See `WakeUp`. */
+  /** See `WorkScheduler`. */
   readonly monotonic?: () => number;
 }
 
@@ -79,8 +79,8 @@ export interface RolloutRequest {
  * a restart it continues from the store.
  */
 export class RolloutDriver {
-  readonly #parts: DriverComponents;
-  readonly #wakeUp: WakeUp;
+  readonly #deps: DriverDeps;
+  readonly #wakeUp: WorkScheduler;
   readonly #waitingListeners: WaitingListener[] = [];
   #stopped = false;
   #wasHeld = false;
@@ -88,25 +88,25 @@ export class RolloutDriver {
   #dirty = new Set<string>();
   #change: ChangeSummary | undefined;
   /** Cached, because each report of a node asks for it. */
-  #leftBehind: LeftBehind | undefined;
+  #leftBehind: Stragglers | undefined;
   /** How long the current turn has spent on observing nodes, ms. */
   #lookedMs = 0;
 
-  constructor(parts: DriverComponents) {
-    this.#parts = parts;
-    this.#wakeUp = new WakeUp(() => parts.queue.run(() => this.#turn()), parts.monotonic);
+  constructor(deps: DriverDeps) {
+    this.#deps = deps;
+    this.#wakeUp = new WorkScheduler(() => deps.queue.run(() => this.#turn()), deps.monotonic);
   }
 
   /** Continues the newest rollout. */
   async start(): Promise<void> {
-    const { rollouts, manifests, targets, nodes } = this.#parts;
+    const { rollouts, manifests, targets, nodes } = this.#deps;
     await rollouts.open();
     await this.#resume();
     for (const revision of targets.revisions()) await manifests.prepare(revision);
     await manifests.prepare(rollouts.head.active);
     for (const { name } of nodes.places()) this.#dirty.add(name);
     nodes.onChange((name) => this.#changed(name));
-    this.#parts.holds?.onReleased(() => {
+    this.#deps.holds?.onReleased(() => {
       this.#wasHeld = true;
       this.#wakeUp.now();
     });
@@ -115,7 +115,7 @@ export class RolloutDriver {
   }
 
   async #resume(): Promise<void> {
-    const { rollouts, clocks } = this.#parts;
+    const { rollouts, clocks } = this.#deps;
     const present = rollouts.newest;
     if (present === undefined) return;
     const clock = clocks();
@@ -126,7 +126,7 @@ export class RolloutDriver {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#wakeUp.stop();
-    await this.#parts.queue.idle();
+    await this.#deps.queue.idle();
   }
 
   /**
@@ -141,7 +141,7 @@ export class RolloutDriver {
     actor: Actor,
     check?: () => Promise<void>,
   ): Promise<RolloutView> {
-    const { rollouts, queue } = this.#parts;
+    const { rollouts, queue } = this.#deps;
     return queue.run(async () => {
       const present = rollouts.newest;
       if (present === undefined) throw noRollout(undefined);
@@ -172,11 +172,11 @@ export class RolloutDriver {
 
   /** See `retryNode`. */
   retryNode(name: string): Promise<boolean> {
-    return retryNode(name, this.#parts, () => this.#stopped);
+    return retryNode(name, this.#deps, () => this.#stopped);
   }
 
   async #notNewest(revision: number, newest: number): Promise<ShoalError> {
-    const { author, createdAt } = await this.#parts.revisions.record(newest);
+    const { author, createdAt } = await this.#deps.revisions.record(newest);
     const when = new Date(createdAt).toISOString();
     return new ShoalError(
       'rollout-not-newest',
@@ -196,14 +196,14 @@ export class RolloutDriver {
   /** Returns the time spent on observing nodes, ms. */
   async #turn(): Promise<number> {
     this.#lookedMs = 0;
-    if (this.#stopped || this.#parts.holds?.isHeld) return 0;
+    if (this.#stopped || this.#deps.holds?.isHeld) return 0;
     try {
       // Nodes got no offers during the hold, so that time doesn't count against them.
       if (this.#wasHeld) await this.#resume();
       this.#wasHeld = false;
       await this.#settle();
     } catch (error) {
-      this.#parts.logger.error({ err: error }, 'rollout not advanced; trying again');
+      this.#deps.logger.error({ err: error }, 'rollout not advanced; trying again');
       this.#wakeUp.in(retryMs);
     }
     return this.#lookedMs;
@@ -223,24 +223,24 @@ export class RolloutDriver {
   }
 
   async #keepTargets(names: ReadonlySet<string>): Promise<void> {
-    const { rollouts } = this.#parts;
-    await rollouts.setTargets(adoptions(names, this.#parts, rollouts.head.active));
-    await rollouts.setTargets(proofs(names, this.#parts, rollouts.newest));
+    const { rollouts } = this.#deps;
+    await rollouts.setTargets(adoptions(names, this.#deps, rollouts.head.active));
+    await rollouts.setTargets(proofs(names, this.#deps, rollouts.newest));
   }
 
   /** A rollout that has ended only needs attention if a node that it left behind has changed. */
   #mayAdvance(dirty: ReadonlySet<string>): boolean {
-    const state = this.#parts.rollouts.newest;
+    const state = this.#deps.rollouts.newest;
     if (state === undefined) return false;
     if (!isRolloutEnded(state.status)) return true;
-    if (this.#leftBehind?.state !== state) this.#leftBehind = leftBehindBy(state);
+    if (this.#leftBehind?.state !== state) this.#leftBehind = stragglersOf(state);
     const { nodes, deadline } = this.#leftBehind;
-    if (deadline !== undefined && deadline <= this.#parts.clocks().at) return true;
+    if (deadline !== undefined && deadline <= this.#deps.clocks().at) return true;
     return [...dirty].some((node) => nodes.has(node));
   }
 
   async #advance(): Promise<void> {
-    const { rollouts } = this.#parts;
+    const { rollouts } = this.#deps;
     for (;;) {
       const present = rollouts.newest;
       if (present === undefined) return;
@@ -268,7 +268,7 @@ export class RolloutDriver {
   async #observe(
     state: RolloutState,
   ): Promise<{ readonly state: RolloutState; readonly observation: Observation }> {
-    const { manifests, nodes, targets, clocks } = this.#parts;
+    const { manifests, nodes, targets, clocks } = this.#deps;
     const { revision, policy } = state;
     const previous = new Map(state.nodes.map((node) => [node.node, node.previous]));
     // The step that adds a node to the rollout can also start it, so it must know the services that it leaves.
@@ -278,8 +278,8 @@ export class RolloutDriver {
     for (const needed of new Set([revision, state.from, ...previous.values()])) {
       await manifests.prepare(needed);
     }
-    const watch = await this.#parts.watcher?.of(state);
-    const migrated = (await this.#parts.migrated?.(state.from, revision)) ?? [];
+    const watch = await this.#deps.watcher?.of(state);
+    const migrated = (await this.#deps.migrated?.(state.from, revision)) ?? [];
     const { ranks, instances, touched } = this.#changeOf(state);
     const back = (name: string): number => previous.get(name) ?? 0;
     const isCounted = policy.maxUnavailable !== null;
@@ -295,7 +295,7 @@ export class RolloutDriver {
 
   /** The summary of the change, cached until the rollout or the number of nodes changes. */
   #changeOf({ revision, from }: RolloutState): ChangeSummary {
-    const { manifests, nodes } = this.#parts;
+    const { manifests, nodes } = this.#deps;
     const places = nodes.places();
     const key = `${revision}/${places.length}`;
     if (this.#change?.key !== key) this.#change = summarizeChange({ key, revision, from, places, manifests });
@@ -303,7 +303,7 @@ export class RolloutDriver {
   }
 
   #looking<T>(look: () => T): T {
-    const { monotonic = () => performance.now() } = this.#parts;
+    const { monotonic = () => performance.now() } = this.#deps;
     const begunAt = monotonic();
     try {
       return look();

@@ -3,7 +3,7 @@ import type { RolloutState } from './state.js';
 import { hasLateNodes } from './view.js';
 
 /** What a rollout that has ended still waits for. */
-export interface LeftBehind {
+export interface Stragglers {
   readonly state: RolloutState;
   readonly nodes: ReadonlySet<string>;
   /** ms since the epoch. */
@@ -11,7 +11,7 @@ export interface LeftBehind {
 }
 
 /** Looks at all nodes of the rollout. */
-export function leftBehindBy(state: RolloutState): LeftBehind {
+export function stragglersOf(state: RolloutState): Stragglers {
   if (!hasLateNodes(state)) return { state, nodes: new Set(), deadline: undefined };
   const late = state.nodes.filter(({ status }) => status !== 'succeeded');
   return { state, nodes: new Set(late.map(({ node }) => node)), deadline: nextDeadline(state) };

@@ -11,7 +11,7 @@ import type { Observation, RolloutNode, RolloutState } from './state.js';
 /** Time limit for rendering the manifest on a node, ms. The fetching goes on after its answer. */
 const answerTimeoutMs = 60_000;
 
-export interface LookAheadComponents {
+export interface LookAheadDeps {
   readonly driver: Pick<RolloutDriver, 'onWaiting'>;
   readonly manifests: Pick<Manifests, 'at' | 'sign' | 'spec'>;
   readonly nodes: Pick<Nodes, 'place' | 'measured' | 'connection' | 'offers'>;
@@ -20,12 +20,12 @@ export interface LookAheadComponents {
 }
 
 /** While nodes are judged, asks the next ones to fetch their downloads and images. Nothing depends on their answers. */
-export function lookAhead(parts: LookAheadComponents): void {
-  const { driver, nodes, logger } = parts;
+export function lookAhead(deps: LookAheadDeps): void {
+  const { driver, nodes, logger } = deps;
   let asked = { revision: 0, names: new Set<string>() };
   const askAll = async (next: readonly RolloutNode[], revision: number): Promise<void> => {
     for (const one of next) {
-      ask(one, revision, parts).catch((err: unknown) =>
+      ask(one, revision, deps).catch((err: unknown) =>
         logger.info({ node: one.node, err }, 'not asked to fetch ahead'),
       );
       await setImmediate();
@@ -47,7 +47,7 @@ export function lookAhead(parts: LookAheadComponents): void {
 async function ask(
   { node, previous }: RolloutNode,
   revision: number,
-  { manifests, nodes, certificateDelivery }: LookAheadComponents,
+  { manifests, nodes, certificateDelivery }: LookAheadDeps,
 ): Promise<void> {
   const session = nodes.connection(node);
   const place = nodes.place(node);

@@ -1,7 +1,7 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { nodeNames } from './node-names.js';
-import { PeerTurns } from './peer-turns.js';
+import { PeerLocks } from './peer-turns.js';
 import { replacementAmong } from './replacements.js';
 import { waitsForSharedState } from './shared-state.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
@@ -156,7 +156,7 @@ function choose(
   const isCounted = state.policy.maxUnavailable !== null;
   const under = new Set(offered.map(({ node }) => node));
   const down = isCounted ? unavailable(nodes, under) : new Set<string>();
-  const turns = new PeerTurns(nodes, under);
+  const turns = new PeerLocks(nodes, under);
   const chosen: Candidate[] = [];
   for (const candidate of candidates) {
     const { node } = candidate.node;

@@ -5,7 +5,7 @@ import type { Observation } from './state.js';
  * Lets the nodes of a service with `peers` change only one at a time, whatever the strategy. Only an agent knows whether
  * its change needs a restart, so it asks about the policy's other guards.
  */
-export class PeerTurns {
+export class PeerLocks {
   readonly #nodes: Observation['nodes'];
   /** By service. */
   readonly #changing = new Map<string, Instance[]>();

@@ -18,7 +18,7 @@ import type { Header } from './stored.js';
 
 const everyMs = 600_000;
 
-export interface RevisionKeeperComponents {
+export interface RevisionKeeperDeps {
   readonly store: Store;
   readonly manifests: Pick<Manifests, 'evict' | 'forget'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'onCommit'>;
@@ -38,16 +38,16 @@ export interface RevisionKeeperComponents {
 
 /** Drops revisions that nothing needs from memory and, if there is a retention, from the store. */
 export class RevisionKeeper {
-  readonly #parts: RevisionKeeperComponents;
+  readonly #deps: RevisionKeeperDeps;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(parts: RevisionKeeperComponents) {
-    this.#parts = parts;
+  constructor(deps: RevisionKeeperDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { rollouts, logger } = this.#parts;
+    const { rollouts, logger } = this.#deps;
     const tidy = () =>
       this.#tidy().catch((err: unknown) => logger.error({ err }, 'old revisions not removed'));
     rollouts.onCommit(tidy);
@@ -57,11 +57,11 @@ export class RevisionKeeper {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearInterval(this.#timer);
-    await this.#parts.queue.idle();
+    await this.#deps.queue.idle();
   }
 
   async #tidy(): Promise<void> {
-    const { store, manifests, queue, retention, now } = this.#parts;
+    const { store, manifests, queue, retention, now } = this.#deps;
     await queue.run(async () => manifests.evict(this.#needed()));
     if (retention === undefined || this.#isStopped) return;
     for (const revision of expiredRevisions(await listJson<Header>(store, keys.rollouts), retention, now())) {
@@ -73,7 +73,7 @@ export class RevisionKeeper {
   }
 
   #needed(): ReadonlySet<number> {
-    const { rollouts, nodes, targets } = this.#parts;
+    const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
       head: rollouts.head,
       newest: rollouts.newest,
@@ -85,7 +85,7 @@ export class RevisionKeeper {
 
   /** In one transaction, so that a backup or the next leader has all of a revision or nothing. */
   async #remove(revision: number): Promise<void> {
-    const { store, manifests, secretHistory, stepEvents, isPaused, now } = this.#parts;
+    const { store, manifests, secretHistory, stepEvents, isPaused, now } = this.#deps;
     if (isPaused() || this.#needed().has(revision)) return;
     const record = await getJson<RevisionRecord>(store, keys.revision(revision));
     if (record === undefined) return;

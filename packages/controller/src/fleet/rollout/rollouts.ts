@@ -12,7 +12,7 @@ import type { Compare, Store, Write } from '../../base/store/store.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
-import type { Holds } from '../nodes/holds.js';
+import type { PauseReasons } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { TargetChange, Targets } from '../nodes/targets.js';
 import { supersede } from './machine.js';
@@ -21,14 +21,14 @@ import type { StepEvents } from './step-events.js';
 import { listRollouts, listStatuses, openRollout, readRollout, rolloutWrites } from './stored.js';
 import { rolloutView } from './view.js';
 
-export interface RolloutsComponents {
+export interface RolloutsDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
   readonly manifests: Pick<Manifests, 'prepare'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'targetsChanged'>;
   /** Default: there are none. */
-  readonly holds?: Pick<Holds, 'isHeld' | 'onHeld' | 'onReleased'>;
+  readonly holds?: Pick<PauseReasons, 'isHeld' | 'onHeld' | 'onReleased'>;
   readonly stepEvents: Pick<StepEvents, 'list'>;
   readonly events: Pick<EventBus, 'publish'>;
   /** Changes and reads of rollouts run here. `commit`, `put` and `setTargets` must be called within it. */
@@ -43,23 +43,23 @@ export interface RolloutsComponents {
  * sent to nodes and subscribers.
  */
 export class Rollouts {
-  readonly #parts: RolloutsComponents;
+  readonly #deps: RolloutsDeps;
   readonly #listeners: (() => void)[] = [];
   #newest: Stored<RolloutState> | undefined;
   #head: Head = { latest: 0, active: 0 };
 
-  constructor(parts: RolloutsComponents) {
-    this.#parts = parts;
+  constructor(deps: RolloutsDeps) {
+    this.#deps = deps;
     const publishWaiting = (): void => {
       if (this.newest && !isRolloutEnded(this.newest.status)) this.#publish(this.newest);
     };
-    parts.holds?.onHeld(publishWaiting);
-    parts.holds?.onReleased(publishWaiting);
+    deps.holds?.onHeld(publishWaiting);
+    deps.holds?.onReleased(publishWaiting);
   }
 
   /** Reads the newest rollout. */
   async open(): Promise<void> {
-    const { store, revisions } = this.#parts;
+    const { store, revisions } = this.#deps;
     this.#head = (await revisions.head()).value;
     this.#newest = await openRollout(store, this.#head.latest);
   }
@@ -80,11 +80,11 @@ export class Rollouts {
 
   /** A rollout as operations return it. */
   view(state: RolloutState): RolloutView {
-    return rolloutView(state, this.#head.latest, this.#parts.holds?.isHeld);
+    return rolloutView(state, this.#head.latest, this.#deps.holds?.isHeld);
   }
 
   #publish(state: RolloutState): void {
-    this.#parts.events.publish(() => ({ type: 'rollout', rollout: this.view(state) }));
+    this.#deps.events.publish(() => ({ type: 'rollout', rollout: this.view(state) }));
   }
 
   get head(): Head {
@@ -96,7 +96,7 @@ export class Rollouts {
    * @throws ShoalError `not_found`
    */
   async get(revision?: number): Promise<RolloutView & { readonly events: readonly StepEventView[] }> {
-    const { store, queue, stepEvents, revisions } = this.#parts;
+    const { store, queue, stepEvents, revisions } = this.#deps;
     // Read in the queue, so that callers who see a step of the rollout also see its targets.
     const stored = await queue.run(() => readRollout(store, revision ?? this.#head.latest));
     if (stored === undefined) throw (await revisions.removal(revision ?? 0)) ?? noRollout(revision);
@@ -106,12 +106,12 @@ export class Rollouts {
 
   /** The status of the newest rollouts. */
   statuses(limit: number): Promise<readonly Pick<RolloutView, 'status'>[]> {
-    return listStatuses(this.#parts.store, limit);
+    return listStatuses(this.#deps.store, limit);
   }
 
   /** Newest first. */
   async list(limit: number): Promise<readonly RolloutView[]> {
-    const rollouts = await listRollouts(this.#parts.store, limit);
+    const rollouts = await listRollouts(this.#deps.store, limit);
     return rollouts.map((state) => this.view(state));
   }
 
@@ -127,8 +127,8 @@ export class Rollouts {
     compare: readonly Compare[] = [],
     committed?: () => void,
   ): Promise<void> {
-    const { store } = this.#parts;
-    this.#parts.checkStart?.();
+    const { store } = this.#deps;
+    this.#deps.checkStart?.();
     const running = this.#newest;
     const { state: superseded, carried } =
       running === undefined ? { state: undefined, carried: {} } : supersede(running.value, begun.startedAt);
@@ -176,11 +176,11 @@ export class Rollouts {
 
   /** Stores the next state of the newest rollout, together with `writes`, then acts on it. */
   async put({ state, targets }: Advance, writes: readonly Write[] = []): Promise<void> {
-    const { store, logger } = this.#parts;
+    const { store, logger } = this.#deps;
     const present = this.#newest;
     if (present === undefined) throw noRollout(state.revision);
     const before = present.value;
-    if (isRolloutEnded(before.status) && !isRolloutEnded(state.status)) this.#parts.checkStart?.();
+    if (isRolloutEnded(before.status) && !isRolloutEnded(state.status)) this.#deps.checkStart?.();
     const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
     const head: Head = succeeds ? { ...this.#head, active: state.revision } : this.#head;
     const result = await store.transact({
@@ -188,7 +188,7 @@ export class Rollouts {
       writes: [
         ...rolloutWrites(before, state),
         ...(succeeds ? [putJson(keys.head, head)] : []),
-        ...this.#parts.targets.writes(targets),
+        ...this.#deps.targets.writes(targets),
         ...writes,
       ],
     });
@@ -213,20 +213,20 @@ export class Rollouts {
   /** Stores targets that aren't part of the rollout, then acts on them. */
   async setTargets(changes: readonly TargetChange[]): Promise<void> {
     if (changes.length === 0) return;
-    await this.#parts.store.transact({ writes: this.#parts.targets.writes(changes) });
+    await this.#deps.store.transact({ writes: this.#deps.targets.writes(changes) });
     await this.#targetsStored(changes);
   }
 
   async #targetsStored(targets: readonly TargetChange[]): Promise<void> {
     for (const revision of new Set(targets.map((target) => target.revision))) {
-      await this.#parts.manifests.prepare(revision);
+      await this.#deps.manifests.prepare(revision);
     }
-    this.#parts.targets.stored(targets);
-    await this.#parts.nodes.targetsChanged(targets.map(({ node }) => node));
+    this.#deps.targets.stored(targets);
+    await this.#deps.nodes.targetsChanged(targets.map(({ node }) => node));
   }
 
   async #publishRevision(number: number): Promise<void> {
-    const { revisions, events } = this.#parts;
+    const { revisions, events } = this.#deps;
     const revision = await revisions.view(await revisions.record(number));
     events.publish({ type: 'revision', revision });
   }

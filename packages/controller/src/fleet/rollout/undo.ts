@@ -1,7 +1,7 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { withExtraTime } from './extra-time.js';
-import { PeerTurns } from './peer-turns.js';
+import { PeerLocks } from './peer-turns.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 import { deadlineFailure, failureAt, isHalfUndone, isWaiting, runs, withoutTurn } from './state.js';
@@ -139,7 +139,7 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
     ...state.nodes.filter((node) => (isReturning(node) && isReachable(node)) || node.status === 'offered'),
     ...settlements.filter(({ isOver }) => !isOver).map(({ node }) => node),
   ].map(({ node }) => node);
-  const turns = new PeerTurns(observed, changing);
+  const turns = new PeerLocks(observed, changing);
   let inProgress = changing.length;
   const nodes = state.nodes.map((node) => {
     if (node.status !== 'undoing' || isReturning(node)) return node;

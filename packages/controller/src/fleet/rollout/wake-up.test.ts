@@ -1,5 +1,5 @@
 import t from 'tap';
-import { WakeUp } from './wake-up.js';
+import { WorkScheduler } from './wake-up.js';
 
 const later = (): Promise<void> =>
   new Promise((resolve) => {
@@ -9,7 +9,7 @@ const later = (): Promise<void> =>
 t.test('simultaneous requests for a turn share the next one', async (t) => {
   let turns = 0;
   let end: () => void = () => undefined;
-  const wakeUp = new WakeUp(
+  const wakeUp = new WorkScheduler(
     () => {
       turns += 1;
       return new Promise((resolve) => {
@@ -42,7 +42,7 @@ t.test("a long observation is followed by a pause of 15 times its length, a shor
   let lookedMs = 14;
   const begun: number[] = [];
   let finish: () => void = () => undefined;
-  const wakeUp = new WakeUp(
+  const wakeUp = new WorkScheduler(
     async () => {
       begun.push(performance.now());
       at += 500;

@@ -13,7 +13,7 @@ const longestRestMs = 1000;
  * Schedules turns of work, immediately or after a delay. Requests that arrive during a turn or pause share
  * the next one, so that a thousand nodes reporting at once don't cause a thousand turns.
  */
-export class WakeUp {
+export class WorkScheduler {
   readonly #turn: () => Promise<number>;
   readonly #monotonic: () => number;
   #isRunning = false;

@@ -19,7 +19,7 @@ interface Sender extends ControllerPlace {
   readonly to: string;
 }
 
-export interface ContactsComponents {
+export interface ClaimExchangesDeps {
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
   /** gossip.listen */
   readonly listen: string;
@@ -34,18 +34,18 @@ export interface ContactsComponents {
 const callsAtOnce = 128;
 
 /** This controller's exchanges of claims with nodes and with other controllers. */
-export class Contacts {
-  readonly #parts: ContactsComponents;
+export class ClaimExchanges {
+  readonly #deps: ClaimExchangesDeps;
   readonly #process = randomUUID();
   readonly #standby = new Map<string, { readonly place: ControllerPlace; readonly at: number }>();
 
-  constructor(parts: ContactsComponents) {
-    this.#parts = parts;
+  constructor(deps: ClaimExchangesDeps) {
+    this.#deps = deps;
   }
 
   /** Calls members. Returns their claims, not yet verified, and those of other active controllers (`rivals`). */
   async call(addresses: readonly string[]): Promise<Record<'claims' | 'rivals', (string | undefined)[]>> {
-    const { listen, stopping } = this.#parts;
+    const { listen, stopping } = this.#deps;
     const request = this.#message('');
     const answers: ClaimMessage[] = [];
     await inParallel(new Set(addresses), callsAtOnce, async (address) => {
@@ -75,18 +75,18 @@ export class Contacts {
 
   /** Other controllers that are running on standby. */
   standby(): ControllerPlace[] {
-    const since = performance.now() - this.#parts.goneAfterMs;
+    const since = performance.now() - this.#deps.goneAfterMs;
     return [...this.#standby.values()].filter(({ at }) => at > since).map(({ place }) => place);
   }
 
   #senderOf(message: ClaimMessage): Sender | undefined {
-    const { publicKeyPem } = this.#parts.cluster.signingKey;
+    const { publicKeyPem } = this.#deps.cluster.signingKey;
     const sender = readStatement<Sender>('controller-running', message.sender, publicKeyPem);
     return sender?.process === this.#process ? undefined : sender;
   }
 
   #message(to: string): ClaimMessage {
-    const { cluster, own } = this.#parts;
+    const { cluster, own } = this.#deps;
     const { claim, role, host, addresses } = own();
     const sender: Sender = { kind: 'controller-running', process: this.#process, role, host, addresses, to };
     return { clusterId: cluster.id, claim, sender: signStatement(sender, cluster.signingKey.privateKeyPem) };

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { type Decision, decide, type Situation } from './decide.js';
+import { type Decision, decide, type RoleSnapshot } from './decide.js';
 
 const place = { holder: 'me', host: 'ctl', addresses: ['a:1'], gossipAddresses: ['a:2'] };
 const own = { kind: 'controller-claim', ...place, term: 3, issuedAt: 10 } as const;
@@ -8,7 +8,7 @@ const foreign = { ...elsewhere, holder: 'other' };
 const elected = { ...place, storeId: 'etcd', followers: ['b:1'] };
 const ledHere = { ...own, ...elected };
 const ledThere = { ...foreign, storeId: 'etcd', followers: ['a:1'] };
-const start: Situation = {
+const start: RoleSnapshot = {
   place,
   claim: own,
   role: 'waiting',
@@ -18,7 +18,7 @@ const start: Situation = {
   startedAt: 20,
 };
 
-const cases: [string, Partial<Situation>, Decision][] = [
+const cases: [string, Partial<RoleSnapshot>, Decision][] = [
   ['a restart', {}, { role: 'active' }],
   ['a new cluster', { claim: undefined, isExpected: true }, { role: 'active', term: 1 }],
   ['data of an older version', { claim: undefined }, { role: 'waiting' }],

@@ -2,7 +2,7 @@ import type { ControllerClaim, ControllerRole } from '@shoal/common';
 import type { Place } from './own-place.js';
 
 /** What a controller knows when it decides on its role. */
-export interface Situation {
+export interface RoleSnapshot {
   readonly place: Place;
   /** The newest claim that it knows. */
   readonly claim: ControllerClaim | undefined;
@@ -53,7 +53,7 @@ export function hasChangedStore(place: Place, claim: ControllerClaim | undefined
 }
 
 /** What a controller does without an operator. Only an operator ends a standby. */
-export function decide(situation: Situation): Decision {
+export function decide(situation: RoleSnapshot): Decision {
   const { place, claim, isNews, role, hasRival, isExpected } = situation;
   if (role === 'standby' || hasRival) return { role: 'standby' };
   const next: Decision = { role: 'active', term: claim === undefined ? 1 : termAfter(place, claim) };
@@ -68,11 +68,11 @@ export function decide(situation: Situation): Decision {
 }
 
 /** Whether a clone of this machine, or of its etcd, issued the claim while this controller ran. */
-function isFromClone({ claim, isNews, startedAt }: Situation): boolean {
+function isFromClone({ claim, isNews, startedAt }: RoleSnapshot): boolean {
   return isNews && claim !== undefined && claim.issuedAt >= startedAt;
 }
 
-function withOwnClaim(situation: Situation, claim: ControllerClaim): Decision {
+function withOwnClaim(situation: RoleSnapshot, claim: ControllerClaim): Decision {
   if (isClaimOf(situation.place, claim)) return { role: 'active' };
   // Without a clone, an address has changed.
   return isFromClone(situation) ? { role: 'standby' } : { role: 'active', term: claim.term };

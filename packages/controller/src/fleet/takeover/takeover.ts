@@ -15,7 +15,7 @@ import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import type { Nodes } from '../nodes/nodes.js';
-import { Contacts } from './contacts.js';
+import { ClaimExchanges } from './contacts.js';
 import { decide, hasChangedStore, isClaimOf, sharesStore, termAfter } from './decide.js';
 import { standbyError } from './notices.js';
 import type { Place } from './own-place.js';
@@ -37,7 +37,7 @@ export interface RoleChange {
   readonly by: string | null;
 }
 
-export interface TakeoverComponents {
+export interface TakeoverDeps {
   readonly store: Store;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
   readonly nodes: Pick<Nodes, 'gossipAddresses'>;
@@ -52,8 +52,8 @@ export interface TakeoverComponents {
 
 /** Keeps the claim of who manages the cluster, and this controller's role. See docs/internals/decisions/0027. */
 export class Takeover {
-  readonly #parts: TakeoverComponents;
-  readonly #contacts: Contacts;
+  readonly #deps: TakeoverDeps;
+  readonly #contacts: ClaimExchanges;
   readonly #queue = new SerialQueue();
   readonly #stopping = new AbortController();
   readonly #startedAt: number;
@@ -65,11 +65,11 @@ export class Takeover {
   #former: readonly string[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: TakeoverComponents) {
-    this.#parts = parts;
-    this.#startedAt = parts.now();
-    this.#contacts = new Contacts({
-      ...parts,
+  constructor(deps: TakeoverDeps) {
+    this.#deps = deps;
+    this.#startedAt = deps.now();
+    this.#contacts = new ClaimExchanges({
+      ...deps,
       own: () => ({ ...this.#place, role: this.#role, claim: this.claim }),
       goneAfterMs: 3 * roundMs,
       stopping: this.#stopping.signal,
@@ -102,7 +102,7 @@ export class Takeover {
    * @throws ShoalError if an elected leader can't store its claim
    */
   async start(grpc: string): Promise<void> {
-    const { store, cluster, nodes, place } = this.#parts;
+    const { store, cluster, nodes, place } = this.#deps;
     this.#grpc = grpc;
     this.#place = place(grpc);
     await this.#queue.run(async () => {
@@ -124,7 +124,7 @@ export class Takeover {
   /** Issues the claim again if controllers were added or removed. */
   followersChanged(): void {
     if (this.#grpc === '') return;
-    const { followers = [] } = this.#parts.place(this.#grpc);
+    const { followers = [] } = this.#deps.place(this.#grpc);
     if (followers.join() === (this.#place.followers ?? []).join()) return;
     this.#place = { ...this.#place, followers };
     void this.#queueReview([]);
@@ -143,7 +143,7 @@ export class Takeover {
 
   /** Answers a node or another controller. */
   async answer(request: ClaimMessage): Promise<ClaimMessage | undefined> {
-    if (request.clusterId !== this.#parts.cluster.id || this.#grpc === '') return undefined;
+    if (request.clusterId !== this.#deps.cluster.id || this.#grpc === '') return undefined;
     // Not awaited, because the review may call the sender.
     if (this.#newest([request.claim]) !== this.#claim) void this.#queueReview([request.claim]);
     return this.#contacts.answer(request);
@@ -203,7 +203,7 @@ export class Takeover {
   }
 
   #notStored(err: unknown): void {
-    this.#parts.logger.error({ err }, "the controller's claim was not stored");
+    this.#deps.logger.error({ err }, "the controller's claim was not stored");
   }
 
   /** Who can show that a claim is outdated or still in use. Only the nodes know of later elections elsewhere. */
@@ -216,14 +216,14 @@ export class Takeover {
     let newest = this.#claim;
     for (const text of texts) {
       if (text === newest?.text) continue;
-      const claim = readClaim(text, this.#parts.cluster.signingKey.publicKeyPem);
+      const claim = readClaim(text, this.#deps.cluster.signingKey.publicKeyPem);
       if (claim !== undefined && supersedes(claim, newest)) newest = claim;
     }
     return newest;
   }
 
   #issue(term: number, replaced: SignedClaim | undefined): SignedClaim {
-    const { cluster, now } = this.#parts;
+    const { cluster, now } = this.#deps;
     if (replaced !== undefined && replaced.term < term) this.#former = replaced.gossipAddresses;
     const issuedAt = Math.max(now(), (replaced?.issuedAt ?? 0) + 1);
     const claim: ControllerClaim = { kind: 'controller-claim', ...this.#place, term, issuedAt };
@@ -233,20 +233,18 @@ export class Takeover {
   async #store(role: ControllerRole, claim: SignedClaim | undefined): Promise<void> {
     const standby = role === 'standby' ? { standby: this.#place.storeId ?? this.#place.holder } : {};
     const stored: StoredClaim = { claim: claim?.text, ...standby };
-    await this.#parts.store.transact({ writes: [putJson(keys.controllers, stored)] });
+    await this.#deps.store.transact({ writes: [putJson(keys.controllers, stored)] });
   }
 
   #use(role: ControllerRole, claim: SignedClaim | undefined, by: string | null = null): void {
     const before = this.view();
     this.#role = role;
     this.#claim = claim;
-    this.#parts.changed({ before, after: this.view(), by });
+    this.#deps.changed({ before, after: this.view(), by });
   }
 
   #missing(): string[] {
-    return this.#parts.nodes
-      .gossipAddresses()
-      .flatMap(({ address, connected }) => (connected ? [] : address));
+    return this.#deps.nodes.gossipAddresses().flatMap(({ address, connected }) => (connected ? [] : address));
   }
 
   #callIn(waitMs: number): void {
@@ -255,7 +253,7 @@ export class Takeover {
     this.#timer = setTimeout(() => {
       this.#timer = undefined;
       this.#round()
-        .catch((err: unknown) => this.#parts.logger.error({ err }, 'disconnected nodes were not called'))
+        .catch((err: unknown) => this.#deps.logger.error({ err }, 'disconnected nodes were not called'))
         .finally(() => this.#timer ?? this.#callIn(roundMs));
     }, waitMs).unref();
   }
@@ -270,7 +268,7 @@ export class Takeover {
     }[this.#role];
     if (missing.length === 0) this.#former = [];
     const { claims } = await this.#contacts.call(addresses);
-    const place = this.#parts.place(this.#grpc);
+    const place = this.#deps.place(this.#grpc);
     // Only a new address counts. One that is missing may belong to a card whose cable is out for a while.
     if (place.addresses.some((address) => !this.#place.addresses.includes(address))) this.#place = place;
     await this.#queueReview(claims);

@@ -1,7 +1,7 @@
 import { SerialQueue, type TaskRun__Output } from '@shoal/common';
 import t from 'tap';
 import type { RunRecord } from './run-record.js';
-import { TaskReports, type TaskReportsComponents } from './task-reports.js';
+import { TaskReports, type TaskReportsDeps } from './task-reports.js';
 
 t.test("a worker that must not run its application's migration waits until that has succeeded", async (t) => {
   const runs: Partial<RunRecord>[] = [];
@@ -17,7 +17,7 @@ t.test("a worker that must not run its application's migration waits until that 
     manifests: { at: () => ({ manifest: { services: [{ name: 'worker', tasks }] } }) },
     turnSince: () => 0,
     now: () => 0,
-  } as unknown as TaskReportsComponents);
+  } as unknown as TaskReportsDeps);
   const claim = () =>
     reports.claim('jobs', { id: 'a'.repeat(12), service: 'worker', task: 'migrate', version: 'v2' });
   t.match(await claim(), { verdict: 'wait', text: 'migrate of shop must run first' });
@@ -32,7 +32,7 @@ t.test('impossible times from a node are not stored', async (t) => {
     taskRuns: { queue: new SerialQueue(), get: () => undefined, put: (run: RunRecord) => runs.push(run) },
     nodes: { measured: () => ({ services: [{ service: 'shop' }] }) },
     now: () => now,
-  } as unknown as TaskReportsComponents);
+  } as unknown as TaskReportsDeps);
   const run = {
     id: 'a'.repeat(12),
     service: 'shop',

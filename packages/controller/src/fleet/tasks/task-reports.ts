@@ -12,7 +12,7 @@ import { decideClaim } from './decide-claim.js';
 import { begunRun, withValidTimes } from './run-record.js';
 import type { TaskRuns } from './task-runs.js';
 
-export interface TaskReportsComponents {
+export interface TaskReportsDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'place' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
@@ -27,15 +27,15 @@ const isId = (id: string): boolean => /^[0-9a-f]{12}$/.test(id);
 
 /** Answers what nodes ask and report about tasks. */
 export class TaskReports {
-  readonly #parts: TaskReportsComponents;
+  readonly #deps: TaskReportsDeps;
 
-  constructor(parts: TaskReportsComponents) {
-    this.#parts = parts;
+  constructor(deps: TaskReportsDeps) {
+    this.#deps = deps;
   }
 
   /** The verdict `run` is stored before it is given. */
   claim(node: string, { id, service, task, version }: TaskClaim__Output): Promise<TaskVerdict__Output> {
-    const { taskRuns, nodes, targets, manifests, turnSince, now } = this.#parts;
+    const { taskRuns, nodes, targets, manifests, turnSince, now } = this.#deps;
     return taskRuns.queue.run(async () => {
       const [place, target] = [nodes.place(node), targets.get(node)];
       const compiled = place && target && manifests.at(place, target.revision);
@@ -73,7 +73,7 @@ export class TaskReports {
 
   /** Only runs on a schedule begin without the controller. A node's result replaces an operator's guess. */
   report(node: string, run: TaskRun__Output): Promise<void> {
-    const { taskRuns, nodes, now } = this.#parts;
+    const { taskRuns, nodes, now } = this.#deps;
     return taskRuns.queue.run(async () => {
       const { id, service, task, startedAtMs: startedAt, durationMs = null } = run;
       const result = results.find((one) => one === run.result);

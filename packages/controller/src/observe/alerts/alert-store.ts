@@ -2,14 +2,14 @@ import { type Logger, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import type { ToldAlerts } from './delivery/next-message.js';
+import type { NotifiedAlerts } from './delivery/next-message.js';
 import { type Alert, idOf, isActive } from './track-alerts.js';
 
 /** What has to survive a restart, so that each alert is sent once, and followed by "resolved". */
 export interface AlertState {
   readonly alerts: readonly Alert[];
   /** By the receivers' names. */
-  readonly told: Readonly<Record<string, ToldAlerts>>;
+  readonly told: Readonly<Record<string, NotifiedAlerts>>;
 }
 
 /** Reads and writes the state. Alerts work without it, so failures are only logged. */

@@ -25,7 +25,7 @@ import {
   silentLogs,
   trackLogs,
 } from './conditions/silent-logs.js';
-import { Courier } from './delivery/courier.js';
+import { Notifier } from './delivery/courier.js';
 import type { Message } from './delivery/next-message.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
 import type { Facts } from './facts.js';
@@ -50,7 +50,7 @@ const switchoverSymptoms: readonly Alert['code'][] = [
   'node-unhealthy',
 ];
 
-export interface AlertsComponents {
+export interface AlertsDeps {
   readonly settings: AlertSettings;
   readonly receivers: readonly Receiver[];
   readonly cluster: { readonly name: string };
@@ -80,30 +80,30 @@ export interface AlertsComponents {
 
 /** Finds alerts in the latest measurements, and sends them to the receivers. */
 export class Alerts {
-  #parts: AlertsComponents;
+  #deps: AlertsDeps;
   #trends: Trends;
   readonly #file: AlertStore;
-  #couriers: readonly Courier[] = [];
+  #notifiers: readonly Notifier[] = [];
   #alerts: readonly Alert[] = [];
   #checkedAt = 0;
   #logs: { readonly at: number; readonly quiet: readonly QuietLog[] } = { at: 0, quiet: [] };
   #timer: ReturnType<typeof setInterval> | undefined;
   #checking: Promise<void> | undefined;
 
-  constructor(parts: AlertsComponents) {
-    this.#parts = parts;
-    this.#trends = new Trends({ ...parts, minRequests: parts.settings.minRequests });
-    this.#file = new AlertStore(parts.store, parts.logger);
+  constructor(deps: AlertsDeps) {
+    this.#deps = deps;
+    this.#trends = new Trends({ ...deps, minRequests: deps.settings.minRequests });
+    this.#file = new AlertStore(deps.store, deps.logger);
   }
 
   /** Continues with the stored alerts. */
   async start(): Promise<void> {
-    const { now, intervalMs = defaultIntervalMs } = this.#parts;
+    const { now, intervalMs = defaultIntervalMs } = this.#deps;
     const { alerts, told } = await this.#file.read(now());
     this.#alerts = alerts;
-    this.#couriers = this.#createCouriers(told);
+    this.#notifiers = this.#createCouriers(told);
     this.#timer = setInterval(() => {
-      if (this.#parts.isMuted?.()) return;
+      if (this.#deps.isMuted?.()) return;
       this.#checking ??= this.#check().finally(() => {
         this.#checking = undefined;
       });
@@ -111,12 +111,12 @@ export class Alerts {
   }
 
   /** Continues with other settings. Receivers that stay aren't sent the same alerts again. */
-  async configure(change: Pick<AlertsComponents, 'settings' | 'receivers' | 'console'>): Promise<void> {
-    await Promise.all(this.#couriers.map((courier) => courier.stop()));
+  async configure(change: Pick<AlertsDeps, 'settings' | 'receivers' | 'console'>): Promise<void> {
+    await Promise.all(this.#notifiers.map((notifier) => notifier.stop()));
     const former = this.#trends;
-    this.#parts = { ...this.#parts, ...change };
-    this.#trends = new Trends({ ...this.#parts, minRequests: change.settings.minRequests });
-    this.#couriers = this.#createCouriers(this.#told());
+    this.#deps = { ...this.#deps, ...change };
+    this.#trends = new Trends({ ...this.#deps, minRequests: change.settings.minRequests });
+    this.#notifiers = this.#createCouriers(this.#told());
     await former.idle();
   }
 
@@ -124,7 +124,7 @@ export class Alerts {
     clearInterval(this.#timer);
     await this.#checking;
     await this.#trends.idle();
-    await Promise.all(this.#couriers.map((courier) => courier.stop()));
+    await Promise.all(this.#notifiers.map((notifier) => notifier.stop()));
     await this.#file.idle();
   }
 
@@ -138,7 +138,7 @@ export class Alerts {
     return [
       ...shown.filter(isCritical),
       ...shown.filter((notice) => !isCritical(notice)),
-      ...this.#couriers.flatMap(receiverNotice),
+      ...this.#notifiers.flatMap(receiverNotice),
     ];
   }
 
@@ -148,12 +148,12 @@ export class Alerts {
    * @throws ShoalError `failed_precondition` without receivers
    */
   async test(): Promise<readonly ReceiverTestView[]> {
-    if (this.#couriers.length === 0) {
+    if (this.#notifiers.length === 0) {
       throw new ShoalError('alert-receivers-none', 'No receivers of alerts are configured', {
         hint: 'Add one in the console, with shoal settings set alerts, or in controller.yaml (alerts.receivers)',
       });
     }
-    const { cluster, console, now } = this.#parts;
+    const { cluster, console, now } = this.#deps;
     const notice = createNotice({
       code: 'test',
       severity: 'info',
@@ -166,21 +166,21 @@ export class Alerts {
       alerts: [{ ...notice, at: now(), endedAt: null }],
     };
     return Promise.all(
-      this.#couriers.map(async (courier) => {
-        const error = await courier.test(message).then(() => null, messageOf);
-        return { receiver: courier.name, error };
+      this.#notifiers.map(async (notifier) => {
+        const error = await notifier.test(message).then(() => null, messageOf);
+        return { receiver: notifier.name, error };
       }),
     );
   }
 
   async #check(): Promise<void> {
-    const { settings, logger } = this.#parts;
+    const { settings, logger } = this.#deps;
     try {
-      const found = await this.#parts.conditions();
+      const found = await this.#deps.conditions();
       const facts = this.#measure();
       const conditions = [
         ...found,
-        ...badChange(this.#parts.rollouts.newest, facts.now),
+        ...badChange(this.#deps.rollouts.newest, facts.now),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),
       ];
@@ -191,7 +191,7 @@ export class Alerts {
       );
       this.#checkedAt = facts.now;
       this.#record(before);
-      for (const courier of this.#couriers) courier.deliver(this.#alerts);
+      for (const notifier of this.#notifiers) notifier.deliver(this.#alerts);
       this.#save();
     } catch (thrown) {
       logger.error({ err: thrown }, 'alerts not checked');
@@ -199,10 +199,10 @@ export class Alerts {
   }
 
   #measure(): Facts {
-    const { traffic, stats, nodes, now } = this.#parts;
+    const { traffic, stats, nodes, now } = this.#deps;
     return {
       now: now(),
-      nodes: withoutFailureDrains(nodes.views(), this.#parts.drains?.all() ?? []),
+      nodes: withoutFailureDrains(nodes.views(), this.#deps.drains?.all() ?? []),
       traffic: traffic.recentErrors(periodsMs),
       ...this.#trends.at(now()),
       recentOf: (service) => traffic.recent(latencyMs, service),
@@ -212,7 +212,7 @@ export class Alerts {
 
   async #quietLogs({ now, samples }: Facts): Promise<readonly QuietLog[]> {
     if (Math.abs(now - this.#logs.at) < logRoundMs) return this.#logs.quiet;
-    const { traffic: storage, balancing, settings } = this.#parts;
+    const { traffic: storage, balancing, settings } = this.#deps;
     // If this round fails, the next checks still find the other alerts.
     this.#logs = { ...this.#logs, at: now };
     const traffic = storage.recent(logRoundMs);
@@ -226,8 +226,8 @@ export class Alerts {
   async #withRevisions(before: readonly Alert[], after: readonly Alert[]): Promise<readonly Alert[]> {
     const known = new Set(before.map(idOf));
     if (after.every((alert) => known.has(idOf(alert)))) return after;
-    const rollouts = await this.#parts.rollouts.list(recentRollouts).catch((thrown: unknown) => {
-      this.#parts.logger.warn({ err: thrown }, 'rollouts not read');
+    const rollouts = await this.#deps.rollouts.list(recentRollouts).catch((thrown: unknown) => {
+      this.#deps.logger.warn({ err: thrown }, 'rollouts not read');
       return [];
     });
     return after.map((alert) =>
@@ -241,13 +241,13 @@ export class Alerts {
     const { kind, name } = alert.subject;
     const onNode = kind === 'node' ? nodes.find((node) => node.name === name)?.services : undefined;
     const service = onNode?.find(({ health }) => health === 'unhealthy')?.service ?? name;
-    const switchover = await this.#parts.watcher?.switchover(service, alert.since).catch(() => undefined);
+    const switchover = await this.#deps.watcher?.switchover(service, alert.since).catch(() => undefined);
     return switchover === undefined ? alert : { ...alert, switchover };
   }
 
   /** Adds alerts that began or ended to the log and the timeline. */
   #record(before: readonly Alert[]): void {
-    const { timeline, logger } = this.#parts;
+    const { timeline, logger } = this.#deps;
     for (const event of alertEvents(before, this.#alerts)) {
       const { kind, node, service, text } = event;
       logger[kind === 'alert' ? 'warn' : 'info']({ node, service }, `${kind}: ${text}`);
@@ -259,7 +259,7 @@ export class Alerts {
     const alerts = [...active, ...resolved].map((alert) => {
       return { ...alertNotice(alert), at: alert.since, endedAt: alert.endedAt };
     });
-    return { cluster: this.#parts.cluster.name, console: this.#parts.console(), alerts };
+    return { cluster: this.#deps.cluster.name, console: this.#deps.console(), alerts };
   }
 
   #save(): void {
@@ -267,14 +267,14 @@ export class Alerts {
   }
 
   #told(): AlertState['told'] {
-    return Object.fromEntries(this.#couriers.map((courier) => [courier.name, courier.told]));
+    return Object.fromEntries(this.#notifiers.map((notifier) => [notifier.name, notifier.told]));
   }
 
-  #createCouriers(told: AlertState['told']): Courier[] {
-    const { settings, receivers, logger, now } = this.#parts;
+  #createCouriers(told: AlertState['told']): Notifier[] {
+    const { settings, receivers, logger, now } = this.#deps;
     return receivers.map(
       (receiver) =>
-        new Courier({
+        new Notifier({
           receiver,
           told: told[receiver.name] ?? {},
           afterMs: settings.afterMs,

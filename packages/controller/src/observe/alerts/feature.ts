@@ -4,16 +4,16 @@ import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
-import { Alerts, type AlertsComponents } from './alerts.js';
+import { Alerts, type AlertsDeps } from './alerts.js';
 import { createReceivers } from './delivery/create-receiver.js';
 import { type AlertSettings, alertsSection } from './settings.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly alerts: Pick<Alerts, 'test'>;
 }
 
 /** Alerts and their receivers. */
-const operations: Rows<AlertOperations, Used> = {
+const operations: Rows<AlertOperations, OperationDeps> = {
   'alert.test': {
     summary: 'Send a test message to all receivers of alerts',
     role: 'admin',
@@ -23,7 +23,7 @@ const operations: Rows<AlertOperations, Used> = {
   },
 };
 
-export interface Needs extends Omit<AlertsComponents, 'settings' | 'receivers' | 'console' | 'isMuted'> {
+export interface FeatureDeps extends Omit<AlertsDeps, 'settings' | 'receivers' | 'console' | 'isMuted'> {
   readonly config: BaseConfig & { readonly alerts: AlertSettings };
   readonly consoleAddress: { readonly url: string };
   readonly isLeading: () => boolean;
@@ -34,22 +34,22 @@ export const alerts = feature({
   name: 'alerts',
   settings: alertsSection,
   operations,
-  async open(needs: Needs) {
+  async open(deps: FeatureDeps) {
     const configured = ({ alerts: settings }: { readonly alerts: AlertSettings }) => ({
       settings,
-      receivers: createReceivers(settings.receivers, needs.now, needs.config.proxy),
-      console: () => settings.console?.replace(/\/+$/, '') ?? needs.consoleAddress.url,
+      receivers: createReceivers(settings.receivers, deps.now, deps.config.proxy),
+      console: () => settings.console?.replace(/\/+$/, '') ?? deps.consoleAddress.url,
     });
-    const stored = await needs.followSettings({
+    const stored = await deps.followSettings({
       section: alertsSection,
       apply: (config): Promise<void> => alerts.configure(configured(config)),
     });
     const alerts = new Alerts({
-      ...needs,
-      ...configured(stored ?? needs.config),
+      ...deps,
+      ...configured(stored ?? deps.config),
       // Alerts change nothing, so a controller on hold still sends them.
-      isMuted: () => !needs.isLeading(),
-      logger: needs.logger.child({ part: 'alerts' }),
+      isMuted: () => !deps.isLeading(),
+      logger: deps.logger.child({ part: 'alerts' }),
     });
     return {
       parts: { alerts },

@@ -1,8 +1,8 @@
 import { createNotice, type Notice, plainText, utcTime } from '@shoal/common';
-import type { Courier } from './delivery/courier.js';
+import type { Notifier } from './delivery/courier.js';
 
 /** Reports a receiver that doesn't accept messages. */
-export function receiverNotice({ name, problem }: Pick<Courier, 'name' | 'problem'>): Notice[] {
+export function receiverNotice({ name, problem }: Pick<Notifier, 'name' | 'problem'>): Notice[] {
   if (problem === undefined) return [];
   const { since, message } = problem;
   return [

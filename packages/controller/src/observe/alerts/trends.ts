@@ -27,7 +27,7 @@ function usualLatency({ points }: Pick<TrafficGroup, 'points'>, minRequests: num
   return values.length < 2 ? null : (values[Math.floor((values.length - 1) / 2)] ?? null);
 }
 
-export interface TrendsComponents {
+export interface TrendsDeps {
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly minRequests: number;
   readonly logger: Logger;
@@ -35,7 +35,7 @@ export interface TrendsComponents {
 
 /** Reads how all services answer now and did before. It works in the background, because the past can be on disk. */
 export class Trends {
-  readonly #parts: TrendsComponents;
+  readonly #deps: TrendsDeps;
   #latest: readonly ServiceLatency[] = [];
   #routes: ReadonlyMap<string, TrafficView> = new Map();
   #readAt = Number.NEGATIVE_INFINITY;
@@ -43,8 +43,8 @@ export class Trends {
   #usualAt = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
 
-  constructor(parts: TrendsComponents) {
-    this.#parts = parts;
+  constructor(deps: TrendsDeps) {
+    this.#deps = deps;
   }
 
   /** The latest figures. They are measured again if they are old. `now`: ms since the epoch. */
@@ -77,7 +77,7 @@ export class Trends {
     } catch (thrown) {
       this.#latest = [];
       this.#routes = new Map();
-      this.#parts.logger.warn({ err: thrown }, 'traffic not compared');
+      this.#deps.logger.warn({ err: thrown }, 'traffic not compared');
     }
   }
 
@@ -93,7 +93,7 @@ export class Trends {
     for (const { name: service, total } of groups) {
       if (total.statuses === undefined || total.statuses['4xx'] * 2 <= total.statuses['2xx']) continue;
       const query = { by: 'route', service, since: now - routesMs, until: now } as const;
-      routes.set(service, await this.#parts.traffic.query(query));
+      routes.set(service, await this.#deps.traffic.query(query));
     }
     return routes;
   }
@@ -101,13 +101,13 @@ export class Trends {
   async #readUsual(now: number): Promise<void> {
     const until = now - usualUntilMs;
     const { groups } = await this.#query(until - usualMs, until, usualPoints);
-    this.#usual = new Map(groups.map((group) => [group.name, usualLatency(group, this.#parts.minRequests)]));
+    this.#usual = new Map(groups.map((group) => [group.name, usualLatency(group, this.#deps.minRequests)]));
     this.#usualAt = now;
   }
 
   async #query(since: number, until: number, points: number): Promise<TrafficView> {
     const query = { by: 'service', since, until, points, limit: maxServices } as const;
-    const view = await this.#parts.traffic.query(query);
+    const view = await this.#deps.traffic.query(query);
     // `other` adds up the services beyond the limit.
     return { ...view, groups: view.groups.filter(({ name }) => name !== 'other') };
   }

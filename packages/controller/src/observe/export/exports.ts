@@ -1,21 +1,21 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Logger, Notice, Parts } from '@shoal/common';
+import type { Logger, Notice, ShutdownStack } from '@shoal/common';
 import { type ExportData, type Gaps, type Origin, Sender, type SenderState } from '@shoal/common/export';
 import type { BaseConfig } from '../../base/config/base-config.js';
 import { logDestination, metricDestination } from './destinations/create-destination.js';
 import { exportNotices } from './export-notices.js';
-import { LogSource, type LogSourceComponents } from './log-source.js';
+import { LogSource, type LogSourceDeps } from './log-source.js';
 import { MetricSpool } from './metric-spool.js';
 import { type MetricsReader, Sampler } from './sampler.js';
 import type { ExportSettings } from './settings.js';
 
-export interface ExportsComponents {
+export interface ExportsDeps {
   readonly config: Pick<BaseConfig, 'dataDir' | 'name'> & { readonly export?: readonly ExportSettings[] };
   readonly cluster: Origin['cluster'];
   /** What this controller received. The others export their own parts. */
-  readonly logs: LogSourceComponents['logs'];
+  readonly logs: LogSourceDeps['logs'];
   readonly logger: Logger;
   /** ms since the epoch. */
   readonly now: () => number;
@@ -33,7 +33,7 @@ const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
   delay(ms, undefined, { signal }).catch(() => undefined);
 
 /** What a sender and its source share. Gaps are logged at most once a minute. */
-function sharedParts({ logger: parent, now }: ExportsComponents, { name }: ExportSettings, data: ExportData) {
+function sharedParts({ logger: parent, now }: ExportsDeps, { name }: ExportSettings, data: ExportData) {
   const logger = parent.child({ part: 'export', destination: name, data });
   const gaps: Gaps = { count: 0 };
   let loggedAt = Number.NEGATIVE_INFINITY;
@@ -48,20 +48,20 @@ function sharedParts({ logger: parent, now }: ExportsComponents, { name }: Expor
 }
 
 /** Starts the export to all configured destinations. */
-export async function openExports(components: ExportsComponents, stops: Parts): Promise<Exports> {
-  const { config, cluster, logs, logger, now } = components;
+export async function openExports(deps: ExportsDeps, stops: ShutdownStack): Promise<Exports> {
+  const { config, cluster, logs, logger, now } = deps;
   const origin = { cluster, controller: config.name ?? hostname() };
   const senders: Pick<Sender<unknown>, 'state' | 'start' | 'stop'>[] = [];
   const spools = new Map<number, MetricSpool[]>();
   for (const settings of config.export ?? []) {
     const dir = join(config.dataDir, 'export', settings.name);
     if (settings.send.includes('logs')) {
-      const parts = sharedParts(components, settings, 'logs');
+      const parts = sharedParts(deps, settings, 'logs');
       const source = await LogSource.open({ ...parts, logs, file: join(dir, 'logs.json'), filter: settings });
       senders.push(new Sender({ ...parts, source, destination: await logDestination(settings, origin) }));
     }
     if (settings.send.includes('metrics')) {
-      const parts = sharedParts(components, settings, 'metrics');
+      const parts = sharedParts(deps, settings, 'metrics');
       const source = await MetricSpool.open({
         ...parts,
         dir: join(dir, 'metrics'),

@@ -8,7 +8,7 @@ import { silent as logger, logRecords } from '../telemetry/fixtures.test.support
 import type { LogStorageOptions } from '../telemetry/log-storage.js';
 import { openLogs } from '../telemetry/storage.test.support.js';
 import { lineOf } from './export.test.support.js';
-import { LogSource, type LogSourceComponents } from './log-source.js';
+import { LogSource, type LogSourceDeps } from './log-source.js';
 
 const texts = (lines: readonly LogLine[]): string[] => lines.map(({ node, line }) => `${node} ${line}`);
 
@@ -20,7 +20,7 @@ async function setUp(t: Test, options: Partial<LogStorageOptions> = {}) {
   const logs = await openStorage();
   const file = join(dir, 'export/logs.json');
   const gaps: string[] = [];
-  const open = (own: Partial<LogSourceComponents> = {}) =>
+  const open = (own: Partial<LogSourceDeps> = {}) =>
     LogSource.open({ logs, file, filter: {}, onGap: (text) => gaps.push(text), logger, now, ...own });
   const pass = (source: LogSource, ms = 10_000): Promise<void> => {
     clock.now += ms;
@@ -106,7 +106,7 @@ t.test(
     const { open, pass } = await setUp(t);
     const ends = new Map<string, { segment: number; offset: number }>();
     let reads = 0;
-    const read: LogSourceComponents['logs']['read'] = async (node, { offset }) => {
+    const read: LogSourceDeps['logs']['read'] = async (node, { offset }) => {
       reads += 1;
       if (node === 'broken') throw new Error('EIO');
       const lines = Array.from({ length: node === 'flood' ? 2000 : 1 }, () => lineOf(1, { node }));

@@ -7,7 +7,7 @@ import type { ReadPosition } from '../telemetry/read-in-order.js';
 import { isBefore, type Position, type Progress, readProgress, writeProgress } from './log-positions.js';
 import type { ExportSettings } from './settings.js';
 
-export interface LogSourceComponents {
+export interface LogSourceDeps {
   readonly logs: Pick<OpenLogStorage, 'ends' | 'read'>;
   /** Holds the positions. */
   readonly file: string;
@@ -33,7 +33,7 @@ const beginning: Position = { segment: 0, offset: 0, isLast: false };
 
 /** The log lines that a destination hasn't got yet. They stay in the log storage; nodes take turns. */
 export class LogSource implements Source<LogLine> {
-  readonly #parts: LogSourceComponents;
+  readonly #deps: LogSourceDeps;
   readonly #progress: Progress;
   /** Nodes with unsent lines. The first one is read next. */
   readonly #waiting = new Set<string>();
@@ -44,18 +44,18 @@ export class LogSource implements Source<LogLine> {
   #isChanged = true;
   #lastWarning = '';
 
-  private constructor(parts: LogSourceComponents, progress: Progress, look: Look) {
-    this.#parts = parts;
+  private constructor(deps: LogSourceDeps, progress: Progress, look: Look) {
+    this.#deps = deps;
     this.#progress = progress;
     this.#latest = look;
     this.#goal = look;
   }
 
   /** A new destination starts with the lines that arrive from now on. */
-  static async open(parts: LogSourceComponents): Promise<LogSource> {
-    const look = { at: parts.now(), ends: parts.logs.ends() };
-    const stored = await readProgress(parts.file);
-    if (stored === 'damaged') parts.onGap(`${parts.file} is damaged, so the export continues with new lines`);
+  static async open(deps: LogSourceDeps): Promise<LogSource> {
+    const look = { at: deps.now(), ends: deps.logs.ends() };
+    const stored = await readProgress(deps.file);
+    if (stored === 'damaged') deps.onGap(`${deps.file} is damaged, so the export continues with new lines`);
     const atEnds = [...look.ends].map(([node, end]) => [node, { ...end, isLast: true }] as const);
     const progress =
       typeof stored === 'object' ? stored : { completeAt: look.at, positions: new Map(atEnds) };
@@ -64,7 +64,7 @@ export class LogSource implements Source<LogLine> {
       const end = look.ends.get(node);
       if (end === undefined || (end.segment > 0 && isBefore(end, position))) progress.positions.delete(node);
     }
-    const source = new LogSource(parts, progress, look);
+    const source = new LogSource(deps, progress, look);
     source.#look();
     await source.#save();
     return source;
@@ -75,14 +75,14 @@ export class LogSource implements Source<LogLine> {
   }
 
   async maintain(): Promise<void> {
-    const now = this.#parts.now();
+    const now = this.#deps.now();
     // Each node with new lines costs a read, so a large cluster is looked at less often.
     if (Math.abs(now - this.#latest.at) >= 500 + this.#latest.ends.size) this.#look();
     if (Math.abs(now - this.#savedAt) >= saveEveryMs) await this.#save();
   }
 
   async take(): Promise<Batch<LogLine> | undefined> {
-    const { services, sources } = this.#parts.filter;
+    const { services, sources } = this.#deps.filter;
     const reached = new Map<string, Position>();
     const items: LogLine[] = [];
     let [count, characters] = [0, 0];
@@ -129,7 +129,7 @@ export class LogSource implements Source<LogLine> {
 
   /** Finds the nodes with new lines. */
   #look(): void {
-    const look = { at: this.#parts.now(), ends: this.#parts.logs.ends() };
+    const look = { at: this.#deps.now(), ends: this.#deps.logs.ends() };
     for (const [node, end] of look.ends) {
       const position = this.#positionOf(node);
       const isBehind = isBefore(position, end);
@@ -157,7 +157,7 @@ export class LogSource implements Source<LogLine> {
     from: Position,
   ): Promise<{ lines: readonly LogLine[]; next: Position } | undefined> {
     try {
-      const read = await this.#parts.logs.read(node, from);
+      const read = await this.#deps.logs.read(node, from);
       if (read === undefined) return undefined;
       const { lines, next, hasGaps } = read;
       if (hasGaps || lines.length === 0 || (await this.#skipsLines(node, from, next))) this.#reportGap(node);
@@ -172,17 +172,17 @@ export class LogSource implements Source<LogLine> {
   async #skipsLines(node: string, { segment, isLast }: Position, next: ReadPosition): Promise<boolean> {
     if (segment === 0) return !isLast && next.segment > 1;
     if (next.segment !== segment + 1) return next.segment > segment;
-    return !isLast && (await this.#parts.logs.read(node, { segment, offset: 0 }))?.next.segment !== segment;
+    return !isLast && (await this.#deps.logs.read(node, { segment, offset: 0 }))?.next.segment !== segment;
   }
 
   #reportGap(node: string): void {
-    this.#parts.onGap(`lines of ${node} were deleted first. Raise retention.logs to outlast longer outages`);
+    this.#deps.onGap(`lines of ${node} were deleted first. Raise retention.logs to outlast longer outages`);
   }
 
   /** The export continues on a full disk. Only a restart then repeats lines. */
   async #save(): Promise<void> {
     if (!this.#isChanged) return;
-    const { file, now } = this.#parts;
+    const { file, now } = this.#deps;
     this.#savedAt = now();
     try {
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
@@ -194,7 +194,7 @@ export class LogSource implements Source<LogLine> {
   }
 
   #warn(message: string, err: unknown): void {
-    if (message !== this.#lastWarning) this.#parts.logger.warn({ err }, message);
+    if (message !== this.#lastWarning) this.#deps.logger.warn({ err }, message);
     this.#lastWarning = message;
   }
 }

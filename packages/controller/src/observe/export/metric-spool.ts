@@ -13,7 +13,7 @@ import {
 import type { Batch, Source } from '@shoal/common/export';
 import { type Point, pointsOf, type Snapshot } from './snapshot.js';
 
-export interface MetricSpoolComponents {
+export interface MetricSpoolDeps {
   readonly dir: string;
   /** Most disk space. */
   readonly bytes: number;
@@ -51,43 +51,43 @@ export async function packSnapshot(snapshot: Snapshot): Promise<PackedSnapshot> 
 
 /** The snapshots that a destination hasn't got yet, one file each. When it is full, the oldest are deleted. */
 export class MetricSpool implements Source<Point> {
-  readonly #parts: MetricSpoolComponents;
+  readonly #deps: MetricSpoolDeps;
   /** Oldest first. */
   readonly #entries: Entry[];
   #nextNumber: number;
   #taken: Entry | undefined;
   #isWritable = true;
 
-  private constructor(parts: MetricSpoolComponents, entries: Entry[]) {
-    this.#parts = parts;
+  private constructor(deps: MetricSpoolDeps, entries: Entry[]) {
+    this.#deps = deps;
     this.#entries = entries;
     this.#nextNumber = (entries.at(-1)?.number ?? 0) + 1;
   }
 
-  static async open(parts: MetricSpoolComponents): Promise<MetricSpool> {
+  static async open(deps: MetricSpoolDeps): Promise<MetricSpool> {
     const entries: Entry[] = [];
-    const names = await listIfExists(parts.dir);
+    const names = await listIfExists(deps.dir);
     for (const name of names) {
-      const path = join(parts.dir, name);
+      const path = join(deps.dir, name);
       const [, number, at] = /^(\d+)-(\d+)\.json\.gz$/.exec(name) ?? [];
       if (name.endsWith('.tmp')) await rm(path);
       else if (number !== undefined)
         entries.push({ number: Number(number), at: Number(at), bytes: inBlocks((await stat(path)).size) });
     }
     return new MetricSpool(
-      parts,
+      deps,
       entries.sort((a, b) => a.number - b.number),
     );
   }
 
   get backlogMs(): number {
     const [oldest] = this.#entries;
-    return oldest === undefined ? 0 : Math.max(0, this.#parts.now() - oldest.at);
+    return oldest === undefined ? 0 : Math.max(0, this.#deps.now() - oldest.at);
   }
 
   /** Adds a snapshot. If the disk is full, it is kept in memory. One call at a time. */
   async add({ at, data }: PackedSnapshot): Promise<void> {
-    const { dir, bytes, logger } = this.#parts;
+    const { dir, bytes, logger } = this.#deps;
     const entry = { number: this.#nextNumber++, at, bytes: inBlocks(data.length) };
     try {
       await mkdir(dir, { recursive: true, mode: 0o700 });
@@ -109,13 +109,13 @@ export class MetricSpool implements Source<Point> {
     const [entry] = this.#entries;
     this.#taken = entry;
     if (entry === undefined) return undefined;
-    const path = join(this.#parts.dir, fileOf(entry));
+    const path = join(this.#deps.dir, fileOf(entry));
     const done = (): Promise<void> => this.#remove(entry);
     try {
       const text = await promisify(gunzip)(entry.data ?? (await readFile(path)));
       return { items: pointsOf(JSON.parse(text.toString()) as Snapshot), done };
     } catch (thrown) {
-      this.#parts.onGap(`${path} can't be read: ${messageOf(thrown)}`);
+      this.#deps.onGap(`${path} can't be read: ${messageOf(thrown)}`);
       return { items: [], done };
     }
   }
@@ -129,13 +129,13 @@ export class MetricSpool implements Source<Point> {
       if (entry === this.#taken) continue;
       total -= entry.bytes;
       if (!this.#entries.includes(entry)) continue;
-      this.#parts.onGap(why);
+      this.#deps.onGap(why);
       await this.#remove(entry);
     }
   }
 
   async #remove(entry: Entry): Promise<void> {
     this.#entries.splice(this.#entries.indexOf(entry), 1);
-    if (entry.data === undefined) await rm(join(this.#parts.dir, fileOf(entry)), { force: true });
+    if (entry.data === undefined) await rm(join(this.#deps.dir, fileOf(entry)), { force: true });
   }
 }

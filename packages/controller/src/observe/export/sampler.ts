@@ -9,7 +9,7 @@ export interface MetricsReader {
   readonly since: number;
 }
 
-export interface SamplerComponents {
+export interface SamplerDeps {
   readonly intervalMs: number;
   readonly spools: readonly Pick<MetricSpool, 'add'>[];
   /** Undefined while the controller starts. */
@@ -21,17 +21,17 @@ export interface SamplerComponents {
 
 /** Takes snapshots of the metrics for all destinations with the same interval. */
 export class Sampler {
-  readonly #parts: SamplerComponents;
+  readonly #deps: SamplerDeps;
   #timer: NodeJS.Timeout | undefined;
   #sampling: Promise<void> | undefined;
   #previous: Snapshot | undefined;
 
-  constructor(parts: SamplerComponents) {
-    this.#parts = parts;
+  constructor(deps: SamplerDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { intervalMs, logger } = this.#parts;
+    const { intervalMs, logger } = this.#deps;
     this.#timer = setInterval(() => {
       this.#sampling ??= this.#sample()
         .catch((err: unknown) => logger.warn({ err }, 'metrics not collected for export'))
@@ -47,11 +47,11 @@ export class Sampler {
   }
 
   async #sample(): Promise<void> {
-    const reader = this.#parts.reader();
+    const reader = this.#deps.reader();
     if (reader === undefined) return;
-    const times = { at: Math.round(this.#parts.now()), since: reader.since };
+    const times = { at: Math.round(this.#deps.now()), since: reader.since };
     this.#previous = snapshotOf(await reader.read(), times, this.#previous);
     const packed = await packSnapshot(this.#previous);
-    for (const spool of this.#parts.spools) await spool.add(packed);
+    for (const spool of this.#deps.spools) await spool.add(packed);
   }
 }

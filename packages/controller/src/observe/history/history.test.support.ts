@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { isMapping, type LogLine, Parts } from '@shoal/common';
+import { isMapping, type LogLine, ShutdownStack } from '@shoal/common';
 import type { Test } from 'tap';
 import type { PeerCallOptions, PeerContext, Peers } from '../../base/peers/peers.js';
 import { silent } from '../telemetry/fixtures.test.support.js';
@@ -23,7 +23,7 @@ export class Histories {
   readonly earlier: Set<string> = new Set();
   readonly #dir: string;
   readonly #handlers = new Map<string, Handler>();
-  readonly #stops = new Map<string, Parts>();
+  readonly #stops = new Map<string, ShutdownStack>();
 
   constructor(t: Test) {
     this.#dir = t.testdir();
@@ -44,7 +44,7 @@ export class Histories {
     }: { isEmbedded?: boolean; aheadMs?: number; waitMs?: number } = {},
   ): Promise<History> {
     await this.stop(name);
-    const stops = new Parts(silent);
+    const stops = new ShutdownStack(silent);
     this.#stops.set(name, stops);
     if (!isEmbedded) this.members.set(name, true);
     const list = () =>

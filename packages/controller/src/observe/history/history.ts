@@ -1,5 +1,5 @@
-import { type Parts, SerialQueue, ShoalError } from '@shoal/common';
-import { openTelemetry, type Telemetry, type TelemetryComponents } from '../telemetry/open-telemetry.js';
+import { SerialQueue, ShoalError, type ShutdownStack } from '@shoal/common';
+import { openTelemetry, type Telemetry, type TelemetryDeps } from '../telemetry/open-telemetry.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import { deleteAbandonedCopies, type HandOverOptions, takeHistory } from './hand-over.js';
 import { copiesIn, ownPartId } from './history-directory.js';
@@ -8,11 +8,11 @@ import { LocalParts } from './local-parts.js';
 import { mergedLogs } from './merged-logs.js';
 import { mergedStats } from './merged-stats.js';
 import { mergedTraffic } from './merged-traffic.js';
-import { type Others, serveSurveys } from './survey.js';
+import { type OtherControllers, serveFanOutQueries } from './survey.js';
 
-export interface HistoryComponents extends TelemetryComponents {
+export interface HistoryDeps extends TelemetryDeps {
   /** Undefined with the embedded store. */
-  readonly others: Others | undefined;
+  readonly others: OtherControllers | undefined;
 }
 
 /** Stores on this controller, and reads from all. */
@@ -39,14 +39,14 @@ function refuseTakeOver(): Promise<never> {
 }
 
 /** Opens the history in the data directory, and answers the other controllers' questions about it. */
-export async function openHistory(components: HistoryComponents, stops: Parts): Promise<History> {
-  const { others } = components;
-  const { dataDir } = components.config;
-  await deleteAbandonedCopies(dataDir, components.now());
+export async function openHistory(deps: HistoryDeps, stops: ShutdownStack): Promise<History> {
+  const { others } = deps;
+  const { dataDir } = deps.config;
+  await deleteAbandonedCopies(dataDir, deps.now());
   const isShared = others !== undefined || (await copiesIn(dataDir)).length > 0;
-  const own = await openTelemetry({ ...components, isShared }, stops);
+  const own = await openTelemetry({ ...deps, isShared }, stops);
   if (!isShared) return { own, lead: () => own, takeOver: refuseTakeOver };
-  const local = new LocalParts(components, { name: { id: await ownPartId(dataDir) }, telemetry: own });
+  const local = new LocalParts(deps, { name: { id: await ownPartId(dataDir) }, telemetry: own });
   const handOvers = new SerialQueue();
   const stopping = new AbortController();
   stops.add('history', async () => {
@@ -55,14 +55,14 @@ export async function openHistory(components: HistoryComponents, stops: Parts): 
     await local.close();
   });
   await local.refresh();
-  const all = { ...components, local };
+  const all = { ...deps, local };
   const lead = (): WholeHistory => ({
     logs: mergedLogs(own.logs, all),
     stats: mergedStats(own.stats, all),
     traffic: mergedTraffic(own.traffic, all),
   });
   if (others === undefined) return { own, lead, takeOver: refuseTakeOver };
-  serveSurveys(others.peers, local);
+  serveFanOutQueries(others.peers, local);
   serveSource(others.peers, directorySource(dataDir));
   const takeOver: History['takeOver'] = (controller, options = {}) =>
     handOvers.run(async () => {

@@ -1,14 +1,14 @@
 import { rm } from 'node:fs/promises';
-import { Parts, ShoalError } from '@shoal/common';
-import { openTelemetry, type Telemetry, type TelemetryComponents } from '../telemetry/open-telemetry.js';
+import { ShoalError, ShutdownStack } from '@shoal/common';
+import { openTelemetry, type Telemetry, type TelemetryDeps } from '../telemetry/open-telemetry.js';
 import { type CopyName, copiesIn, directoryOf, newestParts, type PartName } from './history-directory.js';
 import {
   answers,
   type Inventory,
   inventoryOf,
   type Kind,
-  type Question,
-  type Questions,
+  type PartQueries,
+  type PartQuery,
   type Topic,
 } from './questions.js';
 
@@ -19,19 +19,19 @@ interface Part {
 
 /** The parts of the history on this controller's disk: its own, and copies of others. */
 export class LocalParts {
-  readonly #components: TelemetryComponents;
+  readonly #deps: TelemetryDeps;
   readonly #own: Part;
   /** By directory. */
-  readonly #copies = new Map<string, Part & { readonly stops: Parts }>();
+  readonly #copies = new Map<string, Part & { readonly stops: ShutdownStack }>();
 
-  constructor(components: TelemetryComponents, own: Part) {
-    this.#components = components;
+  constructor(deps: TelemetryDeps, own: Part) {
+    this.#deps = deps;
     this.#own = own;
   }
 
   /** Opens new copies. Deletes those that were replaced, or that retention has emptied. */
   async refresh(): Promise<void> {
-    const { dataDir } = this.#components.config;
+    const { dataDir } = this.#deps.config;
     const all = await copiesIn(dataDir);
     const newest = newestParts(all);
     for (const name of newest) await this.#open(name);
@@ -46,12 +46,12 @@ export class LocalParts {
   }
 
   async #open(name: CopyName): Promise<void> {
-    const { config, logger } = this.#components;
+    const { config, logger } = this.#deps;
     const dataDir = directoryOf(config.dataDir, name);
     if (this.#copies.has(dataDir)) return;
-    const stops = new Parts(logger);
+    const stops = new ShutdownStack(logger);
     try {
-      const telemetry = await openTelemetry({ ...this.#components, config: { ...config, dataDir } }, stops);
+      const telemetry = await openTelemetry({ ...this.#deps, config: { ...config, dataDir } }, stops);
       this.#copies.set(dataDir, { name, telemetry, stops });
     } catch (error) {
       await stops.stop();
@@ -68,11 +68,11 @@ export class LocalParts {
     return this.#all.map(({ name, telemetry }) => ({ ...name, ...inventoryOf(telemetry, topic) }));
   }
 
-  answer<K extends Kind>({ id, kind, input }: Question<K>): AsyncIterable<Questions[K]['piece']> {
+  answer<K extends Kind>({ id, kind, input }: PartQuery<K>): AsyncIterable<PartQueries[K]['piece']> {
     const part = this.#all.findLast(({ name }) => name.id === id);
     if (part === undefined)
       throw new ShoalError('telemetry-closed', 'These logs and metrics were just deleted');
-    return answers[kind](part.telemetry, input, this.#components.now());
+    return answers[kind](part.telemetry, input, this.#deps.now());
   }
 
   async close(): Promise<void> {

@@ -6,18 +6,18 @@ import { sumUsage } from '../telemetry/retention/usage.js';
 import { countQuery, mergeHistograms } from '../telemetry/search/histogram.js';
 import { mergeSearches } from '../telemetry/search/log-search.js';
 import type { FollowQuery, FoundLines, LogQuery, LogStorage } from '../telemetry/storage.js';
-import type { LogQuestion } from './questions.js';
-import { type AskedPart, Survey, type SurveyComponents } from './survey.js';
+import type { LogQueryJson } from './questions.js';
+import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './survey.js';
 
 /** The logs of all controllers. New lines go to `own`. */
 export function mergedLogs(
   own: OpenLogStorage,
-  components: SurveyComponents & { readonly now: () => number },
+  deps: FanOutQueryDeps & { readonly now: () => number },
 ): LogStorage {
-  const start = ({ node, search, before, after, oldest }: LogQuery, counts = false): Promise<Survey> => {
+  const start = ({ node, search, before, after, oldest }: LogQuery, counts = false): Promise<FanOutQuery> => {
     const isPlain = !(search || before || after || oldest || counts);
-    return Survey.start(
-      components,
+    return FanOutQuery.start(
+      deps,
       { of: 'logs', node },
       ({ searchesWords = false }) => isPlain || searchesWords,
     );
@@ -26,7 +26,7 @@ export function mergedLogs(
     append: (...batch) => own.append(...batch),
     search: async (query) => search(await start(query), query),
     async histogram(asked) {
-      const query = countQuery(asked, components.now());
+      const query = countQuery(asked, deps.now());
       const { since, until, steps } = query;
       const survey = await start(query, true);
       const parts = await survey.ask('histogram', (part) => ({
@@ -38,8 +38,8 @@ export function mergedLogs(
       return { ...mergeHistograms(steps, parts), ...survey.gaps };
     },
     async usage(query) {
-      const survey = await Survey.start(
-        components,
+      const survey = await FanOutQuery.start(
+        deps,
         { of: 'logs', node: query.node },
         ({ reportsUsage = false }) => reportsUsage,
       );
@@ -61,7 +61,7 @@ export function mergedLogs(
   };
 }
 
-function questionOf({ within, ...query }: LogQuery, { held, skip }: AskedPart): LogQuestion {
+function questionOf({ within, ...query }: LogQuery, { held, skip }: AskedPart): LogQueryJson {
   if (within === undefined) return { ...query, skip };
   return {
     ...query,
@@ -70,14 +70,14 @@ function questionOf({ within, ...query }: LogQuery, { held, skip }: AskedPart): 
   };
 }
 
-async function search(survey: Survey, query: LogQuery): Promise<FoundLines> {
+async function search(survey: FanOutQuery, query: LogQuery): Promise<FoundLines> {
   const results = await survey.ask('search', (part) => questionOf(query, part));
   return { ...mergeSearches(results, query), ...survey.gaps };
 }
 
 /** `waitedMs`: how long ago the follower asked. */
 async function* existing(
-  survey: Survey,
+  survey: FanOutQuery,
   { backlog: limit = defaultBacklog, arrivedWithin, ...query }: FollowQuery,
   waitedMs: number,
 ): AsyncGenerator<LogLine> {

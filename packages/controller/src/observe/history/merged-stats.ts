@@ -1,25 +1,25 @@
 import type { LatestSample } from '@shoal/common';
-import { StatBuckets, statQuestion } from '../telemetry/stat-buckets.js';
+import { resolveStatQuery, StatBuckets } from '../telemetry/stat-buckets.js';
 import type { StatStorage } from '../telemetry/storage.js';
-import { Survey, type SurveyComponents } from './survey.js';
+import { FanOutQuery, type FanOutQueryDeps } from './survey.js';
 
 /** The metrics of all controllers, for one leadership. New samples go to `own`. */
 export function mergedStats(
   own: StatStorage,
-  components: SurveyComponents & { readonly now: () => number },
+  deps: FanOutQueryDeps & { readonly now: () => number },
 ): StatStorage {
   // The others get no more samples, so they are asked once. A new leader doesn't wait for that.
   let inherited: readonly LatestSample[] = [];
-  Survey.start(components, { of: 'stats' })
+  FanOutQuery.start(deps, { of: 'stats' })
     .then(async (survey) => {
       inherited = await survey.ask('latest', () => null);
     })
-    .catch((error: unknown) => components.logger.warn({ err: error }, 'latest metrics not read'));
+    .catch((error: unknown) => deps.logger.warn({ err: error }, 'latest metrics not read'));
   return {
     append: (...batch) => own.append(...batch),
     async query(query, onMissing) {
-      const question = statQuestion(query, components.now());
-      const survey = await Survey.start(components, { of: 'stats', node: query.node });
+      const question = resolveStatQuery(query, deps.now());
+      const survey = await FanOutQuery.start(deps, { of: 'stats', node: query.node });
       const means = await survey.ask('stats', ({ skip }) => ({ question, skip }));
       const buckets = new StatBuckets(question);
       // By time, so that the rounding doesn't depend on which controller has which part.
@@ -30,7 +30,7 @@ export function mergedStats(
     },
     latest(only) {
       const older = inherited.filter(({ node }) => node === (only ?? node));
-      const now = components.now();
+      const now = deps.now();
       // A controller whose clock is ahead must not hide new samples.
       const all = [...older.filter(({ at }) => at <= now), ...own.latest(only)].sort((a, b) => a.at - b.at);
       const newest = new Map(all.map((sample) => [sample.node, sample]));

@@ -1,17 +1,17 @@
 import { nodesOf } from '../telemetry/holdings.js';
-import type { TelemetryComponents } from '../telemetry/open-telemetry.js';
+import type { TelemetryDeps } from '../telemetry/open-telemetry.js';
 import type { TrafficStorage } from '../telemetry/storage.js';
 import { slotMs } from '../telemetry/traffic/recent-slots.js';
-import { answerTraffic, trafficQuestion } from '../telemetry/traffic/traffic-question.js';
+import { answerTraffic, resolveTrafficQuery } from '../telemetry/traffic/traffic-question.js';
 import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
-import { type AskedPart, Survey, type SurveyComponents } from './survey.js';
+import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './survey.js';
 
 /** The traffic of all controllers, for a leadership that begins now. */
 export function mergedTraffic(
   own: OpenTrafficStorage,
-  components: SurveyComponents & Pick<TelemetryComponents, 'siteOf' | 'now'>,
+  deps: FanOutQueryDeps & Pick<TelemetryDeps, 'siteOf' | 'now'>,
 ): TrafficStorage {
-  const { siteOf, now, others } = components;
+  const { siteOf, now, others } = deps;
   const receivingSince = others === undefined ? 0 : now();
   const sitesOf = ({ held, counted }: AskedPart) =>
     nodesOf({ ...held, ...counted }).flatMap((node) => {
@@ -21,8 +21,8 @@ export function mergedTraffic(
   return {
     receivingSince,
     async query(query, within) {
-      const question = trafficQuestion(query, within, now());
-      const survey = await Survey.start(components, { of: 'traffic', question });
+      const question = resolveTrafficQuery(query, within, now());
+      const survey = await FanOutQuery.start(deps, { of: 'traffic', question });
       const storedMs = Math.max(...survey.parts.map(({ stepMs = 0 }) => stepMs));
       const view = await answerTraffic(
         question,

@@ -1,24 +1,24 @@
 import type { LatestSample, LogSourceUsage, Scope } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
-import type { Holdings } from '../telemetry/holdings.js';
+import type { SequenceRanges } from '../telemetry/holdings.js';
 import type { Telemetry } from '../telemetry/open-telemetry.js';
 import type { CountQuery } from '../telemetry/search/histogram.js';
-import type { StatMean, StatQuestion } from '../telemetry/stat-buckets.js';
+import type { ResolvedStatQuery, StatMean } from '../telemetry/stat-buckets.js';
 import type { FoundLines, LogHistogram, LogQuery } from '../telemetry/storage.js';
 import type { Steps } from '../telemetry/traffic/steps.js';
 import type { StepCounts } from '../telemetry/traffic/traffic-groups.js';
-import { placesOf, type TrafficQuestion } from '../telemetry/traffic/traffic-question.js';
+import { placesOf, type ResolvedTrafficQuery } from '../telemetry/traffic/traffic-question.js';
 import type { TrafficInventory } from '../telemetry/traffic/traffic-storage.js';
 import { chunksOf } from './chunks.js';
 
 /** The first question to a part: what does it have? */
 export type Topic =
   | { readonly of: 'logs' | 'stats'; readonly node?: string | undefined }
-  | { readonly of: 'traffic'; readonly question: TrafficQuestion };
+  | { readonly of: 'traffic'; readonly question: ResolvedTrafficQuery };
 
 /** The answer to it. */
 export type Inventory = Partial<TrafficInventory> & {
-  readonly held: Holdings;
+  readonly held: SequenceRanges;
   /** Earlier versions ignore `search`, `before`, `after` and `oldest`. */
   readonly searchesWords?: true;
   /** Earlier versions can't answer `usage`. */
@@ -33,41 +33,41 @@ export function inventoryOf(part: Telemetry, topic: Topic): Inventory {
 }
 
 /** A `LogQuery` as JSON. */
-export interface LogQuestion extends Omit<LogQuery, 'within'> {
+export interface LogQueryJson extends Omit<LogQuery, 'within'> {
   readonly within?: { readonly nodes: readonly string[]; readonly services: Scope['services'] };
 }
 
 /** The second question to a part, and the pieces of its answer. Both travel between versions, as JSON. */
-export interface Questions {
-  search: { input: LogQuestion; piece: FoundLines };
-  histogram: { input: LogQuestion & Pick<CountQuery, 'since' | 'until' | 'steps'>; piece: LogHistogram };
-  usage: { input: LogQuestion; piece: readonly LogSourceUsage[] };
+export interface PartQueries {
+  search: { input: LogQueryJson; piece: FoundLines };
+  histogram: { input: LogQueryJson & Pick<CountQuery, 'since' | 'until' | 'steps'>; piece: LogHistogram };
+  usage: { input: LogQueryJson; piece: readonly LogSourceUsage[] };
   /** The period is relative, because the controllers' clocks can differ. */
-  arrived: { input: { query: LogQuestion; withinMs: number }; piece: Arrival };
-  stats: { input: { question: StatQuestion; skip: Holdings }; piece: readonly StatMean[] };
+  arrived: { input: { query: LogQueryJson; withinMs: number }; piece: Arrival };
+  stats: { input: { question: ResolvedStatQuery; skip: SequenceRanges }; piece: readonly StatMean[] };
   latest: { input: null; piece: LatestSample };
   /** Only the leader knows the nodes' sites. */
   traffic: {
     input: {
-      question: TrafficQuestion;
+      question: ResolvedTrafficQuery;
       steps: Steps;
-      skip: Holdings;
+      skip: SequenceRanges;
       sites: readonly (readonly [string, string])[];
     };
     piece: readonly StepCounts[];
   };
 }
 
-export type Kind = keyof Questions;
+export type Kind = keyof PartQueries;
 
 /** A question to the part with this identity. */
-export interface Question<K extends Kind> {
+export interface PartQuery<K extends Kind> {
   readonly id: string;
   readonly kind: K;
-  readonly input: Questions[K]['input'];
+  readonly input: PartQueries[K]['input'];
 }
 
-function queryOf({ within, ...query }: LogQuestion): LogQuery {
+function queryOf({ within, ...query }: LogQueryJson): LogQuery {
   if (within === undefined) return query;
   const nodes = new Set(within.nodes);
   return { ...query, within: { hasNode: (node) => nodes.has(node), services: within.services } };
@@ -77,9 +77,9 @@ function queryOf({ within, ...query }: LogQuestion): LogQuery {
 export const answers: {
   readonly [K in Kind]: (
     part: Telemetry,
-    input: Questions[K]['input'],
+    input: PartQueries[K]['input'],
     now: number,
-  ) => AsyncIterable<Questions[K]['piece']>;
+  ) => AsyncIterable<PartQueries[K]['piece']>;
 } = {
   async *search({ logs }, query) {
     yield await logs.search(queryOf(query));

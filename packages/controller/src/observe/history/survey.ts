@@ -1,22 +1,22 @@
 import { type Logger, ShoalError } from '@shoal/common';
 import type { Peers } from '../../base/peers/peers.js';
-import { allHoldings, type Holdings } from '../telemetry/holdings.js';
+import { allSequenceRanges, type SequenceRanges } from '../telemetry/holdings.js';
 import { newestParts, type PartName } from './history-directory.js';
 import type { LocalParts } from './local-parts.js';
-import type { Inventory, Kind, Question, Questions, Topic } from './questions.js';
+import type { Inventory, Kind, PartQueries, PartQuery, Topic } from './questions.js';
 
 /** How to reach the other controllers. */
-export interface Others {
+export interface OtherControllers {
   readonly peers: Peers;
   readonly list: () => readonly { readonly name: string; readonly alive: boolean }[];
   /** Replaces all time limits, ms; for tests. */
   readonly waitMs?: number;
 }
 
-export interface SurveyComponents {
+export interface FanOutQueryDeps {
   readonly local: LocalParts;
   /** Undefined with the embedded store. */
-  readonly others: Others | undefined;
+  readonly others: OtherControllers | undefined;
   readonly logger: Logger;
 }
 
@@ -28,7 +28,7 @@ interface Found extends PartName, Inventory {
 /** A part that contributes to an answer. */
 export interface AskedPart extends Found {
   /** The records that other parts contribute. */
-  readonly skip: Holdings;
+  readonly skip: SequenceRanges;
 }
 
 /** How long a controller can be silent, ms. A search ends by itself after 15 s. */
@@ -44,45 +44,42 @@ const waitsMs = {
 };
 
 /** Answers the surveys of other controllers. */
-export function serveSurveys(peers: Peers, local: LocalParts): void {
+export function serveFanOutQueries(peers: Peers, local: LocalParts): void {
   peers.handleStream('history.inventory', async function* (topic: Topic) {
     yield* local.inventories(topic);
   });
-  peers.handleStream('history.answer', (question: Question<Kind>) => local.answer(question));
+  peers.handleStream('history.answer', (query: PartQuery<Kind>) => local.answer(query));
 }
 
 /**
  * One query to all controllers, in two rounds: first they report which records they have, then each answers
  * without those that another one contributes.
  */
-export class Survey {
-  readonly #components: SurveyComponents;
+export class FanOutQuery {
+  readonly #deps: FanOutQueryDeps;
   readonly #missing = new Set<string>();
   #parts: readonly AskedPart[] = [];
 
-  private constructor(components: SurveyComponents) {
-    this.#components = components;
+  private constructor(deps: FanOutQueryDeps) {
+    this.#deps = deps;
   }
 
   /** Runs the first round. Controllers whose parts can't answer count as missing. */
   static async start(
-    components: SurveyComponents,
+    deps: FanOutQueryDeps,
     topic: Topic,
     canAnswer: (part: Inventory) => boolean = () => true,
-  ): Promise<Survey> {
-    const survey = new Survey(components);
-    const others = components.others?.list() ?? [];
+  ): Promise<FanOutQuery> {
+    const survey = new FanOutQuery(deps);
+    const others = deps.others?.list() ?? [];
     const remote = await Promise.all(others.map((other) => survey.#inventories(other, topic)));
     for (const part of remote.flat()) if (!canAnswer(part)) survey.#missing.add(part.controller ?? '');
     // Only the leader's own part grows in the meantime. It is the last, so no other depends on its inventory.
-    const found = newestParts<Found>([
-      ...remote.flat().filter(canAnswer),
-      ...components.local.inventories(topic),
-    ]);
+    const found = newestParts<Found>([...remote.flat().filter(canAnswer), ...deps.local.inventories(topic)]);
     const counted = found.map((part) => part.counted ?? {});
     survey.#parts = found.map((part, index) => ({
       ...part,
-      skip: allHoldings([...counted, ...found.slice(0, index).map(({ held }) => held)]),
+      skip: allSequenceRanges([...counted, ...found.slice(0, index).map(({ held }) => held)]),
     }));
     return survey;
   }
@@ -109,12 +106,12 @@ export class Survey {
   /** The answer of each part. If a controller fails, its answer ends early, and it counts as missing. */
   streams<K extends Kind>(
     kind: K,
-    inputOf: (part: AskedPart) => Questions[K]['input'],
-  ): AsyncIterable<Questions[K]['piece']>[] {
+    inputOf: (part: AskedPart) => PartQueries[K]['input'],
+  ): AsyncIterable<PartQueries[K]['piece']>[] {
     return this.#parts.map((part) => {
-      const question: Question<K> = { id: part.id, kind, input: inputOf(part) };
+      const question: PartQuery<K> = { id: part.id, kind, input: inputOf(part) };
       return part.controller === undefined
-        ? this.#components.local.answer(question)
+        ? this.#deps.local.answer(question)
         : this.#remote(part.controller, 'history.answer', question, waitsMs[kind]);
     });
   }
@@ -122,14 +119,14 @@ export class Survey {
   /** The pieces of all answers, read in parallel. */
   async ask<K extends Kind>(
     kind: K,
-    inputOf: (part: AskedPart) => Questions[K]['input'],
-  ): Promise<Questions[K]['piece'][]> {
+    inputOf: (part: AskedPart) => PartQueries[K]['input'],
+  ): Promise<PartQueries[K]['piece'][]> {
     const all = await Promise.all(this.streams(kind, inputOf).map(collect));
     return all.reduce((pieces, more) => pieces.concat(more), []);
   }
 
   async *#remote<T>(controller: string, name: string, input: unknown, waitMs: number): AsyncGenerator<T> {
-    const { others, logger } = this.#components;
+    const { others, logger } = this.#deps;
     if (others === undefined) return;
     const abort = new AbortController();
     const startTimer = () => setTimeout(() => abort.abort(), others.waitMs ?? waitMs);

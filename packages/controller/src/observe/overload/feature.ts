@@ -1,12 +1,12 @@
 import { addGauge } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
-import { Overload, type OverloadComponents } from './overload.js';
+import { Overload, type OverloadDeps } from './overload.js';
 
 /** Slows agents down when the controller can't keep up with them. */
 export const overload = feature({
   name: 'overload',
-  open(needs: OverloadComponents) {
-    const running = new Overload(needs);
+  open(deps: OverloadDeps) {
+    const running = new Overload(deps);
     const notices = () => running.notices();
     return {
       parts: {},

@@ -14,7 +14,7 @@ const agentsAtOnce = 1000;
 /** What an agent assumes on a new connection. */
 const usualPace = { minSampleIntervalMs: 0, reconnectWindowMs: 0 };
 
-export interface OverloadComponents {
+export interface OverloadDeps {
   readonly nodes: Pick<Nodes, 'sessions' | 'connection' | 'places' | 'onChange'>;
   readonly logger: Logger;
   /** ms since the epoch. */
@@ -23,7 +23,7 @@ export interface OverloadComponents {
 
 /** Measures the controller's load, and sets the pace at which agents send samples and reconnect. */
 export class Overload {
-  readonly #parts: OverloadComponents;
+  readonly #deps: OverloadDeps;
   readonly #sent = new WeakMap<Session, typeof usualPace>();
   #periodStart = performance.eventLoopUtilization();
   #load = 0;
@@ -34,9 +34,9 @@ export class Overload {
   #due: Session[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: OverloadComponents) {
-    this.#parts = parts;
-    parts.nodes.onChange((name) => this.#send(parts.nodes.connection(name)), ['presence']);
+  constructor(deps: OverloadDeps) {
+    this.#deps = deps;
+    deps.nodes.onChange((name) => this.#send(deps.nodes.connection(name)), ['presence']);
   }
 
   /** Share of the last ten seconds in which the main thread was busy, 0 to 1. */
@@ -65,7 +65,7 @@ export class Overload {
 
   /** This looks at all nodes, so it runs only once in a period. */
   #setPace(): void {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const { minSampleIntervalMs } = this;
     this.#pace = { minSampleIntervalMs, reconnectWindowMs: reconnectWindowMs(nodes.places().length) };
     this.#due = nodes.sessions().filter((session) => this.#isDue(session));
@@ -85,7 +85,7 @@ export class Overload {
   }
 
   #measure(): void {
-    const { nodes, logger, now } = this.#parts;
+    const { nodes, logger, now } = this.#deps;
     const time = performance.eventLoopUtilization();
     const activeMs = time.active - this.#periodStart.active;
     const elapsedMs = activeMs + time.idle - this.#periodStart.idle;

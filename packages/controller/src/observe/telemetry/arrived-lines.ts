@@ -4,9 +4,9 @@ import type { JournalSet } from './journal-set.js';
 import { type LineBlock, type LogItem, logLineOf } from './log-line.js';
 import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
 import { createLineFilter, fitsNode } from './search/line-filter.js';
-import { Newest } from './search/newest.js';
+import { BoundedHeap } from './search/newest.js';
 import type { LogQuery } from './storage.js';
-import { Turns } from './turns.js';
+import { TimeSlicer } from './turns.js';
 
 /** Lines that arrived together. */
 export interface Arrival {
@@ -51,7 +51,7 @@ export async function* arrivedLines(
   since: number,
 ): AsyncGenerator<Arrival> {
   const filter = createLineFilter(query);
-  const heads = new Newest<Head>({
+  const heads = new BoundedHeap<Head>({
     limit: Number.POSITIVE_INFINITY,
     size: 0,
     sizeOf: () => 0,
@@ -69,7 +69,7 @@ export async function* arrivedLines(
       rest: blocksSince(journal, since, endOf(journal), logger),
     }));
   for (const source of sources) await advance(source);
-  const turns = new Turns();
+  const turns = new TimeSlicer();
   for (let head = heads.takeLeast(); head !== undefined; head = heads.takeLeast()) {
     const { node, block, received } = head;
     yield {

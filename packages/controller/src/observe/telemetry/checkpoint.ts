@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@shoal/common';
-import type { HeldSpool } from './held.js';
+import type { HighWaterMark } from './held.js';
 import type { Segment } from './segment.js';
 
 /**
@@ -11,7 +11,7 @@ import type { Segment } from './segment.js';
  */
 export interface Checkpoint {
   readonly format: 1;
-  readonly held: Readonly<Record<string, HeldSpool>>;
+  readonly held: Readonly<Record<string, HighWaterMark>>;
   readonly segments: readonly Segment[];
   /** When the newest deleted batch was received, ms since the epoch. Absent: unknown. */
   readonly deletedUntil?: number | undefined;

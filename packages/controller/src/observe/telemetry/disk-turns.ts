@@ -1,4 +1,4 @@
-import { Turns } from '../../base/store/turns.js';
+import { Semaphore } from '../../base/store/turns.js';
 
 /**
  * Node.js does all file operations in four threads, in order of arrival, so the store must not wait behind thousands
@@ -6,9 +6,9 @@ import { Turns } from '../../base/store/turns.js';
  */
 export const journalsAtOnce: number = 64;
 
-const turns = new Turns(journalsAtOnce);
+const turns = new Semaphore(journalsAtOnce);
 
 /** Runs file operations of a journal when it is their turn. `work` must not call this again. */
-export function inDiskTurn<T>(work: () => Promise<T>): Promise<T> {
+export function withDiskSlot<T>(work: () => Promise<T>): Promise<T> {
   return turns.run(work);
 }

@@ -2,7 +2,7 @@ import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { blocksOf } from './block.js';
 import type { Checkpoint } from './checkpoint.js';
-import type { Held } from './held.js';
+import type { HighWaterMarks } from './held.js';
 import { readPackSummary } from './packs/pack-file.js';
 import { packFile, type Segment, segmentFile, segmentNumber, summarize } from './segment.js';
 
@@ -10,7 +10,11 @@ import { packFile, type Segment, segmentFile, segmentNumber, summarize } from '.
  * The segments in a journal's directory, oldest first. Those that the checkpoint lacks are read, and added to `held`.
  * What an interrupted packing or merge left behind is deleted.
  */
-export async function findSegments(dir: string, checkpoint: Checkpoint, held: Held): Promise<Segment[]> {
+export async function findSegments(
+  dir: string,
+  checkpoint: Checkpoint,
+  held: HighWaterMarks,
+): Promise<Segment[]> {
   const files = new Set(await readdir(dir));
   for (const file of files) if (/^\..+\.tmp$/.test(file)) await rm(join(dir, file), { force: true });
   const known = new Map(checkpoint.segments.map((segment) => [segment.number, segment]));
@@ -39,7 +43,7 @@ export async function findSegments(dir: string, checkpoint: Checkpoint, held: He
 async function packedSegment(
   path: string,
   known: Segment | undefined,
-  held: Held,
+  held: HighWaterMarks,
 ): Promise<Segment | undefined> {
   const { size } = await stat(path);
   const segment = known?.packedBytes === size ? known : ((await fromPack(path, held)) ?? known);
@@ -55,7 +59,7 @@ async function addPack(segments: Segment[], dir: string, pack: Segment | undefin
   segments.push(pack);
 }
 
-async function fromPack(path: string, held: Held): Promise<Segment | undefined> {
+async function fromPack(path: string, held: HighWaterMarks): Promise<Segment | undefined> {
   const summary = await readPackSummary(path);
   for (const run of summary?.runs ?? []) held.raise(run);
   return summary?.segment;

@@ -1,9 +1,9 @@
 import t from 'tap';
-import { FirstNew } from './first-new.js';
+import { ResendDetector } from './first-new.js';
 import { sample } from './fixtures.test.support.js';
 
 t.test('samples of an older agent count as resent if they are from before the stream', async (t) => {
-  const stream = new FirstNew();
+  const stream = new ResendDetector();
   const send = (sentAtMs: number, ...samples: ReturnType<typeof sample>[]) =>
     stream.of({ firstNew: 0, sentAtMs, samples });
   t.equal(send(1000, sample(7, 800, {})), Number.POSITIVE_INFINITY);

@@ -1,7 +1,7 @@
 import type { StatBatch__Output } from '@shoal/common';
 
 /** Finds out which samples of one stream the node may have sent before, perhaps to another controller. */
-export class FirstNew {
+export class ResendDetector {
   /** By the node's clock, ms since the epoch. */
   #openedAt: number | undefined;
 

@@ -1,10 +1,10 @@
 /** Consecutive sequence numbers of a spool; both ends are included. */
-export type Run = readonly [from: number, upto: number];
+export type SequenceRange = readonly [from: number, upto: number];
 
 /**
  * Which records a storage has, by `spoolKey`. A controller only gets records while it leads, so there can be gaps.
  */
-export type Holdings = Readonly<Record<string, readonly Run[]>>;
+export type SequenceRanges = Readonly<Record<string, readonly SequenceRange[]>>;
 
 /** Identifies a spool in the cluster. Node names contain no spaces. */
 export function spoolKey(node: string, spool: string): string {
@@ -13,7 +13,7 @@ export function spoolKey(node: string, spool: string): string {
 
 /** Whether a record is among these. */
 export function holds(
-  holdings: Holdings | undefined,
+  holdings: SequenceRanges | undefined,
   node: string,
   spool: string,
   sequence: number,
@@ -24,22 +24,22 @@ export function holds(
 }
 
 /** The records that are in any of these. */
-export function allHoldings(list: readonly Holdings[]): Holdings {
-  const all: Record<string, readonly Run[]> = {};
+export function allSequenceRanges(list: readonly SequenceRanges[]): SequenceRanges {
+  const all: Record<string, readonly SequenceRange[]> = {};
   for (const holdings of list)
     for (const [key, runs] of Object.entries(holdings)) all[key] = [...(all[key] ?? []), ...runs];
   return all;
 }
 
 /** The nodes that these records are from. */
-export function nodesOf(holdings: Holdings): string[] {
+export function nodesOf(holdings: SequenceRanges): string[] {
   return [...new Set(Object.keys(holdings).map((key) => key.slice(0, key.indexOf(' '))))];
 }
 
 /** From the first to the last record of a batch; undefined if it is empty. */
-export function runOf(
+export function rangeOf(
   records: readonly { readonly sequence: number; readonly count?: number }[],
-): Run | undefined {
+): SequenceRange | undefined {
   const [first, last] = [records[0], records.at(-1)];
   return first === undefined || last === undefined
     ? undefined

@@ -1,8 +1,8 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, ShoalError, validateNodeName } from '@shoal/common';
-import { inDiskTurn } from './disk-turns.js';
-import { type Holdings, type Run, spoolKey } from './holdings.js';
+import { withDiskSlot } from './disk-turns.js';
+import { type SequenceRange, type SequenceRanges, spoolKey } from './holdings.js';
 import { Journal, type StoredBatch } from './journal.js';
 import type { Encode, JournalRecord } from './new-blocks.js';
 import { type Segment, sizeOnDisk } from './segment.js';
@@ -103,7 +103,7 @@ export class JournalSet<T> {
   }
 
   /** What was stored from one node, or from all. */
-  held(only?: string): Holdings {
+  held(only?: string): SequenceRanges {
     const nodes = this.nodes.filter((node) => node === (only ?? node));
     const held = nodes.flatMap((node) =>
       (this.get(node)?.keptRuns ?? []).map(([spool, runs]) => [spoolKey(node, spool), runs] as const),
@@ -115,7 +115,7 @@ export class JournalSet<T> {
     node: string,
     spool: string,
     records: readonly JournalRecord<T>[],
-    sent?: Run,
+    sent?: SequenceRange,
   ): Promise<number> {
     if (this.#closed) throw new ShoalError('telemetry-closed', 'The telemetry storage is closed');
     return (await this.#journal(node)).append(spool, records, sent);
@@ -126,7 +126,7 @@ export class JournalSet<T> {
     if (known !== undefined) return known;
     // The name is used as a directory name.
     validateNodeName(node);
-    const opening = inDiskTurn(() =>
+    const opening = withDiskSlot(() =>
       Journal.open<T>({
         dir: join(this.#options.dir, node),
         now: this.#options.now,

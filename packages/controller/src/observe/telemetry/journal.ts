@@ -4,8 +4,8 @@ import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/commo
 import type { BlockHeader } from './block.js';
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.js';
 import { findSegments } from './find-segments.js';
-import { Held } from './held.js';
-import type { Run } from './holdings.js';
+import { HighWaterMarks } from './held.js';
+import type { SequenceRange } from './holdings.js';
 import { type Batch, type Encode, type JournalRecord, newBlocks } from './new-blocks.js';
 import type { SegmentPlace } from './packs/pieces.js';
 import { openIfExists, readPart } from './read-part.js';
@@ -48,7 +48,7 @@ interface Pending<T> extends Batch<T> {
  */
 export class Journal<T> {
   readonly #options: JournalOptions<T>;
-  readonly #held: Held;
+  readonly #held: HighWaterMarks;
   /** Closed segments, oldest first. */
   readonly #closed: Segment[];
   #active: Segment | undefined;
@@ -70,7 +70,7 @@ export class Journal<T> {
     options: JournalOptions<T>,
     checkpoint: Checkpoint,
     segments: readonly Segment[],
-    held: Held,
+    held: HighWaterMarks,
   ) {
     this.#options = options;
     this.#held = held;
@@ -98,7 +98,7 @@ export class Journal<T> {
   static async open<T>(options: JournalOptions<T>): Promise<Journal<T>> {
     await mkdir(options.dir, { recursive: true, mode: 0o700 });
     const checkpoint = await readCheckpoint(options.dir);
-    const held = new Held(checkpoint.held, options.maxSpools);
+    const held = new HighWaterMarks(checkpoint.held, options.maxSpools);
     return new Journal(options, checkpoint, await findSegments(options.dir, checkpoint, held), held);
   }
 
@@ -118,12 +118,12 @@ export class Journal<T> {
   }
 
   /** What was stored from each spool. */
-  get runs(): Held['runs'] {
+  get runs(): HighWaterMarks['runs'] {
     return this.#held.runs;
   }
 
   /** The same without the spools whose records were all deleted. */
-  get keptRuns(): Held['runs'] {
+  get keptRuns(): HighWaterMarks['runs'] {
     return this.#held.runsSince(
       this.segments.reduce(
         (first, { firstReceived }) => Math.min(first, firstReceived),
@@ -165,7 +165,7 @@ export class Journal<T> {
    * Stores new records. Once they are durable, it resolves with the highest stored sequence number of the
    * spool. `sent`: see `Batch`.
    */
-  append(spool: string, records: readonly JournalRecord<T>[], sent?: Run): Promise<number> {
+  append(spool: string, records: readonly JournalRecord<T>[], sent?: SequenceRange): Promise<number> {
     if (this.#stopped)
       return Promise.reject(new ShoalError('telemetry-closed', 'The telemetry storage is closed'));
     return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
 import { cursorSeries, type Logger, type LogLine, ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
 import { type Arrival, arrivedLines } from './arrived-lines.js';
-import { type Holdings, runOf } from './holdings.js';
+import { rangeOf, type SequenceRanges } from './holdings.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import { lastSequence, writesOf } from './log-intake.js';
@@ -18,7 +18,7 @@ import { sumUsage, usageIn } from './retention/usage.js';
 import { type CountQuery, countLines, countQuery } from './search/histogram.js';
 import { createLineFilter, fitsNode, type LineFilter } from './search/line-filter.js';
 import { searchLogs } from './search/log-search.js';
-import { isSmall, type ScanComponents, segmentsOf } from './search/scan.js';
+import { isSmall, type ScanDeps, segmentsOf } from './search/scan.js';
 import { inWorker, workerCount } from './search/workers.js';
 import type { DiskIo } from './segment-writer.js';
 import type {
@@ -59,7 +59,7 @@ export interface OpenLogStorage extends LogStorage {
   readonly bytes: number;
   readonly limits: Pick<LogUsage, 'maxBytes' | 'maxAgeMs'>;
   /** What was stored from one node, or from all. */
-  held(node?: string): Holdings;
+  held(node?: string): SequenceRanges;
   /** The lines that were received since a time, ms since the epoch, in that order. */
   arrived(query: LogQuery, since: number): AsyncIterable<Arrival>;
   /** `histogram` with given steps. */
@@ -105,7 +105,7 @@ function blocksFor(filter: LineFilter, { records, ...place }: StoredBatch<LogIte
 class FileLogStorage implements OpenLogStorage {
   readonly #now: () => number;
   readonly #journals: JournalSet<LogItem>;
-  readonly #scan: ScanComponents;
+  readonly #scan: ScanDeps;
   readonly #packer: Packer;
   readonly #retention: FairRetention;
   readonly limits: OpenLogStorage['limits'];
@@ -153,7 +153,7 @@ class FileLogStorage implements OpenLogStorage {
       now: this.#now(),
       logger: this.#scan.logger,
     })) {
-      upto = await this.#journals.append(node, spoolId, records, runOf(records));
+      upto = await this.#journals.append(node, spoolId, records, rangeOf(records));
     }
     // The node also waits for the acknowledgment of an invalid block.
     const last = numbered.at(-1);
@@ -193,7 +193,7 @@ class FileLogStorage implements OpenLogStorage {
     return { lines, next: read.next, hasGaps: read.hasGaps === true };
   }
 
-  held(node?: string): Holdings {
+  held(node?: string): SequenceRanges {
     return this.#journals.held(node);
   }
 

@@ -1,6 +1,6 @@
 import { type BlockHeader, encodeBlock } from './block.js';
-import type { Held } from './held.js';
-import type { Run } from './holdings.js';
+import type { HighWaterMarks } from './held.js';
+import type { SequenceRange } from './holdings.js';
 
 /** A record to store. */
 export interface JournalRecord<T> {
@@ -23,7 +23,7 @@ export interface Batch<T> {
   readonly spool: string;
   readonly records: readonly JournalRecord<T>[];
   /** All that the node sent, including records that aren't worth storing. Undefined: gaps aren't tracked. */
-  readonly sent: Run | undefined;
+  readonly sent: SequenceRange | undefined;
 }
 
 /** A block that is ready to be written. */
@@ -50,7 +50,7 @@ const encodeTexts: Encode<unknown> = (header, records) => ({
 /** Creates blocks of the new records, skipping duplicates among the batches as well. */
 export function newBlocks<T>(
   batches: readonly Batch<T>[],
-  held: Held,
+  held: HighWaterMarks,
   common: Pick<BlockHeader, 'received' | 'shared'>,
   encode: Encode<T> = encodeTexts,
 ): readonly NewBlock<T>[] {

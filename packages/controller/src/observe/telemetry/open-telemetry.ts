@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import type { Logger, Parts } from '@shoal/common';
+import type { Logger, ShutdownStack } from '@shoal/common';
 import type { Retention } from './journal-set.js';
 import { type OpenLogStorage, openLogStorage } from './log-storage.js';
 import { type OpenStatStorage, openStatStorage } from './stat-storage.js';
 import { type OpenTrafficStorage, openTrafficStorage } from './traffic/traffic-storage.js';
 
-export interface TelemetryComponents {
+export interface TelemetryDeps {
   readonly config: {
     readonly dataDir: string;
     readonly retention: Readonly<Record<keyof Telemetry, Retention>>;
@@ -26,8 +26,8 @@ export interface Telemetry {
 
 /** Opens the storage of logs, stats and traffic. */
 export async function openTelemetry(
-  { config, siteOf, logger, now, isShared = false }: TelemetryComponents,
-  stops: Parts,
+  { config, siteOf, logger, now, isShared = false }: TelemetryDeps,
+  stops: ShutdownStack,
 ): Promise<Telemetry> {
   const { dataDir, retention } = config;
   const logs = await openLogStorage({

@@ -2,7 +2,7 @@ import { closeSync, constants, ftruncate, openSync, write } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { inDiskTurn } from './disk-turns.js';
+import { withDiskSlot } from './disk-turns.js';
 
 /** Disk operations that can fail; tests replace them. */
 export interface DiskIo {
@@ -40,7 +40,7 @@ export class SegmentWriter {
    * name is durable when this resolves.
    */
   static async open(path: string, length: number, io: DiskIo): Promise<SegmentWriter> {
-    await inDiskTurn(async () => {
+    await withDiskSlot(async () => {
       const file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
       // Appends only sync their own bytes, and a process that was killed may have left others.
       await file
@@ -55,7 +55,7 @@ export class SegmentWriter {
 
   /** Durable when it resolves; if it throws, the file is unchanged. */
   append(data: Buffer): Promise<void> {
-    return inDiskTurn(() => withFile(this.#path, (file) => this.#append(file, data)));
+    return withDiskSlot(() => withFile(this.#path, (file) => this.#append(file, data)));
   }
 
   async #append(file: number, data: Buffer): Promise<void> {

@@ -7,10 +7,10 @@ const maxPoints = 500_000;
 const hourMs = 3_600_000;
 
 /** A query with its defaults filled in. */
-export type StatQuestion = StatQuery & Required<Pick<StatQuery, 'since' | 'until' | 'points'>>;
+export type ResolvedStatQuery = StatQuery & Required<Pick<StatQuery, 'since' | 'until' | 'points'>>;
 
 /** Fills in the defaults. `now`: ms since the epoch. */
-export function statQuestion(query: StatQuery, now: number): StatQuestion {
+export function resolveStatQuery(query: StatQuery, now: number): ResolvedStatQuery {
   const { until = now, since = until - hourMs, points = 360 } = query;
   return { ...query, since, until, points };
 }
@@ -36,7 +36,7 @@ export class StatBuckets {
   readonly #series = new Map<string, { node: string; metric: string; buckets: Map<number, Bucket> }>();
   #size = 0;
 
-  constructor({ since, until, points }: StatQuestion) {
+  constructor({ since, until, points }: ResolvedStatQuery) {
     this.#since = since;
     this.#until = until;
     this.#points = points;

@@ -1,13 +1,13 @@
 import type { Logger, StatSample__Output, StatSeries } from '@shoal/common';
 import { blocksOf, recordsOf } from './block.js';
-import { inDiskTurn } from './disk-turns.js';
-import { type Holdings, holds, runOf } from './holdings.js';
+import { withDiskSlot } from './disk-turns.js';
+import { holds, rangeOf, type SequenceRanges } from './holdings.js';
 import type { Journal } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import type { JournalRecord } from './new-blocks.js';
 import { isRepeated } from './repeated-sample.js';
 import type { DiskIo } from './segment-writer.js';
-import { StatBuckets, type StatQuestion, statQuestion } from './stat-buckets.js';
+import { type ResolvedStatQuery, resolveStatQuery, StatBuckets } from './stat-buckets.js';
 import { type Sample, StatRing } from './stat-ring.js';
 import type { StatQuery, StatStorage } from './storage.js';
 import type { OpenTrafficStorage } from './traffic/traffic-storage.js';
@@ -39,9 +39,9 @@ export interface OpenStatStorage extends StatStorage {
   /** Size on disk. */
   readonly bytes: number;
   /** What was stored from one node, or from all. */
-  held(node?: string): Holdings;
+  held(node?: string): SequenceRanges;
   /** Averages the samples that aren't in `skip`. */
-  buckets(question: StatQuestion, skip?: Holdings): Promise<StatBuckets>;
+  buckets(query: ResolvedStatQuery, skip?: SequenceRanges): Promise<StatBuckets>;
   /** Deletes samples beyond the retention; done automatically every minute. */
   retain(): Promise<void>;
   close(): Promise<void>;
@@ -116,7 +116,7 @@ class FileStatStorage implements OpenStatStorage {
     const records = samples.map((sample) => toRecord(sample, now));
     // If one of them fails, the batch is repeated, and the other one drops it.
     const [upto] = await Promise.all([
-      this.#journals.append(node, spoolId, this.#measured(node, records), runOf(records)),
+      this.#journals.append(node, spoolId, this.#measured(node, records), rangeOf(records)),
       this.#options.traffic?.append(node, spoolId, samples, firstNew),
     ]);
     const last = records.at(-1);
@@ -136,14 +136,14 @@ class FileStatStorage implements OpenStatStorage {
   }
 
   async query(query: StatQuery): Promise<readonly StatSeries[]> {
-    return (await this.buckets(statQuestion(query, this.#options.now()))).series();
+    return (await this.buckets(resolveStatQuery(query, this.#options.now()))).series();
   }
 
-  held(node?: string): Holdings {
+  held(node?: string): SequenceRanges {
     return this.#journals.held(node);
   }
 
-  async buckets(query: StatQuestion, skip?: Holdings): Promise<StatBuckets> {
+  async buckets(query: ResolvedStatQuery, skip?: SequenceRanges): Promise<StatBuckets> {
     const { since, until } = query;
     const buckets = new StatBuckets(query);
     const wanted = query.metrics === undefined ? undefined : new Set(query.metrics);
@@ -250,7 +250,7 @@ export async function openStatStorage(options: StatStorageOptions): Promise<Open
   const loading = journals.entries.map(([node, journal]) => {
     const held = recentOf(node);
     held.complete = journal.segments.every((segment) => segment.records === 0 || segment.min >= since);
-    return inDiskTurn(() =>
+    return withDiskSlot(() =>
       eachSample(journal, since, Number.POSITIVE_INFINITY, (...sample) => held.add(...sample)),
     );
   });

@@ -9,7 +9,7 @@ import type {
   TrafficFigures,
   TrafficView,
 } from '@shoal/common';
-import type { Holdings } from './holdings.js';
+import type { SequenceRanges } from './holdings.js';
 
 /** A line as UTF-8, in a buffer that it shares with others. A line end follows it. */
 export interface LineBytes {
@@ -52,7 +52,7 @@ export interface LogQuery {
   /** Which lines the caller may read. Default: all. */
   readonly within?: { readonly hasNode: (node: string) => boolean; readonly services: Scope['services'] };
   /** Lines to leave out, because another storage has them. */
-  readonly skip?: Holdings;
+  readonly skip?: SequenceRanges;
 }
 
 /** The result of a search. */

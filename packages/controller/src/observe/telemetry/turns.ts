@@ -7,7 +7,7 @@ const sliceMs = 10;
  * Divides long work, so that the controller keeps answering. Ask `isOver` often; it is cheap. If it is true,
  * wait for `next`.
  */
-export class Turns {
+export class TimeSlicer {
   #startedAt: number = performance.now();
 
   get isOver(): boolean {

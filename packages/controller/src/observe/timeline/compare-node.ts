@@ -10,14 +10,14 @@ import {
   rejectionEvents,
   removedEvent,
 } from './node-events.js';
-import { nextReach, type Reach, reachEvents } from './reach-events.js';
+import { nextReachability, type Reachability, reachabilityEvents } from './reach-events.js';
 import { type KnownService, nextService, serviceEvents } from './service-events.js';
 
 /** What the timeline has reported about a node, key `timeline-nodes/<name>`. */
 export interface KnownNode {
   readonly node: string;
   readonly enrolledAt: number;
-  readonly reach: Reach;
+  readonly reach: Reachability;
   /** Since when, ms since the epoch. */
   readonly reachSince: number;
   readonly services: Readonly<Record<string, KnownService>>;
@@ -34,7 +34,7 @@ export interface SeenNode {
   readonly node: string;
   readonly enrolledAt: number;
   /** Undefined: it isn't certain yet. */
-  readonly reach: Reach | undefined;
+  readonly reach: Reachability | undefined;
   readonly services: readonly ServiceStatusView[];
   readonly drifts: readonly DriftView[];
   readonly drained: readonly string[];
@@ -103,13 +103,13 @@ function compareKnown(before: KnownNode, seen: SeenNode, context: NodeContext): 
     drafts.push(...found);
     return is;
   };
-  const next = nextReach(before.reach, seen.reach);
+  const next = nextReachability(before.reach, seen.reach);
   const lastedMs = now - before.reachSince;
   const reach = settle(
     'reach',
     before.reach,
     next,
-    reachEvents(node, before.reach, next, { lastedMs, unseen }),
+    reachabilityEvents(node, before.reach, next, { lastedMs, unseen }),
   );
   const known: KnownNode = {
     node,

@@ -5,7 +5,7 @@ import type { EventDraft } from './event-draft.js';
 import { nextEventId } from './event-id.js';
 import { knownLicense, licenseEvents, type SeenLicense } from './license-events.js';
 import { drainEvents, driftEvents, failureKey, rejectionEvents } from './node-events.js';
-import { nextReach, type Reach, reachEvents, reachOf } from './reach-events.js';
+import { nextReachability, type Reachability, reachabilityEvents, reachabilityOf } from './reach-events.js';
 import { rejectedChange, subjectOf } from './request-events.js';
 import { rolloutEvents, type SeenRollout } from './rollout-events.js';
 import { type KnownService, nextService, serviceEvents } from './service-events.js';
@@ -14,27 +14,38 @@ import { startEvent } from './start-event.js';
 const words = (drafts: readonly EventDraft[]): string[] => drafts.map(({ kind, text }) => `${kind}: ${text}`);
 
 t.test('the reach of a node is only judged once it is certain', async (t) => {
-  const table: readonly (readonly [Parameters<typeof reachOf>[0], string | undefined, Reach | undefined])[] =
-    [
-      ['connected', 'dead', 'up'],
-      ['away', undefined, undefined],
-      ['away', 'alive', undefined],
-      ['offline', 'dead', 'down'],
-      ['offline', undefined, 'down'],
-      ['offline', 'alive', 'unlinked'],
-      ['offline', 'left', 'left'],
-    ];
+  const table: readonly (readonly [
+    Parameters<typeof reachabilityOf>[0],
+    string | undefined,
+    Reachability | undefined,
+  ])[] = [
+    ['connected', 'dead', 'up'],
+    ['away', undefined, undefined],
+    ['away', 'alive', undefined],
+    ['offline', 'dead', 'down'],
+    ['offline', undefined, 'down'],
+    ['offline', 'alive', 'unlinked'],
+    ['offline', 'left', 'left'],
+  ];
   for (const [presence, state, expected] of table) {
     const member = state === undefined ? undefined : ({ state, since: 0 } as never);
-    t.equal(reachOf(presence, { isNew: false, member, now: 20_000 }), expected, `${presence} ${state}`);
+    t.equal(
+      reachabilityOf(presence, { isNew: false, member, now: 20_000 }),
+      expected,
+      `${presence} ${state}`,
+    );
   }
   const left = { state: 'left', since: 15_000 } as const;
-  t.equal(reachOf('offline', { isNew: false, member: left, now: 20_000 }), undefined, 'it may restart');
-  t.equal(reachOf('offline', { isNew: true, member: undefined, now: 0 }), 'new');
+  t.equal(
+    reachabilityOf('offline', { isNew: false, member: left, now: 20_000 }),
+    undefined,
+    'it may restart',
+  );
+  t.equal(reachabilityOf('offline', { isNew: true, member: undefined, now: 0 }), 'new');
 });
 
 t.test('nodes that crash, leave and return', async (t) => {
-  const table: readonly (readonly [Reach, Reach, string])[] = [
+  const table: readonly (readonly [Reachability, Reachability, string])[] = [
     ['new', 'up', ''],
     ['up', 'down', 'node-crashed: gw-3 crashed or lost its network'],
     ['up', 'left', 'node-left: gw-3 left: its agent was stopped'],
@@ -50,10 +61,13 @@ t.test('nodes that crash, leave and return', async (t) => {
     ['left', 'up', 'node-returned: gw-3 returned after 5 min'],
   ];
   for (const [before, seen, expected] of table) {
-    const found = reachEvents('gw-3', before, nextReach(before, seen), { lastedMs: 300_000, unseen: '' });
+    const found = reachabilityEvents('gw-3', before, nextReachability(before, seen), {
+      lastedMs: 300_000,
+      unseen: '',
+    });
     t.equal(words(found).join(), expected, `${before} -> ${seen}`);
   }
-  t.equal(nextReach('up', undefined), 'up');
+  t.equal(nextReachability('up', undefined), 'up');
 });
 
 t.test('services that restart, fail and recover', async (t) => {

@@ -9,7 +9,7 @@ import type { MeasuredState } from '../../fleet/nodes/report.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { compareNode, type KnownNode, type SeenNode } from './compare-node.js';
 import type { EventDraft, Finding } from './event-draft.js';
-import { reachOf } from './reach-events.js';
+import { reachabilityOf } from './reach-events.js';
 
 /** The cluster's nodes as the timeline sees them. */
 export interface WatchedNodes {
@@ -200,7 +200,7 @@ export class NodeWatch {
     return {
       node: name,
       enrolledAt: record.enrolledAt,
-      reach: reachOf(presence, { isNew: measured === null, member, now }),
+      reach: reachabilityOf(presence, { isNew: measured === null, member, now }),
       services: measured?.services ?? [],
       drifts: measured?.drifts ?? [],
       drained: drains.get(name),

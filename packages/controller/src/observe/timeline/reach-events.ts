@@ -11,13 +11,13 @@ import type { EventDraft } from './event-draft.js';
  * - `down`: nobody reaches it.
  * - `left`: its agent left the gossip and ended.
  */
-export type Reach = 'new' | 'up' | 'unlinked' | 'down' | 'left';
+export type Reachability = 'new' | 'up' | 'unlinked' | 'down' | 'left';
 
 /** An agent that is restarted or upgraded returns within this time, ms. */
 const restartMs = 10_000;
 
 /** Determines a node's reach; undefined: it isn't certain yet. `member`: the node in the gossip. */
-export function reachOf(
+export function reachabilityOf(
   presence: Presence,
   {
     isNew,
@@ -28,7 +28,7 @@ export function reachOf(
     readonly member: Pick<MemberView, 'state' | 'since'> | undefined;
     readonly now: number;
   },
-): Reach | undefined {
+): Reachability | undefined {
   if (presence === 'connected') return 'up';
   if (isNew) return 'new';
   if (member?.state === 'left') return now - member.since < restartMs ? undefined : 'left';
@@ -38,7 +38,7 @@ export function reachOf(
 }
 
 /** The state after `before`: a node that is away stays so until it is connected. */
-export function nextReach(before: Reach, seen: Reach | undefined): Reach {
+export function nextReachability(before: Reachability, seen: Reachability | undefined): Reachability {
   if (seen === undefined) return before;
   return (before === 'down' || before === 'left') && seen !== 'up' ? before : seen;
 }
@@ -47,10 +47,10 @@ export function nextReach(before: Reach, seen: Reach | undefined): Reach {
  * What happened between two states of a node. `lastedMs`: how long `before` lasted. `unseen`: see
  * `NodeContext`.
  */
-export function reachEvents(
+export function reachabilityEvents(
   node: string,
-  before: Reach,
-  after: Reach,
+  before: Reachability,
+  after: Reachability,
   { lastedMs, unseen }: { readonly lastedMs: number; readonly unseen: string },
 ): EventDraft[] {
   if (before === after || before === 'new') return [];

@@ -3,7 +3,7 @@ import t, { type Test } from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
 import type { Presence } from '../../fleet/nodes/observed-node.js';
-import { Timeline, type TimelineComponents } from './timeline.js';
+import { Timeline, type TimelineDeps } from './timeline.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
 const web: ServiceStatusView = {
@@ -50,7 +50,7 @@ class Scene {
       rollouts: { newest: undefined },
       revisions: { record: async () => ({ author: 'ann', reason: '' }) },
       license: { effective: { license: null, tier: 'free', state: 'none', next: [], problems: [] } },
-    } as unknown as TimelineComponents;
+    } as unknown as TimelineDeps;
     const timeline = await Timeline.open(parts);
     t.teardown(() => timeline.stop());
     return timeline;

@@ -16,7 +16,7 @@ const lookMs = 1000;
 /** How often old events are deleted if there are no new ones, ms. */
 const pruneMs = 3_600_000;
 
-export interface TimelineComponents extends WatchedNodes, Omit<WatchedCluster, 'version'> {
+export interface TimelineDeps extends WatchedNodes, Omit<WatchedCluster, 'version'> {
   readonly store: Store;
   readonly retention: EventRetentionConfig;
   readonly logger: Logger;
@@ -30,7 +30,7 @@ export interface TimelineComponents extends WatchedNodes, Omit<WatchedCluster, '
  * controller.
  */
 export class Timeline {
-  readonly #parts: TimelineComponents;
+  readonly #deps: TimelineDeps;
   readonly #log: EventLog;
   readonly #nodes: NodeWatch;
   readonly #cluster: ClusterWatch;
@@ -42,7 +42,7 @@ export class Timeline {
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
-    parts: TimelineComponents,
+    deps: TimelineDeps,
     opened: {
       readonly log: EventLog;
       readonly nodes: NodeWatch;
@@ -50,7 +50,7 @@ export class Timeline {
       readonly requesters: Requesters;
     },
   ) {
-    this.#parts = parts;
+    this.#deps = deps;
     this.#log = opened.log;
     this.#nodes = opened.nodes;
     this.#cluster = opened.cluster;
@@ -58,15 +58,15 @@ export class Timeline {
   }
 
   /** Reads the stored events, and finds what happened since the controller last ran. */
-  static async open(parts: TimelineComponents): Promise<Timeline> {
-    const { store, retention, now } = parts;
+  static async open(deps: TimelineDeps): Promise<Timeline> {
+    const { store, retention, now } = deps;
     const requesters = new Requesters();
     const log = await EventLog.open(store, retention);
-    const nodes = await NodeWatch.open(store, parts, (node) => requesters.of(`node ${node}`, now()));
-    const cluster = await ClusterWatch.open(store, { ...parts, version }, () =>
+    const nodes = await NodeWatch.open(store, deps, (node) => requesters.of(`node ${node}`, now()));
+    const cluster = await ClusterWatch.open(store, { ...deps, version }, () =>
       requesters.of('license', now()),
     );
-    const timeline = new Timeline(parts, { log, nodes, cluster, requesters });
+    const timeline = new Timeline(deps, { log, nodes, cluster, requesters });
     await timeline.update();
     timeline.#timer = setInterval(() => void timeline.update(), lookMs).unref();
     return timeline;
@@ -81,7 +81,7 @@ export class Timeline {
   requested(request: ChangeRequest): void {
     const rejected = rejectedChange(request);
     if (rejected !== undefined) this.add(rejected);
-    if (request.error === undefined) this.#requesters.note(request, this.#parts.now());
+    if (request.error === undefined) this.#requesters.note(request, this.#deps.now());
   }
 
   /** Stores everything that has happened until now. Failures are logged, and it is tried again. */
@@ -90,7 +90,7 @@ export class Timeline {
   }
 
   async #update(isLast: boolean): Promise<void> {
-    const { now, logger } = this.#parts;
+    const { now, logger } = this.#deps;
     try {
       await this.#look(now(), isLast);
       this.#isFailing = false;

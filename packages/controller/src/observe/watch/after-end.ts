@@ -3,7 +3,7 @@ import type { ManifestService, WatchView } from '@shoal/common';
 import type { Finding } from './finding.js';
 
 /** A changed service on one node, as the watch after the end sees it. */
-export interface Watched {
+export interface WatchedInstance {
   readonly node: string;
   readonly service: string;
   readonly finding: Finding;
@@ -68,7 +68,7 @@ export function hasData({ peers, process, params: { volumes }, steps }: Manifest
 export function nextWatch(
   watch: WatchView,
   at: number,
-  all: readonly Watched[],
+  all: readonly WatchedInstance[],
   obstacle: () => string | undefined,
 ): WatchView {
   const having = (state: Finding['state']) => all.filter(({ finding }) => finding.state === state);

@@ -29,7 +29,7 @@ export interface Reading {
   readonly gap: string;
 }
 
-export interface NodeQuestionsComponents {
+export interface NodeQuestionsDeps {
   readonly nodes: Pick<Nodes, 'places' | 'connection' | 'reportedAddress'>;
   readonly now: () => number;
 }
@@ -40,10 +40,10 @@ const timeoutMs = 2500;
 
 /** Asks agents how services have answered. Agents keep that, so a new controller can go on where another one stopped. */
 export class NodeQuestions {
-  readonly #parts: NodeQuestionsComponents;
+  readonly #deps: NodeQuestionsDeps;
 
-  constructor(parts: NodeQuestionsComponents) {
-    this.#parts = parts;
+  constructor(deps: NodeQuestionsDeps) {
+    this.#deps = deps;
   }
 
   /** From the logs of the service's load balancers. Undefined if it has none. */
@@ -76,21 +76,21 @@ export class NodeQuestions {
 
   /** Whether a node's agent answers now. A host without power stays connected for a while. */
   async answers(node: string): Promise<boolean> {
-    const session = this.#parts.nodes.connection(node);
+    const session = this.#deps.nodes.connection(node);
     if (session === null || !session.can('givesEvidence')) return session !== null;
     return (await session.ask.answers({}, timeoutMs).catch(() => undefined)) !== undefined;
   }
 
   /** Connected nodes first. */
   #chosen(topology: Topology, balancer: string): string[] {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const all = topology.nodesOf(balancer, nodes.places()).map(({ name }) => name);
     const able = all.filter((name) => nodes.connection(name)?.can('givesEvidence'));
     return (able.length > 0 ? able : all).slice(0, mostBalancers);
   }
 
   #backend(node: string, port: number): string[] {
-    const address = this.#parts.nodes.reportedAddress(node);
+    const address = this.#deps.nodes.reportedAddress(node);
     if (!address) return [];
     const { host } = parseAddress(address, 0);
     return [formatAddress({ host, port })];
@@ -102,12 +102,12 @@ export class NodeQuestions {
     periods: readonly (Period & { readonly backend: string })[],
     paths: boolean,
   ): Promise<Reading> {
-    const session = this.#parts.nodes.connection(node);
+    const session = this.#deps.nodes.connection(node);
     const nothing = (gap: string): Reading => ({ windows: new Map(), paths: [], seenBy: '', gap });
     if (session === null) return nothing(`${node}, which runs ${service}, isn't connected`);
     if (!session.can('givesEvidence'))
       return nothing(`the agent on ${node} is too old to report on ${service}`);
-    const now = this.#parts.now();
+    const now = this.#deps.now();
     const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
     const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));
     const result = await session.ask

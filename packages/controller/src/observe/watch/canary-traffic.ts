@@ -18,7 +18,7 @@ const longestMs = 15 * 60_000;
 /** Traffic is counted in steps of this length, ms. */
 const stepMs = 10_000;
 
-export interface CanaryTrafficComponents {
+export interface CanaryTrafficDeps {
   readonly traffic: Pick<TrafficStorage, 'recent'>;
   readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
   readonly nodes: Pick<Nodes, 'place'>;
@@ -28,10 +28,10 @@ export interface CanaryTrafficComponents {
 
 /** Compares the traffic of a canary with that of the other nodes. */
 export class CanaryComparison {
-  readonly #parts: CanaryTrafficComponents;
+  readonly #deps: CanaryTrafficDeps;
 
-  constructor(parts: CanaryTrafficComponents) {
-    this.#parts = parts;
+  constructor(deps: CanaryTrafficDeps) {
+    this.#deps = deps;
   }
 
   /** Undefined if the rollout isn't at its canary. `isShown`: which traffic counts; default: all. */
@@ -41,20 +41,20 @@ export class CanaryComparison {
   ): Promise<CanaryView | undefined> {
     const canary = canaryOf(rollout);
     if (canary.length === 0) return undefined;
-    const now = this.#parts.now();
+    const now = this.#deps.now();
     const completeAt = Math.max(...canary.map(({ endedAt }) => endedAt ?? now));
     const ms = Math.min(Math.max(now - completeAt, stepMs), longestMs);
     const services = await this.#changed(rollout.revision, canary);
     const names = new Set(canary.map(({ node }) => node));
     return {
       since: now - ms,
-      services: compareTraffic(this.#parts.traffic.recent(ms).filter(isShown), services, names),
+      services: compareTraffic(this.#deps.traffic.recent(ms).filter(isShown), services, names),
     };
   }
 
   /** Services that the revision changes on the canary. */
   async #changed(revision: number, canary: readonly RolloutNodeView[]): Promise<ReadonlySet<string>> {
-    const { manifests, nodes } = this.#parts;
+    const { manifests, nodes } = this.#deps;
     for (const needed of new Set([revision, ...canary.map(({ previous }) => previous)])) {
       await manifests.prepare(needed);
     }

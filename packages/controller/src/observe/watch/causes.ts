@@ -4,7 +4,7 @@ import type { NodeQuestions } from './ask-nodes.js';
 import { trafficProblem } from './finding.js';
 import type { Topology } from './topology.js';
 
-export interface CausesComponents {
+export interface CausesDeps {
   readonly nodes: Pick<Nodes, 'places' | 'view'>;
   readonly questions: NodeQuestions;
   readonly topology: Topology;
@@ -12,7 +12,7 @@ export interface CausesComponents {
 }
 
 /** A changed service on one node that has a problem. */
-export interface Trouble {
+export interface FailingInstance {
   readonly node: string;
   readonly service: string;
   readonly since: number;
@@ -26,8 +26,8 @@ export interface Trouble {
 const mostAsked = 5;
 
 /** What else than its change could cause a service's problem; undefined: nothing is known. */
-export async function findCause(trouble: Trouble, parts: CausesComponents): Promise<string | undefined> {
-  const { nodes, questions, topology } = parts;
+export async function findCause(trouble: FailingInstance, deps: CausesDeps): Promise<string | undefined> {
+  const { nodes, questions, topology } = deps;
   const { node, service, since, rules } = trouble;
   if (!(await questions.answers(node))) return `${node} doesn't answer`;
   for (const needed of topology.needs(service)) {
@@ -44,12 +44,12 @@ export async function findCause(trouble: Trouble, parts: CausesComponents): Prom
       needed,
       names,
       { ...trouble, rules: { ...rules, changedAnswers: 'warn', brokenAnswers: 'warn' } },
-      parts,
+      deps,
     );
     if (others.includes('bad')) return `${needed}, which it needs, answers badly too`;
   }
   const peers = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
-  const verdicts = await judgeOthers(service, peers.filter(trouble.isUnchanged), trouble, parts);
+  const verdicts = await judgeOthers(service, peers.filter(trouble.isUnchanged), trouble, deps);
   const isShared = verdicts.filter((verdict) => verdict === 'bad').length > verdicts.length / 2;
   return isShared ? 'its unchanged nodes answer badly too' : undefined;
 }
@@ -66,8 +66,8 @@ function faultOf({ connected, services }: NodeView, name: string, since: number)
 async function judgeOthers(
   service: string,
   names: readonly string[],
-  { since, before, rules }: Trouble,
-  { questions, topology, now }: CausesComponents,
+  { since, before, rules }: FailingInstance,
+  { questions, topology, now }: CausesDeps,
 ): Promise<('good' | 'bad')[]> {
   const periods = names.slice(0, mostAsked).map((node) => ({ node, since, until: now() }));
   // Only load balancers see broken bodies, and which 404s reached a client.

@@ -21,14 +21,14 @@ import {
   type Verdicts,
 } from '../../fleet/rollout/state.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { NodeChange, Watched } from './after-end.js';
+import type { NodeChange, WatchedInstance } from './after-end.js';
 import type { NodeQuestions } from './ask-nodes.js';
-import { type Instance, lookAt, restartsOf } from './instances.js';
+import { type Instance, inspectInstance, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
 import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membership.js';
 import type { Topology } from './topology.js';
 
-export interface ChangeWatchComponents {
+export interface ChangeWatchDeps {
   readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly questions: NodeQuestions;
@@ -51,16 +51,16 @@ const mostNodes = 100;
 /** The watch over the services that one rollout changes. It can be rebuilt from the rollout and the agents. */
 export class ChangeWatch {
   readonly revision: number;
-  readonly #parts: ChangeWatchComponents;
+  readonly #deps: ChangeWatchDeps;
   readonly #joins = new PoolJoins();
   readonly #watched = new Map<
     string,
     { readonly attempt: number; readonly instances: readonly Instance[] }
   >();
 
-  constructor(revision: number, parts: ChangeWatchComponents) {
+  constructor(revision: number, deps: ChangeWatchDeps) {
     this.revision = revision;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** The gate for the offer to a node that runs these services. */
@@ -71,10 +71,10 @@ export class ChangeWatch {
     services: readonly string[] = [],
   ): GatePolicy {
     if (policy.isUndo) return { observeMs: 0 };
-    const { topology, rehearsals, strictness } = this.#parts;
-    const intended = this.#parts.intended.filter(({ nodes }) => nodes.includes(node));
+    const { topology, rehearsals, strictness } = this.#deps;
+    const intended = this.#deps.intended.filter(({ nodes }) => nodes.includes(node));
     // Agents of version 0.1 count the answers of a maintenance page as errors.
-    const isOld = this.#parts.nodes.connection(node)?.can('givesEvidence') === false;
+    const isOld = this.#deps.nodes.connection(node)?.can('givesEvidence') === false;
     const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
     if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
     const rollout = topology.content.spec.rollout ?? {};
@@ -110,7 +110,7 @@ export class ChangeWatch {
     if (!isActive) return { nodes };
     const troubled = this.#instances().filter(({ finding }) => finding.state !== 'fine');
     const { nodeDeadlineMs } = state.policy;
-    const now = this.#parts.now();
+    const now = this.#deps.now();
     const bad = troubled.find(
       ({ finding }) => finding.state === 'bad' || now - (finding.troubleAt ?? now) > nodeDeadlineMs,
     );
@@ -122,7 +122,7 @@ export class ChangeWatch {
   }
 
   #verdict(state: RolloutState, node: RolloutNode, isWatched: boolean): NodeVerdict {
-    const { topology, now } = this.#parts;
+    const { topology, now } = this.#deps;
     const instances = (isWatched && this.#watch(state, node, now())) || this.#instancesOn(state, node, now());
     const isAsked = this.#watched.get(node.node)?.instances === instances;
     const unasked = { seenBy: '', gap: '', before: undefined, after: undefined, isStarving: false };
@@ -152,14 +152,14 @@ export class ChangeWatch {
       const isGone = node.status !== 'succeeded' && node.status !== 'offered';
       if (isGone) this.#watched.delete(node.node);
     }
-    for (const name of this.#watched.keys()) if (!this.#parts.nodes.place(name)) this.#watched.delete(name);
+    for (const name of this.#watched.keys()) if (!this.#deps.nodes.place(name)) this.#watched.delete(name);
     const all = this.#instances();
-    const parts = { ...this.#parts, isUnchanged: (node: string) => !changed.has(node) };
+    const parts = { ...this.#deps, isUnchanged: (node: string) => !changed.has(node) };
     const services = [...new Set(all.map(({ service }) => service))];
     const instancesOf = (name: string): Instance[] => all.filter(({ service }) => service === name);
     await Promise.all(
       services.flatMap((service) => [
-        lookAt(service, instancesOf(service), parts),
+        inspectInstance(service, instancesOf(service), parts),
         this.#checkPools(service, instancesOf(service)),
       ]),
     );
@@ -167,7 +167,7 @@ export class ChangeWatch {
 
   /** Load balancers learn of a new backend by gossip, seconds after its node is done. */
   async #checkPools(service: string, instances: readonly Instance[]): Promise<void> {
-    const { nodes, topology, now } = this.#parts;
+    const { nodes, topology, now } = this.#deps;
     const joining = instances.filter(({ poolWarning }) => poolWarning === undefined);
     if (joining.length === 0) return;
     const names = joining.map(({ node }) => node);
@@ -179,7 +179,7 @@ export class ChangeWatch {
   }
 
   /** For the decision after the end. */
-  watched(): Watched[] {
+  watched(): WatchedInstance[] {
     return this.#instances().map(({ node, service, finding, before, after, rules, own }) => ({
       node,
       service,
@@ -192,7 +192,7 @@ export class ChangeWatch {
 
   /** What restoring the revision before would change. */
   changes(state: RolloutState): NodeChange[] {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     return state.nodes
       .filter(({ batch }) => batch > 0)
       .map(({ node, status }) => {
@@ -203,7 +203,7 @@ export class ChangeWatch {
   }
 
   #isOn({ policy }: RolloutState): boolean {
-    return !policy.isUndo && !isGateOff(this.#parts.topology.content.spec.rollout);
+    return !policy.isUndo && !isGateOff(this.#deps.topology.content.spec.rollout);
   }
 
   #instances(): Instance[] {
@@ -228,7 +228,7 @@ export class ChangeWatch {
 
   #instancesOn(state: RolloutState, rolloutNode: RolloutNode, changedAt: number): Instance[] {
     const { node, batch, status, startedAt, previous } = rolloutNode;
-    const { nodes, goodUntil, changed, topology } = this.#parts;
+    const { nodes, goodUntil, changed, topology } = this.#deps;
     const reported = nodes.measured(node)?.evidence ?? [];
     const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
     const services = isReporting
@@ -248,7 +248,7 @@ export class ChangeWatch {
         goodUntil: goodUntil.get(node) ?? startedAt ?? changedAt,
         startedAt: startedAt ?? changedAt,
         changedAt,
-        restarts: restartsOf(node, service, this.#parts),
+        restarts: restartsOf(node, service, this.#deps),
         isFresh: status === 'offered',
         poolWarning: isNewBackend ? undefined : '',
         finding: {
@@ -261,8 +261,8 @@ export class ChangeWatch {
   }
 
   #servicesAt(node: string, revision: number): readonly ManifestService[] {
-    const place = this.#parts.nodes.place(node);
-    const compiled = place && this.#parts.manifests.at(place, revision);
+    const place = this.#deps.nodes.place(node);
+    const compiled = place && this.#deps.manifests.at(place, revision);
     return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
   }
 
@@ -273,6 +273,6 @@ export class ChangeWatch {
   }
 
   #lastingOn(node: string): string[] {
-    return this.#parts.nodes.measured(node)?.evidence?.flatMap(({ lastingSteps }) => lastingSteps) ?? [];
+    return this.#deps.nodes.measured(node)?.evidence?.flatMap(({ lastingSteps }) => lastingSteps) ?? [];
   }
 }

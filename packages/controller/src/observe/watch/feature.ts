@@ -16,11 +16,11 @@ export interface WatchDeps {
   readonly isPaused: () => boolean;
 }
 
-export interface Used {
+export interface OperationDeps {
   readonly pools: { usage(node: string): Promise<readonly BalancerUsage[]> };
 }
 
-const operations: Rows<PoolOperations, Used> = {
+const operations: Rows<PoolOperations, OperationDeps> = {
   'node.balancers': {
     summary: "Ask the load balancers whether they send requests to a node's services",
     role: 'viewer',
@@ -39,7 +39,7 @@ export const watch = feature({
       timeline.add({ kind: 'service-switchover', service, node, text, link: `/services/${service}` }),
     );
     const topologies = async () => (await revisionsInUse()).map((content) => new Topology(content));
-    const usage: Used['pools']['usage'] = async (node) =>
+    const usage: OperationDeps['pools']['usage'] = async (node) =>
       balancerUsage(nodes, await topologies(), nodes.view(node).name);
     const check = async (node: string, question: DrainQuestion): Promise<DrainAnswer__Output> =>
       checkDrain(nodes, await topologies(), node, question);

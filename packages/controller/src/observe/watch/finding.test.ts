@@ -1,8 +1,8 @@
 import { gateRules, type ManifestService, type TrafficWindow, type WatchView } from '@shoal/common';
 import t from 'tap';
-import { type NodeChange, nextWatch, restoreObstacle, type Watched } from './after-end.js';
-import { type Finding, nextFinding, type Sight, trafficProblem } from './finding.js';
-import { evidenceOf, type Known } from './node-result.js';
+import { type NodeChange, nextWatch, restoreObstacle, type WatchedInstance } from './after-end.js';
+import { type Finding, type InstanceSnapshot, nextFinding, trafficProblem } from './finding.js';
+import { evidenceOf, type InstanceFacts } from './node-result.js';
 
 const traffic = (seconds: number, requests: number, errors = 0): TrafficWindow => {
   return { ms: seconds * 1000, requests, errors, latency: [] };
@@ -11,7 +11,9 @@ const rules = gateRules({ observeMs: 10_000, adapts: true });
 const fine: Finding = { state: 'fine', since: 0, text: '' };
 
 /** The states after each of these looks. */
-function states(...sights: readonly (readonly [second: number, part: Partial<Sight>])[]): string[] {
+function states(
+  ...sights: readonly (readonly [second: number, part: Partial<InstanceSnapshot>])[]
+): string[] {
   let finding = fine;
   return sights.map(([second, part]) => {
     const usual = { problem: undefined, cause: undefined, after: traffic(5, 100), isFresh: false };
@@ -47,7 +49,10 @@ t.test('requests that stop arriving are a problem only while other backends get 
 
 t.test("a node without a log of its own waits for its load balancers' view", (t) => {
   const own = { service: 'app', found: [], gaps: ['it has no access log'], warnings: [], traffic: '' };
-  const known = (pooled: Partial<NonNullable<Known['pooled']>>, more: Partial<Known> = {}): Known => ({
+  const known = (
+    pooled: Partial<NonNullable<InstanceFacts['pooled']>>,
+    more: Partial<InstanceFacts> = {},
+  ): InstanceFacts => ({
     service: 'app',
     own: { ...own, restarted: true, lastingSteps: [] },
     rules,
@@ -91,7 +96,7 @@ t.test("a node without a log of its own waits for its load balancers' view", (t)
 
 const watch: WatchView = { status: 'watching', until: 120_000, service: '', text: '' };
 
-function watched(...all: readonly Finding['state'][]): Watched[] {
+function watched(...all: readonly Finding['state'][]): WatchedInstance[] {
   return all.map((state, index) => {
     const finding = { state, since: 0, text: 'errors' };
     return { node: `n${index}`, service: 'app', finding, hasBaseline: true, isBusy: true };
@@ -99,7 +104,7 @@ function watched(...all: readonly Finding['state'][]): Watched[] {
 }
 
 t.test('after the end, the revision before is restored only if the change is clearly the cause', (t) => {
-  const status = (all: readonly Watched[], at = 60_000, obstacle?: string) =>
+  const status = (all: readonly WatchedInstance[], at = 60_000, obstacle?: string) =>
     nextWatch(watch, at, all, () => obstacle).status;
   t.equal(status(watched('fine', 'fine')), 'watching');
   t.equal(status(watched('fine', 'fine'), 120_000), 'passed');

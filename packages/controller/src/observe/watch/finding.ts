@@ -18,7 +18,7 @@ export interface Finding {
 }
 
 /** One look at it. */
-export interface Sight {
+export interface InstanceSnapshot {
   readonly at: number;
   /** Undefined: none. */
   readonly problem: string | undefined;
@@ -33,7 +33,7 @@ export interface Sight {
 }
 
 /** The requests of other backends in the same pool. */
-export interface Witnesses {
+export interface ControlGroup {
   readonly before: TrafficWindow;
   readonly after: TrafficWindow;
 }
@@ -49,7 +49,7 @@ export const starvedMs: number = 15_000;
 export function isStarving(
   before: TrafficWindow | undefined,
   after: TrafficWindow,
-  others: Witnesses | undefined,
+  others: ControlGroup | undefined,
 ): boolean {
   if (before === undefined || others === undefined || after.requests > 0) return false;
   const [had, have] = [
@@ -69,7 +69,7 @@ export function trafficProblem(
   before: TrafficWindow | undefined,
   after: TrafficWindow,
   rules: GateRules,
-  others?: Witnesses,
+  others?: ControlGroup,
 ): string | undefined {
   const judgment = judge(before, after, rules);
   if (judgment.verdict === 'fail') return judgment.reason;
@@ -81,7 +81,7 @@ export function trafficProblem(
 /** The finding after another look. */
 export function nextFinding(
   finding: Finding,
-  { at, problem, cause, switchover, after, isFresh }: Sight,
+  { at, problem, cause, switchover, after, isFresh }: InstanceSnapshot,
 ): Finding {
   const { state, since, troubleAt = at } = finding;
   if (state === 'suspect' && at < since) return finding;

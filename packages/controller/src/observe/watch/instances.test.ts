@@ -2,7 +2,7 @@ import { gateRules, type TrafficWindow } from '@shoal/common';
 import t from 'tap';
 import type { Primary } from '../../fleet/nodes/primaries.js';
 import type { Period } from './ask-nodes.js';
-import { type Instance, type LookComponents, lookAt } from './instances.js';
+import { type InspectDeps, type Instance, inspectInstance } from './instances.js';
 
 const now = 3_600_000;
 const turnAt = now - 20_000;
@@ -41,7 +41,7 @@ async function look(goodUntil: number, primary?: Primary): Promise<{ instance: I
     topology,
     isUnchanged: () => false,
     now: () => now,
-  } as unknown as LookComponents;
+  } as unknown as InspectDeps;
   const instance: Instance = {
     node: 'web1',
     service: 'app',
@@ -55,7 +55,7 @@ async function look(goodUntil: number, primary?: Primary): Promise<{ instance: I
     finding: { state: 'fine', since: turnAt, text: '' },
     after: windowOf({ node: 'web1', since: turnAt, until: now }),
   };
-  await lookAt('app', [instance], parts);
+  await inspectInstance('app', [instance], parts);
   return { instance, asked };
 }
 

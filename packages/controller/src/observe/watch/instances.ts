@@ -11,14 +11,14 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { NodeQuestions, Period, Reading } from './ask-nodes.js';
 import { findCause } from './causes.js';
 import {
+  type ControlGroup,
   type Finding,
   isStarving,
   laterRules,
   nextFinding,
   trafficProblem,
-  type Witnesses,
 } from './finding.js';
-import type { Known } from './node-result.js';
+import type { InstanceFacts } from './node-result.js';
 import { findSwitchover } from './switchover.js';
 import type { Topology } from './topology.js';
 
@@ -42,11 +42,11 @@ export interface Instance {
   finding: Finding;
   before?: TrafficWindow | undefined;
   after?: TrafficWindow | undefined;
-  pooled?: Known['pooled'];
+  pooled?: InstanceFacts['pooled'];
   unhealthyAt?: number | undefined;
 }
 
-export interface LookComponents {
+export interface InspectDeps {
   readonly nodes: Pick<Nodes, 'places' | 'view' | 'measured' | 'connection' | 'place' | 'primaries'>;
   readonly questions: NodeQuestions;
   /** Undefined: there was no revision. */
@@ -67,23 +67,23 @@ const mostCounted = 100;
 const mostExamined = 3;
 
 /** Looks at the instances of one service, and updates their findings. */
-export async function lookAt(
+export async function inspectInstance(
   service: string,
   instances: readonly Instance[],
-  parts: LookComponents,
+  deps: InspectDeps,
 ): Promise<void> {
-  const { questions, topology, now } = parts;
+  const { questions, topology, now } = deps;
   const at = now();
   const sinceOf = ({ finding }: Instance): number => Math.min(at, Math.max(finding.since, at - windowMs));
   const periods = instances.map((one) => ({ node: one.node, since: sinceOf(one), until: at }));
   const [pooled, witnesses, missingFiles] = await Promise.all([
     questions.atBalancers(topology, service, periods),
-    askWitnesses(service, instances, parts),
-    countMissingFiles(service, instances, parts),
+    askWitnesses(service, instances, deps),
+    countMissingFiles(service, instances, deps),
   ]);
   const isPooled = pooled !== undefined && pooled.seenBy !== '';
   const reading = isPooled ? pooled : await questions.atNodes(service, periods);
-  await askBaselines(service, instances, isPooled, parts);
+  await askBaselines(service, instances, isPooled, deps);
   // Also those that the rollout changes: a primary hands over before each restart, even for a good change.
   const needed = topology.needs(service);
   const causes: (string | undefined)[] = [];
@@ -91,12 +91,12 @@ export async function lookAt(
     const { node, before, isFresh } = instance;
     const logged = reading.windows.get(node);
     const after = logged && pooled && !isPooled ? withoutMissingFiles(logged) : logged;
-    const isOut = isOutOfUse(instance, parts);
+    const isOut = isOutOfUse(instance, deps);
     const others = isOut ? undefined : witnesses(node);
     const rules = rulesNow(instance);
     const inTraffic = after && trafficProblem(before, after, rules, others);
     const seen = inTraffic && isPooled ? `${reading.seenBy} saw: ${inTraffic}` : inTraffic;
-    const problem = isOut ? undefined : (seen ?? ailment(instance, at, parts));
+    const problem = isOut ? undefined : (seen ?? ailment(instance, at, deps));
     if (problem !== undefined && causes.length < mostExamined) {
       const trouble = {
         node,
@@ -104,11 +104,11 @@ export async function lookAt(
         before,
         rules,
         since: sinceOf(instance),
-        isUnchanged: parts.isUnchanged,
+        isUnchanged: deps.isUnchanged,
       };
-      causes.push(await findCause(trouble, parts));
+      causes.push(await findCause(trouble, deps));
     }
-    const switchover = problem && findSwitchover(needed, parts.nodes, instance.finding.troubleAt ?? at, at);
+    const switchover = problem && findSwitchover(needed, deps.nodes, instance.finding.troubleAt ?? at, at);
     instance.after = after;
     instance.finding = nextFinding(instance.finding, {
       at,
@@ -132,7 +132,7 @@ export async function lookAt(
 async function countMissingFiles(
   service: string,
   instances: readonly Instance[],
-  { questions, topology, nodes, now }: LookComponents,
+  { questions, topology, nodes, now }: InspectDeps,
 ): Promise<number> {
   const starts = instances.filter(({ isFresh }) => isFresh).map(({ startedAt }) => startedAt);
   if (starts.length === 0) return 0;
@@ -156,9 +156,9 @@ async function askBaselines(
   service: string,
   instances: readonly Instance[],
   isPooled: boolean,
-  parts: LookComponents,
+  deps: InspectDeps,
 ): Promise<void> {
-  const { questions, old } = parts;
+  const { questions, old } = deps;
   const missing = instances.filter(({ before }) => before === undefined);
   if (missing.length === 0) return;
   const periods = missing.map(({ node, goodUntil }) => minuteBefore(node, goodUntil));
@@ -170,7 +170,7 @@ async function askBaselines(
     ({ before, goodUntil, startedAt }) => before && before.ms < windowMs / 2 && goodUntil < startedAt,
   );
   for (const one of forgotten) Object.assign(one, { goodUntil: one.startedAt, before: undefined });
-  await askBaselines(service, forgotten, isPooled, parts);
+  await askBaselines(service, forgotten, isPooled, deps);
 }
 
 function minuteBefore(node: string, at: number): Period {
@@ -181,8 +181,8 @@ function minuteBefore(node: string, at: number): Period {
 async function askWitnesses(
   service: string,
   instances: readonly Instance[],
-  { questions, old, topology, nodes, now }: LookComponents,
-): Promise<(node: string) => Witnesses | undefined> {
+  { questions, old, topology, nodes, now }: InspectDeps,
+): Promise<(node: string) => ControlGroup | undefined> {
   const pools = topology.httpPools(service);
   const isSpread =
     isDeepStrictEqual(old?.httpPools(service), pools) && !pools.some(({ isSticky }) => isSticky);
@@ -209,23 +209,23 @@ async function askWitnesses(
 
 function statusOf(
   { node, service }: Pick<Instance, 'node' | 'service'>,
-  { nodes }: Pick<LookComponents, 'nodes'>,
+  { nodes }: Pick<InspectDeps, 'nodes'>,
 ): ServiceStatusView | undefined {
   return nodes.measured(node)?.services.find((one) => one.service === service);
 }
 
 /** How often a service has crashed on a node. */
-export function restartsOf(node: string, service: string, parts: Pick<LookComponents, 'nodes'>): number {
-  return statusOf({ node, service }, parts)?.restarts ?? 0;
+export function restartsOf(node: string, service: string, deps: Pick<InspectDeps, 'nodes'>): number {
+  return statusOf({ node, service }, deps)?.restarts ?? 0;
 }
 
 /** Offline or drained: not the change's fault. */
-function isOutOfUse({ node, service }: Instance, { nodes }: LookComponents): boolean {
+function isOutOfUse({ node, service }: Instance, { nodes }: InspectDeps): boolean {
   return nodes.connection(node) === null || nodes.measured(node)?.draining?.includes(service) === true;
 }
 
-function ailment(instance: Instance, at: number, parts: LookComponents): string | undefined {
-  const { health, process, restarts = 0, detail = '', exit, startedAt } = statusOf(instance, parts) ?? {};
+function ailment(instance: Instance, at: number, deps: InspectDeps): string | undefined {
+  const { health, process, restarts = 0, detail = '', exit, startedAt } = statusOf(instance, deps) ?? {};
   const isUnhealthy = health === 'unhealthy' || process === 'failed';
   instance.unhealthyAt = isUnhealthy ? (instance.unhealthyAt ?? at) : undefined;
   const crashes = restarts - instance.restarts;

@@ -9,7 +9,7 @@ import {
 import { type Finding, starvedMs } from './finding.js';
 
 /** What is known of a changed service on one node. */
-export interface Known {
+export interface InstanceFacts {
   readonly service: string;
   /** Undefined: its agent is too old to report it. */
   readonly own: ServiceEvidence__Output | undefined;
@@ -35,7 +35,7 @@ export interface Known {
 }
 
 /** The evidence for a change; undefined: its load balancers have to see more of it first. */
-export function evidenceOf(known: Known): EvidenceView | undefined {
+export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   const { service, own, finding } = known;
   const pooled = own?.traffic === 'enough' && !own.reviewMs ? {} : atBalancers(known);
   if (finding.state !== 'fine' || pooled === undefined) return undefined;
@@ -70,7 +70,7 @@ function atBalancers({
   rules,
   ms,
   pooled,
-}: Known): { found?: string; gap?: string; warning?: string | undefined } | undefined {
+}: InstanceFacts): { found?: string; gap?: string; warning?: string | undefined } | undefined {
   if (pooled === undefined || rules.observeMs === 0) return {};
   const { before, after, seenBy, gap, missingFiles = 0 } = pooled;
   if (after === undefined) return gap === '' && ms < starvedMs ? undefined : { gap };

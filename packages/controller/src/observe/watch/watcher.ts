@@ -25,7 +25,7 @@ import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
 import { findSwitchover } from './switchover.js';
 import { Topology } from './topology.js';
 
-export interface WatcherComponents {
+export interface WatcherDeps {
   readonly nodes: Nodes;
   readonly manifests: Pick<Manifests, 'at' | 'content'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'put'>;
@@ -50,7 +50,7 @@ const taintedMs = 70_000;
 
 /** Judges the newest rollout by what clients get, while it runs and for a while after. */
 export class Watcher {
-  readonly #parts: WatcherComponents;
+  readonly #deps: WatcherDeps;
   readonly #questions: NodeQuestions;
   #watch: ChangeWatch | undefined;
   #newest: { readonly revision: number; readonly topology: Topology | undefined } | undefined;
@@ -64,9 +64,9 @@ export class Watcher {
   #timer: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
 
-  constructor(parts: WatcherComponents) {
-    this.#parts = parts;
-    this.#questions = new NodeQuestions(parts);
+  constructor(deps: WatcherDeps) {
+    this.#deps = deps;
+    this.#questions = new NodeQuestions(deps);
   }
 
   /** `isPaused`: nothing may be changed now. */
@@ -74,7 +74,7 @@ export class Watcher {
     this.#isPaused = isPaused;
     this.#timer = setTimeout(() => {
       this.#work = this.#look()
-        .catch((error) => this.#parts.logger.error({ err: error }, 'changed services not checked'))
+        .catch((error) => this.#deps.logger.error({ err: error }, 'changed services not checked'))
         .then(() => void this.#timer?.refresh());
     }, lookMs).unref();
   }
@@ -99,7 +99,7 @@ export class Watcher {
     topology: Topology,
     services: Iterable<string>,
   ): Promise<Rehearsal__Output[]> {
-    const { nodes, now } = this.#parts;
+    const { nodes, now } = this.#deps;
     const asking = { questions: this.#questions, places: nodes.places(), now: now() };
     const planned = [...services].map(async (service) => {
       const unasked = planRehearsal(service, old, topology, { paths: [], arePooled: false });
@@ -110,7 +110,7 @@ export class Watcher {
 
   /** The watch over a rollout. It must exist before the first offer. Must be called within the queue. */
   async of(state: RolloutState): Promise<ChangeWatch> {
-    const { nodes, manifests, now } = this.#parts;
+    const { nodes, manifests, now } = this.#deps;
     const { revision, from } = state;
     if (state.status === 'undoing') this.#noteBad(state);
     if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
@@ -131,13 +131,13 @@ export class Watcher {
     const intended = [...this.#replaced.values()].flatMap(({ content }) =>
       changedBalancers(content, topology.content, nodes.places()),
     );
-    this.#watch = new ChangeWatch(revision, { ...this.#parts, ...own, changed, rehearsals, intended });
+    this.#watch = new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
     return this.#watch;
   }
 
   /** The gate for an offer; undefined if it isn't part of the newest rollout. */
   gate({ node, revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
-    const { newest } = this.#parts.rollouts;
+    const { newest } = this.#deps.rollouts;
     if (newest?.revision !== revision || this.#watch?.revision !== revision) return undefined;
     const names = services.map(({ name }) => name);
     return this.#watch.gate(newest, node, batch, names);
@@ -145,7 +145,7 @@ export class Watcher {
 
   /** The switchover of a service, or of one that it needs, that explains its trouble since then (ms since the epoch). */
   async switchover(service: string, troubleAt: number): Promise<string | undefined> {
-    const { nodes, rollouts, now } = this.#parts;
+    const { nodes, rollouts, now } = this.#deps;
     const revision = rollouts.newest?.revision ?? 0;
     if (this.#newest?.revision !== revision)
       this.#newest = { revision, topology: await this.#topology(revision) };
@@ -164,18 +164,18 @@ export class Watcher {
   }
 
   async #topology(revision: number): Promise<Topology | undefined> {
-    return revision === 0 ? undefined : new Topology(await this.#parts.manifests.content(revision));
+    return revision === 0 ? undefined : new Topology(await this.#deps.manifests.content(revision));
   }
 
   /** Remembers since when nodes have run a bad revision. */
   #noteBad({ nodes }: RolloutState): void {
     for (const { node, startedAt } of nodes)
       if (startedAt !== null && !this.#goodUntil.has(node)) this.#goodUntil.set(node, startedAt);
-    this.#undoneAt = this.#parts.now();
+    this.#undoneAt = this.#deps.now();
   }
 
   async #look(): Promise<void> {
-    const { rollouts, queue, wake, now } = this.#parts;
+    const { rollouts, queue, wake, now } = this.#deps;
     const state = rollouts.newest;
     if (state === undefined || this.#isPaused()) return;
     const { watch, revision } = state;
@@ -200,7 +200,7 @@ export class Watcher {
   }
 
   #store(revision: number, watch: WatchView): Promise<void> {
-    const { rollouts, queue, restore, logger } = this.#parts;
+    const { rollouts, queue, restore, logger } = this.#deps;
     return queue.run(async () => {
       const state = rollouts.newest;
       if (state?.revision !== revision || this.#isPaused()) return;

@@ -5,25 +5,25 @@ import { confirmPassword } from './confirm-password.js';
 import { linkRemoval } from './links.js';
 import type { Login } from './login.js';
 import { hashNewPassword } from './password-policy.js';
-import type { PeopleComponents } from './people.js';
+import type { PeopleDeps } from './people.js';
 import { requireLocal, type User, withPassword } from './users.js';
 import { sessionView, shortId, userView } from './views.js';
 
-export interface AccountComponents extends Omit<PeopleComponents, 'consoleAddress'> {
+export interface AccountDeps extends Omit<PeopleDeps, 'consoleAddress'> {
   readonly checkLogin: Login;
 }
 
 /** What people do with their own account. `UserOperations` describes each method. */
 export class Account {
-  readonly #parts: AccountComponents;
+  readonly #deps: AccountDeps;
 
-  constructor(parts: AccountComponents) {
-    this.#parts = parts;
+  constructor(deps: AccountDeps) {
+    this.#deps = deps;
   }
 
   async view(actor: Actor): Promise<OperationOutput<'account.get'>> {
-    const { user } = await this.#parts.sessions.ofActor(actor);
-    const sessions = await this.#parts.sessions.list(user);
+    const { user } = await this.#deps.sessions.ofActor(actor);
+    const sessions = await this.#deps.sessions.list(user);
     return { user: userView(user), sessions: sessions.map((session) => sessionView(session, actor)) };
   }
 
@@ -31,7 +31,7 @@ export class Account {
     { currentPassword, newPassword }: OperationInput<'account.change-password'>,
     actor: Actor,
   ): Promise<{ ended: number }> {
-    const { store, users, sessions, checkLogin, timeline, now } = this.#parts;
+    const { store, users, sessions, checkLogin, timeline, now } = this.#deps;
     const { user, session } = await sessions.ofActor(actor);
     await confirmPassword(checkLogin, requireLocal(user, 'password'), currentPassword, actor);
     const password = await hashNewPassword(store, newPassword, user.name);
@@ -50,7 +50,7 @@ export class Account {
     { id, others = false, password = '' }: OperationInput<'account.end-sessions'>,
     actor: Actor,
   ): Promise<{ ended: number }> {
-    const { sessions, checkLogin } = this.#parts;
+    const { sessions, checkLogin } = this.#deps;
     const { user, session } = await sessions.ofActor(actor);
     if (others === (id !== undefined))
       throw new ShoalError('sessions-not-selected', 'Send either id or others');

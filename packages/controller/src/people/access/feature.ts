@@ -6,18 +6,18 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { Account } from './account.js';
 import { createLogin } from './login.js';
-import { People, type PeopleComponents } from './people.js';
+import { People, type PeopleDeps } from './people.js';
 import { Proxies } from './proxies.js';
 import { createSessions } from './sessions.js';
 import { createUsers } from './users.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly people: Pick<People, keyof People>;
   readonly account: Pick<Account, keyof Account>;
 }
 
 /** Users and their sessions, and the caller's own account. */
-const operations: Rows<Omit<UserOperations, 'account.change-password'>, Used> = {
+const operations: Rows<Omit<UserOperations, 'account.change-password'>, OperationDeps> = {
   'user.list': {
     summary: 'List users',
     role: 'admin',
@@ -94,7 +94,7 @@ const operations: Rows<Omit<UserOperations, 'account.change-password'>, Used> = 
   },
 };
 
-export interface Needs extends Omit<PeopleComponents, 'users' | 'sessions'> {
+export interface FeatureDeps extends Omit<PeopleDeps, 'users' | 'sessions'> {
   readonly config: BaseConfig;
   readonly consoleCertificate: ConsoleCertificate;
   readonly logger: Logger;
@@ -103,8 +103,8 @@ export interface Needs extends Omit<PeopleComponents, 'users' | 'sessions'> {
 export const access = feature({
   name: 'users',
   operations,
-  open(needs: Needs) {
-    const { config, store, consoleCertificate, logger, now } = needs;
+  open(deps: FeatureDeps) {
+    const { config, store, consoleCertificate, logger, now } = deps;
     const users = createUsers(store);
     const base = { users, sessions: createSessions(store, now), checkLogin: createLogin(users, now, logger) };
     const proxies = new Proxies(config.http.trustedProxies, now);
@@ -113,8 +113,8 @@ export const access = feature({
       parts: {
         ...base,
         proxies,
-        people: new People({ ...needs, ...base }),
-        account: new Account({ ...needs, ...base }),
+        people: new People({ ...deps, ...base }),
+        account: new Account({ ...deps, ...base }),
       },
       notices,
       metrics(registry) {

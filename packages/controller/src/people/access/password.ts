@@ -1,6 +1,6 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '@shoal/common';
-import { Turns } from '../../base/store/turns.js';
+import { Semaphore } from '../../base/store/turns.js';
 
 /**
  * A stored password: scrypt (RFC 7914) with its parameters, so that they can be increased later. Bytes are in
@@ -22,7 +22,7 @@ const hashBytes = 32;
 const atOnce = 2;
 const maxWaiting = 16;
 
-const turns = new Turns(atOnce);
+const turns = new Semaphore(atOnce);
 
 async function withTurn<T>(work: () => Promise<T>): Promise<T> {
   if (turns.waiting >= maxWaiting) {

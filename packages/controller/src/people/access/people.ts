@@ -20,7 +20,7 @@ import { checkUserName } from './user-name.js';
 import { requireLocal, type User, type Users, withPassword } from './users.js';
 import { sessionView, userView } from './views.js';
 
-export interface PeopleComponents {
+export interface PeopleDeps {
   readonly store: Store;
   readonly users: Users;
   readonly sessions: Sessions;
@@ -31,18 +31,18 @@ export interface PeopleComponents {
 
 /** What admins do with users. `UserOperations` describes each method. */
 export class People {
-  readonly #parts: PeopleComponents;
+  readonly #deps: PeopleDeps;
 
-  constructor(parts: PeopleComponents) {
-    this.#parts = parts;
+  constructor(deps: PeopleDeps) {
+    this.#deps = deps;
   }
 
   async list(): Promise<UserView[]> {
-    return Promise.all((await this.#parts.users.list()).map((user) => this.#view(user)));
+    return Promise.all((await this.#deps.users.list()).map((user) => this.#view(user)));
   }
 
   async add(input: OperationInput<'user.add'>, actor: Actor): Promise<InvitationView> {
-    const { store, users, now } = this.#parts;
+    const { store, users, now } = this.#deps;
     const limits = await this.#linkLimits(input.ttl, actor);
     const user = await users.create({
       name: checkUserName(input.name),
@@ -56,7 +56,7 @@ export class People {
   }
 
   async setRole(input: OperationInput<'user.set-role'>, actor: Actor): Promise<UserView> {
-    const { users } = this.#parts;
+    const { users } = this.#deps;
     const before = requireLocal(await users.require(input.name), 'role');
     // A scope, or the role admin, states all of the user's rights.
     const update = { replaceScope: input.scope !== undefined || input.role === 'admin', ...input };
@@ -70,7 +70,7 @@ export class People {
   }
 
   async resetPassword(input: OperationInput<'user.reset-password'>, actor: Actor): Promise<InvitationView> {
-    const { users, sessions, now } = this.#parts;
+    const { users, sessions, now } = this.#deps;
     const limits = await this.#linkLimits(input.ttl, actor);
     const before = requireLocal(await users.require(input.name), 'password');
     if (limits.creator?.id === before.id) {
@@ -96,7 +96,7 @@ export class People {
   }
 
   async disable(name: string, actor: Actor): Promise<UserView> {
-    const { users, sessions } = this.#parts;
+    const { users, sessions } = this.#deps;
     const before = await users.require(name);
     const user = await users.update(
       before,
@@ -109,7 +109,7 @@ export class People {
   }
 
   async enable(name: string, actor: Actor): Promise<UserView> {
-    const { users, sessions } = this.#parts;
+    const { users, sessions } = this.#deps;
     const before = await users.require(name);
     if (!before.disabled) return this.#view(before);
     // Sessions are left if the controller stopped in the middle of `disable`.
@@ -120,14 +120,14 @@ export class People {
   }
 
   async remove(name: string, actor: Actor): Promise<UserView> {
-    const user = await this.#parts.users.remove({ name });
-    await this.#parts.sessions.endAll(user);
+    const user = await this.#deps.users.remove({ name });
+    await this.#deps.sessions.endAll(user);
     this.#report(actor, `removed the user ${user.name}`);
     return userView(user);
   }
 
   async sessions(name: string | undefined, actor: Actor): Promise<SessionView[]> {
-    const { users, sessions } = this.#parts;
+    const { users, sessions } = this.#deps;
     const found = await sessions.list(name === undefined ? undefined : await users.require(name));
     return found.map((session) => sessionView(session, actor));
   }
@@ -136,7 +136,7 @@ export class People {
     { name, all = false }: OperationInput<'user.end-sessions'>,
     actor: Actor,
   ): Promise<{ ended: number }> {
-    const { users, sessions } = this.#parts;
+    const { users, sessions } = this.#deps;
     if (all === (name !== undefined))
       throw new ShoalError('sessions-not-selected', 'Send either name or all');
     const user = name === undefined ? undefined : await users.require(name);
@@ -147,7 +147,7 @@ export class People {
 
   /** Returns a new first-run link. */
   async resetConsole(actor: Actor): Promise<string> {
-    const { store, consoleAddress, now } = this.#parts;
+    const { store, consoleAddress, now } = this.#deps;
     const token = await repeatFirstRun(store, actor, now());
     this.#report(actor, 'created a first-run link for a new admin');
     return firstRunLink(consoleAddress.url, token);
@@ -157,23 +157,23 @@ export class People {
     const ms = parseDuration(ttl ?? '24h');
     if (ms < parseDuration('1m') || ms > parseDuration('7d'))
       throw new ShoalError('invitation-ttl-invalid', `A link can be valid for 1m to 7d, not for ${ttl}`);
-    return { expiresAt: this.#parts.now() + ms, ...(await creatorOf(this.#parts.store, actor)) };
+    return { expiresAt: this.#deps.now() + ms, ...(await creatorOf(this.#deps.store, actor)) };
   }
 
   /** The token is in the fragment, which browsers don't send. So it never reaches a proxy's log. */
   #invitation(user: User, token: string, expiresAt: number): InvitationView {
     return {
       user: userView(user, true),
-      url: `${this.#parts.consoleAddress.url}/invitation#${token}`,
+      url: `${this.#deps.consoleAddress.url}/invitation#${token}`,
       expiresAt,
     };
   }
 
   async #view(user: User): Promise<UserView> {
-    return userView(user, (await validUserLink(this.#parts.store, user.id, this.#parts.now())) !== undefined);
+    return userView(user, (await validUserLink(this.#deps.store, user.id, this.#deps.now())) !== undefined);
   }
 
   #report(actor: Actor, action: string): void {
-    this.#parts.timeline.add(userEvent(actor.name, action));
+    this.#deps.timeline.add(userEvent(actor.name, action));
   }
 }

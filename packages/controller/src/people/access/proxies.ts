@@ -2,7 +2,7 @@ import { BlockList, isIP } from 'node:net';
 import { createNotice, type Notice } from '@shoal/common';
 
 /** How a request arrived. */
-export interface Arrival {
+export interface RequestOrigin {
   /** The IP address at the other end of the connection. */
   readonly peer: string;
   /** The header `X-Forwarded-For`. */
@@ -38,7 +38,7 @@ export class Proxies {
   }
 
   /** The nearest address that isn't a trusted proxy. Those before it could have been written by the client. */
-  clientOf({ peer, forwardedFor = '' }: Arrival): string {
+  clientOf({ peer, forwardedFor = '' }: RequestOrigin): string {
     let client = bareAddress(peer);
     for (const hop of forwardedFor.split(',').reverse()) {
       const address = bareAddress(hop.trim());
@@ -49,7 +49,7 @@ export class Proxies {
   }
 
   /** Call it only for successful logins, so that strangers can't make Shoal recommend their address. */
-  loggedInThrough({ peer, forwardedFor }: Arrival): void {
+  loggedInThrough({ peer, forwardedFor }: RequestOrigin): void {
     const proxy = bareAddress(peer);
     const remedies = [
       ...(forwardedFor === undefined ? [headerRemedy] : []),

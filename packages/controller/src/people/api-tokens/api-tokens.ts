@@ -22,7 +22,7 @@ import { checkProgramRights } from '../access/rights.js';
 import { hashOf, isSecretOf } from '../access/secrets.js';
 import { type TokenRecord, type TokenValue, tokenView } from './token-record.js';
 
-export interface ApiTokensComponents {
+export interface ApiTokensDeps {
   readonly store: Store;
   readonly cluster: { readonly id: string; readonly authority: { readonly fingerprint: string } };
   readonly audit: Pick<AuditLog, 'record'>;
@@ -43,16 +43,16 @@ const ranges = { ttl: ['1m', '730d'], grace: ['0s', '30d'] } as const;
 
 /** The identities of programs. Only hashes of their secrets are stored. */
 export class ApiTokens {
-  readonly #parts: ApiTokensComponents;
+  readonly #deps: ApiTokensDeps;
 
-  constructor(parts: ApiTokensComponents) {
-    this.#parts = parts;
+  constructor(deps: ApiTokensDeps) {
+    this.#deps = deps;
   }
 
   /** Throws `conflict` if the name is in use. */
   async create(input: OperationInput<'api-token.create'>, actor: Actor): Promise<NewApiTokenView> {
     const { name, ttl = '90d' } = input;
-    const rights = checkProgramRights(input, await this.#parts.library?.builtinNames());
+    const rights = checkProgramRights(input, await this.#deps.library?.builtinNames());
     return this.#issue(name, durationOf('ttl', ttl), actor, (current, present) => {
       if (present === undefined) return { name, id: randomBytes(12).toString('hex'), rights, current };
       throw new ShoalError('api-token-exists', `The API token ${name} already exists`, {
@@ -79,19 +79,19 @@ export class ApiTokens {
 
   /** Sorted by name. */
   async list(): Promise<ApiTokenView[]> {
-    const { store, now } = this.#parts;
+    const { store, now } = this.#deps;
     return (await listJson<TokenRecord>(store, keys.apiTokens)).map((record) => tokenView(record, now()));
   }
 
   /** Deletes the token with both of its values. */
   async revoke(name: string): Promise<void> {
     await this.#require(name);
-    await this.#parts.store.transact({ writes: [{ type: 'delete', key: keys.apiToken(name) }] });
+    await this.#deps.store.transact({ writes: [{ type: 'delete', key: keys.apiToken(name) }] });
   }
 
   /** Identifies the caller who sent this text. Records a refusal in the audit log, and throws `unauthenticated`. */
   async verify(text: string, from: Pick<Actor, 'door' | 'address'>): Promise<Actor> {
-    const { audit, now } = this.#parts;
+    const { audit, now } = this.#deps;
     let token: ApiToken | undefined;
     let actor: Actor | undefined;
     try {
@@ -122,7 +122,7 @@ export class ApiTokens {
   }
 
   async #find({ clusterId, name, secret }: ApiToken): Promise<Match> {
-    const { store, cluster } = this.#parts;
+    const { store, cluster } = this.#deps;
     if (clusterId !== cluster.id) {
       throw new ShoalError('api-token-foreign', 'The API token belongs to another cluster', {
         hint: "Check the controller's address.",
@@ -138,7 +138,7 @@ export class ApiTokens {
   }
 
   async #touch({ value: record, modRevision, sent }: Match, address: string): Promise<void> {
-    const { store, now } = this.#parts;
+    const { store, now } = this.#deps;
     if (sent.lastUse !== null && Math.abs(now() - sent.lastUse.at) < touchMs) return;
     const key = keys.apiToken(record.name);
     const used = { ...sent, lastUse: { at: now(), address } };
@@ -148,7 +148,7 @@ export class ApiTokens {
   }
 
   async #require(name: string): Promise<TokenRecord> {
-    const stored = await getJson<TokenRecord>(this.#parts.store, keys.apiToken(name));
+    const stored = await getJson<TokenRecord>(this.#deps.store, keys.apiToken(name));
     if (stored === undefined) throw unknownToken(name, await this.list());
     return stored.value;
   }
@@ -159,7 +159,7 @@ export class ApiTokens {
     actor: Actor,
     change: (value: TokenValue, present: TokenRecord | undefined) => TokenRecord,
   ): Promise<NewApiTokenView> {
-    const { store, cluster, now } = this.#parts;
+    const { store, cluster, now } = this.#deps;
     if (actor.credential?.kind === 'token') {
       throw new ShoalError('api-token-needs-person', "An API token can't create or rotate API tokens");
     }

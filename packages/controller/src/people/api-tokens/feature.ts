@@ -3,15 +3,15 @@ import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Users } from '../access/users.js';
-import { ApiTokens, type ApiTokensComponents } from './api-tokens.js';
+import { ApiTokens, type ApiTokensDeps } from './api-tokens.js';
 import { tokenNotices } from './token-notices.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly apiTokens: Pick<ApiTokens, 'create' | 'list' | 'rotate' | 'revoke'>;
 }
 
 /** API tokens. Only people get new values, so that someone is responsible for each token. */
-const operations: Rows<ApiTokenOperations, Used> = {
+const operations: Rows<ApiTokenOperations, OperationDeps> = {
   'api-token.create': {
     summary: 'Create an API token; its value is returned only once',
     role: 'admin',
@@ -47,10 +47,10 @@ const operations: Rows<ApiTokenOperations, Used> = {
 export const apiTokens = feature({
   name: 'API tokens',
   operations,
-  open(needs: ApiTokensComponents & { readonly users: Users }) {
-    const notices = () => tokenNotices(needs.store, needs.users, needs.now());
+  open(deps: ApiTokensDeps & { readonly users: Users }) {
+    const notices = () => tokenNotices(deps.store, deps.users, deps.now());
     return {
-      parts: { apiTokens: new ApiTokens(needs) },
+      parts: { apiTokens: new ApiTokens(deps) },
       notices,
       metrics(registry) {
         const help = 'API tokens that expire soon, or expired in the last week.';

@@ -23,7 +23,7 @@ import { type LoginRequest, LoginRequests, requestMs } from './login-requests.js
 /** How long a login lasts. */
 const loginHours = 12;
 
-export interface CliLoginsComponents {
+export interface CliLoginsDeps {
   readonly store: Store;
   readonly sessions: Sessions;
   readonly cluster: Pick<ClusterIdentity, 'id' | 'name' | 'authority'>;
@@ -49,21 +49,21 @@ function viewOf({ code, client, address, createdAt }: LoginRequest, actor: Actor
  * console, and the command collects a certificate for its key.
  */
 export class CliLogins {
-  readonly #parts: CliLoginsComponents;
+  readonly #deps: CliLoginsDeps;
   readonly #requests: LoginRequests;
   readonly #startsByAddress = new RateLimiter(30, requestMs);
   readonly #wrongCodesByUser = new RateLimiter(10, requestMs);
   /** Keeps simultaneous attempts from bypassing the limits. */
   readonly #attempts = new SerialQueue();
 
-  constructor(parts: CliLoginsComponents) {
-    this.#parts = parts;
-    this.#requests = new LoginRequests(parts.store, parts.now);
+  constructor(deps: CliLoginsDeps) {
+    this.#deps = deps;
+    this.#requests = new LoginRequests(deps.store, deps.now);
   }
 
   /** The fingerprint of the cluster's CA. */
   get fingerprint(): string {
-    return this.#parts.cluster.authority.fingerprint;
+    return this.#deps.cluster.authority.fingerprint;
   }
 
   /**
@@ -71,7 +71,7 @@ export class CliLogins {
    * @throws ShoalError `resource_exhausted`
    */
   async start({ csrPem, client, address }: Requester): Promise<CliLoginStarted> {
-    const { cluster, now } = this.#parts;
+    const { cluster, now } = this.#deps;
     this.#checkLimit(this.#startsByAddress, addressGroup(address), 'Too many logins from this address');
     this.#startsByAddress.count(addressGroup(address), now());
     const secret = newSecret();
@@ -118,14 +118,14 @@ export class CliLogins {
     if (decision.result === 'denied')
       throw new ShoalError('cli-login-denied', 'The login was denied in the console');
     // An approval ends with its session: after a new password, a removal or a restore.
-    const approver = await this.#parts.sessions.get(decision.session);
+    const approver = await this.#deps.sessions.get(decision.session);
     if (approver === undefined) throw unknownCode();
     return this.issue(approver.user, found.value);
   }
 
   /** Creates a session for the user, and the certificate that belongs to it. */
   async issue(user: User, { csrPem, client, address }: Requester): Promise<CliLoginGrant> {
-    const { cluster, sessions, commandAddresses, now } = this.#parts;
+    const { cluster, sessions, commandAddresses, now } = this.#deps;
     const { certificatePem, notAfter } = await cluster.authority.issueUser({
       csrPem,
       clusterId: cluster.id,
@@ -152,13 +152,13 @@ export class CliLogins {
 
   /** Ends the caller's session. */
   async logOut(actor: Actor): Promise<void> {
-    const { sessions } = this.#parts;
+    const { sessions } = this.#deps;
     await sessions.end((await sessions.ofActor(actor)).session.id);
   }
 
   /** A login that could approve the next one would never end. */
   async #browserSession(actor: Actor): Promise<string> {
-    const { session } = await this.#parts.sessions.ofActor(actor);
+    const { session } = await this.#deps.sessions.ofActor(actor);
     if (session.kind === 'browser') return session.id;
     throw new ShoalError('cli-login-needs-browser', 'Logins can only be approved in the console');
   }
@@ -168,13 +168,13 @@ export class CliLogins {
       this.#checkLimit(this.#wrongCodesByUser, name, 'Too many wrong codes');
       const found = await this.#requests.find(code);
       if (found !== undefined && found.value.decision === undefined) return found;
-      this.#wrongCodesByUser.count(name, this.#parts.now());
+      this.#wrongCodesByUser.count(name, this.#deps.now());
       throw unknownCode();
     });
   }
 
   #checkLimit(limiter: RateLimiter, key: string, message: string): void {
-    const seconds = Math.ceil(limiter.waitMs(key, this.#parts.now()) / 1000);
+    const seconds = Math.ceil(limiter.waitMs(key, this.#deps.now()) / 1000);
     if (seconds > 0)
       throw new ShoalError('cli-login-rate-limited', message, { hint: `Try again in ${seconds} seconds.` });
   }

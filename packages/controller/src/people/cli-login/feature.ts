@@ -3,18 +3,18 @@ import type { BaseConfig } from '../../base/config/base-config.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { type AdminCredentialsComponents, AdminCredentialsKeeper } from './admin-credentials.js';
-import { CliLogins, type CliLoginsComponents } from './cli-logins.js';
+import { type AdminCredentialsDeps, AdminCredentialsKeeper } from './admin-credentials.js';
+import { CliLogins, type CliLoginsDeps } from './cli-logins.js';
 import { CommandAddresses } from './command-addresses.js';
 import { renewRegularly } from './renew-regularly.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'logOut'>;
   readonly adminCredentials: Pick<AdminCredentialsKeeper, 'rotate'>;
 }
 
 /** Credentials of the `shoal` command. */
-const operations: Rows<CliLoginOperations, Used> = {
+const operations: Rows<CliLoginOperations, OperationDeps> = {
   'account.cli-login.setup': {
     summary: 'Show the fingerprint by which shoal login recognizes this cluster',
     role: 'viewer',
@@ -60,7 +60,7 @@ const operations: Rows<CliLoginOperations, Used> = {
   },
 };
 
-export type Needs = Omit<CliLoginsComponents & AdminCredentialsComponents, 'commandAddresses'> & {
+export type FeatureDeps = Omit<CliLoginsDeps & AdminCredentialsDeps, 'commandAddresses'> & {
   readonly config: BaseConfig;
   readonly roster?: Roster | undefined;
   readonly logger: Logger;
@@ -69,12 +69,12 @@ export type Needs = Omit<CliLoginsComponents & AdminCredentialsComponents, 'comm
 export const cliLogin = feature({
   name: 'credentials of the command',
   operations,
-  open(needs: Needs) {
-    const commandAddresses = new CommandAddresses(needs.config.grpc, needs.roster);
-    const adminCredentials = new AdminCredentialsKeeper({ ...needs, commandAddresses });
+  open(deps: FeatureDeps) {
+    const commandAddresses = new CommandAddresses(deps.config.grpc, deps.roster);
+    const adminCredentials = new AdminCredentialsKeeper({ ...deps, commandAddresses });
     return {
-      parts: { commandAddresses, adminCredentials, cliLogins: new CliLogins({ ...needs, commandAddresses }) },
-      serving: renewRegularly(adminCredentials, needs.roster, needs.logger),
+      parts: { commandAddresses, adminCredentials, cliLogins: new CliLogins({ ...deps, commandAddresses }) },
+      serving: renewRegularly(adminCredentials, deps.roster, deps.logger),
     };
   },
 });

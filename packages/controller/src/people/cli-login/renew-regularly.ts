@@ -1,4 +1,4 @@
-import type { Logger, Part } from '@shoal/common';
+import type { Lifecycle, Logger } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
 import type { AdminCredentialsKeeper } from './admin-credentials.js';
 
@@ -9,7 +9,7 @@ export function renewRegularly(
   credentials: AdminCredentialsKeeper,
   roster: Roster | undefined,
   logger: Logger,
-): Part {
+): Lifecycle {
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe: (() => void) | undefined;
   let keeping: Promise<unknown> | undefined;

@@ -25,7 +25,7 @@ const dayMs = 86_400_000;
 /** How often enrolling is retried if others enroll at the same time. */
 const attempts = 50;
 
-export interface EnrolmentComponents {
+export interface EnrolmentDeps {
   readonly store: Store;
   readonly tokens: Tokens;
   readonly leases: Leases;
@@ -53,11 +53,11 @@ export interface EnrolmentOptions {
 
 /** Enrolls hosts as nodes, and renews their certificates. */
 export class Enrolment {
-  readonly #parts: EnrolmentComponents;
+  readonly #deps: EnrolmentDeps;
   readonly #options: EnrolmentOptions;
 
-  constructor(parts: EnrolmentComponents, options: EnrolmentOptions) {
-    this.#parts = parts;
+  constructor(deps: EnrolmentDeps, options: EnrolmentOptions) {
+    this.#deps = deps;
     this.#options = options;
   }
 
@@ -73,7 +73,7 @@ export class Enrolment {
    * signing request), `resource_exhausted` (license)
    */
   async enroll(request: EnrollRequest__Output, gossipSeeds: readonly string[]): Promise<Identity> {
-    const { cluster, store, tokens, growth, logger } = this.#parts;
+    const { cluster, store, tokens, growth, logger } = this.#deps;
     checkRequest(request, cluster.id);
     const { node: name } = request;
     const place = { name, site: request.site === '' ? 'default' : request.site };
@@ -84,7 +84,7 @@ export class Enrolment {
       if (repeated) return this.renew(name, request.csrPem, gossipSeeds);
       checkTokenSite(token.value, place.site);
       if (name === controllerName || present !== undefined) throw nameTaken(name);
-      await this.#parts.checkName?.(name);
+      await this.#deps.checkName?.(name);
       growth.check(place);
       const issued = await this.#issue(name, request.csrPem);
       const record: NodeRecord = {
@@ -107,7 +107,7 @@ export class Enrolment {
 
   /** Stores the token's use and the node together; false if either has changed in the meantime. */
   async #store(record: NodeRecord, token: Stored<TokenRecord>): Promise<boolean> {
-    const { store, tokens, stored } = this.#parts;
+    const { store, tokens, stored } = this.#deps;
     const { committed } = await store.transact({
       compare: [
         { key: keys.token(token.value.secretHash), modRevision: token.modRevision },
@@ -129,7 +129,7 @@ export class Enrolment {
     gossipSeeds: readonly string[],
     replaces?: string,
   ): Promise<Identity> {
-    const { store, stored, logger } = this.#parts;
+    const { store, stored, logger } = this.#deps;
     const issued = await this.#issue(name, csrPem);
     const renewal = replaces === undefined ? {} : { renewal: { replaces, at: this.#options.now() } };
     const certificate = { serial: issued.serial, notAfter: issued.notAfter, ...renewal };
@@ -144,13 +144,13 @@ export class Enrolment {
   }
 
   #issue(node: string, csrPem: string): ReturnType<CertificateAuthority['issueNode']> {
-    const { id: clusterId, authority } = this.#parts.cluster;
+    const { id: clusterId, authority } = this.#deps.cluster;
     const days = this.#options.certificateTtlMs / dayMs;
     return authority.issueNode({ csrPem, clusterId, node, days, now: this.#options.now() });
   }
 
   #identity(node: string, certificatePem: string, gossipSeeds: readonly string[]): Identity {
-    const { cluster, gossipKeys, leases } = this.#parts;
+    const { cluster, gossipKeys, leases } = this.#deps;
     return {
       clusterId: cluster.id,
       clusterName: cluster.name,

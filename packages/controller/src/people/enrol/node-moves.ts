@@ -13,7 +13,7 @@ import { isSiteName, type NodeRecord } from '../../records/cluster/node-record.j
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { moveGains } from './move-gains.js';
 
-export interface NodeMovesComponents {
+export interface NodeMovesDeps {
   readonly store: Store;
   readonly nodes: Nodes;
   readonly growth: GrowthGate;
@@ -30,14 +30,14 @@ export interface NodeMovesComponents {
  * site until an administrator approves a move that gives it secrets, and until the license allows the new site.
  */
 export class NodeMoves {
-  readonly #parts: NodeMovesComponents;
+  readonly #deps: NodeMovesDeps;
   /** Reported sites that aren't handled yet, or that the license doesn't allow. */
   readonly #waiting = new Map<string, string>();
   readonly #queue = new SerialQueue();
 
-  constructor(parts: NodeMovesComponents) {
-    this.#parts = parts;
-    const { license, nodes } = parts;
+  constructor(deps: NodeMovesDeps) {
+    this.#deps = deps;
+    const { license, nodes } = deps;
     license.onChange(() => this.#tryAgain());
     const forgetRemoved = (node: string): void => {
       if (nodes.has(node)) return;
@@ -49,7 +49,7 @@ export class NodeMoves {
 
   /** Never rejects. */
   async seen(node: string, reported: string): Promise<void> {
-    const record = this.#parts.nodes.record(node);
+    const record = this.#deps.nodes.record(node);
     if (record === undefined) return;
     const site = isSiteName(reported) ? reported : record.site;
     if (site === record.site && record.pendingSite === undefined && !this.#waiting.has(node)) return;
@@ -68,7 +68,7 @@ export class NodeMoves {
    */
   approve(node: string, site: string, actor: Actor): Promise<void> {
     return this.#queue.run(async () => {
-      const { site: from, pendingSite } = this.#parts.nodes.view(node);
+      const { site: from, pendingSite } = this.#deps.nodes.view(node);
       if (pendingSite !== site) {
         const found = pendingSite ? `waits to move to "${pendingSite}"` : `is at location "${from}"`;
         throw new ShoalError(
@@ -84,7 +84,7 @@ export class NodeMoves {
   }
 
   async #follow(node: string, site: string): Promise<void> {
-    const record = this.#parts.nodes.record(node);
+    const record = this.#deps.nodes.record(node);
     if (record === undefined || this.#waiting.get(node) !== site) return;
     const isMove = site !== record.site;
     const gains = isMove ? await this.#gains(record, site) : [];
@@ -97,7 +97,7 @@ export class NodeMoves {
 
   /** Judges all revisions that the node can get without a new one: by a rollout, a retry or an undo. */
   async #gains(record: NodeRecord, site: string): Promise<string[]> {
-    const { manifests, targets, rollouts } = this.#parts;
+    const { manifests, targets, rollouts } = this.#deps;
     const { revision = 0, good = 0 } = targets.get(record.name) ?? {};
     const revisions = [...new Set([rollouts.head.active, rollouts.head.latest, revision, good])];
     const contents = revisions.filter((one) => one > 0).map((one) => manifests.content(one));
@@ -106,7 +106,7 @@ export class NodeMoves {
 
   async #hold(record: NodeRecord, site: string, gains: readonly string[]): Promise<void> {
     if (record.pendingSite === site) return;
-    const { store, logger, now } = this.#parts;
+    const { store, logger, now } = this.#deps;
     await this.#update(record.name, { pendingSite: site });
     const input = { name: record.name, from: record.site, to: site };
     const outcome = `permission_denied: The move needs approval, because the node would get ${listed(gains, 10)}`;
@@ -121,7 +121,7 @@ export class NodeMoves {
   }
 
   async #move(input: { name: string; from: string; to: string; approvedBy?: string }): Promise<void> {
-    const { growth, logger, now } = this.#parts;
+    const { growth, logger, now } = this.#deps;
     const { name, to: site } = input;
     const audit = auditWrite({
       at: now(),
@@ -138,7 +138,7 @@ export class NodeMoves {
 
   /** Also ends a pending move, unless `change` has one. */
   async #update(node: string, change: Partial<NodeRecord>, alongside: readonly Write[] = []): Promise<void> {
-    const { store, nodes } = this.#parts;
+    const { store, nodes } = this.#deps;
     const changed = ({ pendingSite: _, ...record }: NodeRecord): NodeRecord => ({ ...record, ...change });
     const stored = await updateJson<NodeRecord>(
       store,
@@ -150,7 +150,7 @@ export class NodeMoves {
   }
 
   #refused(node: string, site: string, error: unknown): void {
-    const { nodes, license, logger } = this.#parts;
+    const { nodes, license, logger } = this.#deps;
     const { code, message, hint } = ShoalError.from(error);
     if (code !== 'resource_exhausted') {
       logger.error({ err: error, node }, 'location change not stored');
@@ -164,7 +164,7 @@ export class NodeMoves {
   /** The node no longer waits for the license. */
   #settled(node: string): void {
     this.#waiting.delete(node);
-    this.#parts.license.moveRefused(node, undefined);
+    this.#deps.license.moveRefused(node, undefined);
   }
 
   #tryAgain(): void {

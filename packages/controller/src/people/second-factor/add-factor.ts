@@ -5,7 +5,7 @@ import { type FactorRecord, hasFactor, noFactors, type PendingFactor } from '../
 import { newSecret } from '../access/secrets.js';
 import type { User } from '../access/users.js';
 import { checkAppCode, countAttempt, newAppSecret, plainCode } from './app-codes.js';
-import { changeFactors, type FactorComponents, openSecret, sealSecret } from './factor-records.js';
+import { changeFactors, type FactorDeps, openSecret, sealSecret } from './factor-records.js';
 import { creationOptions, verifyCreation } from './passkeys.js';
 import { newRecoveryCodes } from './recovery-codes.js';
 
@@ -21,23 +21,23 @@ function setupExpired(): ShoalError {
 
 /** Starts to add a factor for a user whose identity was just checked. It counts once it is confirmed. */
 export async function beginFactor(
-  parts: FactorComponents,
+  deps: FactorDeps,
   user: User,
   { kind, label = '' }: NewFactor,
 ): Promise<FactorSetupView> {
   const common = {
     label: plainText(label, 64).trim() || defaultLabels[kind],
-    expiresAt: parts.now() + setupMs,
+    expiresAt: deps.now() + setupMs,
   };
   const store = (pending: PendingFactor) =>
-    changeFactors(parts.users, user, (record) => {
+    changeFactors(deps.users, user, (record) => {
       // The password alone was enough only while there was no factor.
       if (hasFactor(record) && !hasFactor(user.secondFactor)) throw setupExpired();
       return { ...record, pending };
     });
   if (kind === 'app') {
-    const app = newAppSecret(parts.clusterName, user.name);
-    await store({ ...common, kind, sealedSecret: sealSecret(parts.sealingKey, user, app.secret) });
+    const app = newAppSecret(deps.clusterName, user.name);
+    await store({ ...common, kind, sealedSecret: sealSecret(deps.sealingKey, user, app.secret) });
     return { app, passkey: null };
   }
   const { passkeys } = user.secondFactor ?? noFactors;
@@ -51,7 +51,7 @@ export async function beginFactor(
     );
   }
   const challenge = newSecret();
-  const passkey = await creationOptions(parts.consoleAddress.url, user.name, passkeys, challenge);
+  const passkey = await creationOptions(deps.consoleAddress.url, user.name, passkeys, challenge);
   await store({ ...common, kind, challenge });
   return { app: null, passkey };
 }
@@ -61,16 +61,16 @@ export async function beginFactor(
  * @throws ShoalError `failed_precondition`, `permission_denied`, `resource_exhausted`
  */
 export async function confirmFactor(
-  parts: FactorComponents,
+  deps: FactorDeps,
   user: User,
   proof: FactorProof,
 ): Promise<{ readonly user: User; readonly recoveryCodes: readonly string[] }> {
-  const now = parts.now();
+  const now = deps.now();
   const pending = user.secondFactor?.pending;
   if (pending === undefined || now >= pending.expiresAt) throw setupExpired();
-  const add = await additionOf(parts, user, pending, proof);
+  const add = await additionOf(deps, user, pending, proof);
   const { codes, hashes } = newRecoveryCodes();
-  const { secondFactor = noFactors } = await changeFactors(parts.users, user, (record) => {
+  const { secondFactor = noFactors } = await changeFactors(deps.users, user, (record) => {
     if (!isDeepStrictEqual(record.pending, pending)) throw setupExpired();
     const failures = pending.kind === 'app' ? countAttempt(record.failures, now) : undefined;
     const added = add(record);
@@ -84,7 +84,7 @@ export async function confirmFactor(
 
 /** Checks the proof. The returned function adds the factor to a record, or returns why a code is wrong. */
 async function additionOf(
-  { sealingKey, consoleAddress, now }: FactorComponents,
+  { sealingKey, consoleAddress, now }: FactorDeps,
   user: User,
   pending: PendingFactor,
   { code = '', passkey }: FactorProof,

@@ -3,7 +3,7 @@ import { type FactorRecord, noFactors } from '../access/factor-record.js';
 import type { User, Users } from '../access/users.js';
 
 /** What checking and adding factors needs. */
-export interface FactorComponents {
+export interface FactorDeps {
   readonly users: Users;
   /** The vault's key, or why it is unavailable. */
   readonly sealingKey: Buffer | ShoalError;
@@ -35,13 +35,13 @@ export async function changeFactors(
 const contextOf = (user: User) => ['shoal authenticator secret', user.id];
 
 /** Encrypts an app's secret for this user's record. @throws ShoalError if the key is unavailable */
-export function sealSecret(key: FactorComponents['sealingKey'], user: User, secret: string): string {
+export function sealSecret(key: FactorDeps['sealingKey'], user: User, secret: string): string {
   if (ShoalError.is(key)) throw key;
   return sealText(secret, key, contextOf(user)).toString('base64');
 }
 
 /** Decrypts an app's secret. @throws ShoalError `failed_precondition` */
-export function openSecret(key: FactorComponents['sealingKey'], user: User, sealed: string): string {
+export function openSecret(key: FactorDeps['sealingKey'], user: User, sealed: string): string {
   try {
     if (ShoalError.is(key)) throw key;
     return openText(Buffer.from(sealed, 'base64'), key, contextOf(user), "the app's secret");

@@ -5,14 +5,14 @@ import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { createSessions, loginWrong, sessionActor } from '../access/sessions.js';
 import { createUsers } from '../access/users.js';
-import { AccountFactors, type AccountFactorsComponents } from './account-factors.js';
+import { AccountFactors, type AccountFactorsDeps } from './account-factors.js';
 import { LoginFactors, type PassedFactor } from './login-factors.js';
 
 export const password = 'seven herrings in a row';
 
 /** A user who is logged in, in a store in memory. */
 export interface World {
-  readonly parts: { -readonly [K in keyof AccountFactorsComponents]: AccountFactorsComponents[K] };
+  readonly parts: { -readonly [K in keyof AccountFactorsDeps]: AccountFactorsDeps[K] };
   readonly clock: { now: number };
   readonly account: AccountFactors;
   readonly actor: Actor;

@@ -4,16 +4,19 @@ import type { Section } from '../../base/config/base-config.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Account } from '../access/account.js';
-import { AccountFactors, type AccountFactorsComponents } from './account-factors.js';
+import { AccountFactors, type AccountFactorsDeps } from './account-factors.js';
 import { LoginFactors } from './login-factors.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly accountFactors: Pick<AccountFactors, keyof AccountFactors>;
   readonly account: Pick<Account, 'changePassword'>;
 }
 
 /** Authenticator apps, passkeys and recovery codes, and the change of a password, which asks for one of them. */
-const operations: Rows<SecondFactorOperations & Pick<UserOperations, 'account.change-password'>, Used> = {
+const operations: Rows<
+  SecondFactorOperations & Pick<UserOperations, 'account.change-password'>,
+  OperationDeps
+> = {
   'account.factor.list': {
     summary: 'List your second factors',
     role: 'viewer',
@@ -96,7 +99,7 @@ const settings: Section<Settings, Settings> = {
   shared: ({ secondFactor }) => ({ secondFactor }),
 };
 
-export interface Needs extends Omit<AccountFactorsComponents, 'clusterName' | 'isRequired'> {
+export interface FeatureDeps extends Omit<AccountFactorsDeps, 'clusterName' | 'isRequired'> {
   readonly config: Settings;
   readonly cluster: { readonly name: string };
   readonly account: Account;
@@ -106,16 +109,16 @@ export const secondFactor = feature({
   name: 'second factor',
   settings,
   operations,
-  async open(needs: Needs) {
+  async open(deps: FeatureDeps) {
     const components = {
-      ...needs,
-      clusterName: needs.cluster.name,
-      isRequired: needs.config.secondFactor.required,
+      ...deps,
+      clusterName: deps.cluster.name,
+      isRequired: deps.config.secondFactor.required,
     };
     const loginFactors = new LoginFactors(components);
     await loginFactors.enforce().catch(ignoreDiskFull);
     return {
-      parts: { loginFactors, accountFactors: new AccountFactors(components), account: needs.account },
+      parts: { loginFactors, accountFactors: new AccountFactors(components), account: deps.account },
     };
   },
 });

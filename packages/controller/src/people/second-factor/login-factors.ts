@@ -9,10 +9,10 @@ import { hasFactor } from '../access/factor-record.js';
 import type { Sessions } from '../access/sessions.js';
 import type { User } from '../access/users.js';
 import { beginFactor, confirmFactor } from './add-factor.js';
-import type { FactorComponents } from './factor-records.js';
+import type { FactorDeps } from './factor-records.js';
 import { newChallenge, proveFactor, type UsedFactor } from './prove-factor.js';
 
-export interface LoginFactorsComponents extends FactorComponents {
+export interface LoginFactorsDeps extends FactorDeps {
   readonly sessions: Sessions;
   /** Whether every local user must have a second factor. */
   readonly isRequired: boolean;
@@ -34,15 +34,15 @@ function factorNeeded(): ShoalError {
 
 /** The second step of a login. Its users have just sent the correct password. */
 export class LoginFactors {
-  readonly #parts: LoginFactorsComponents;
+  readonly #deps: LoginFactorsDeps;
 
-  constructor(parts: LoginFactorsComponents) {
-    this.#parts = parts;
+  constructor(deps: LoginFactorsDeps) {
+    this.#deps = deps;
   }
 
   /** Whether this user must add a factor before getting a session. */
   needsSetup(user: User): boolean {
-    return this.#parts.isRequired && user.provider === undefined && !hasFactor(user.secondFactor);
+    return this.#deps.isRequired && user.provider === undefined && !hasFactor(user.secondFactor);
   }
 
   /**
@@ -51,26 +51,26 @@ export class LoginFactors {
    */
   async pass(user: User, proof: FactorProof): Promise<PassedFactor> {
     if (hasFactor(user.secondFactor)) {
-      const factor = await proveFactor(this.#parts, user, proof);
+      const factor = await proveFactor(this.#deps, user, proof);
       if (factor === undefined) throw factorNeeded();
       return { user, factor };
     }
     if (!this.needsSetup(user)) return { user, factor: 'none' };
     if (proof.code === undefined && proof.passkey === undefined) {
       throw new ShoalError('second-factor-setup-needed', 'This cluster requires a second factor', {
-        hint: `Log in at ${this.#parts.consoleAddress.url} to set it up.`,
+        hint: `Log in at ${this.#deps.consoleAddress.url} to set it up.`,
       });
     }
-    return { factor: 'new', ...(await confirmFactor(this.#parts, user, proof)) };
+    return { factor: 'new', ...(await confirmFactor(this.#deps, user, proof)) };
   }
 
   challenge(user: User): Promise<FactorChallengeView> {
-    return newChallenge(this.#parts, user);
+    return newChallenge(this.#deps, user);
   }
 
   /** Starts to add the first factor. @throws ShoalError `unauthenticated` unless the user needs one */
   async beginSetup(user: User, factor: NewFactor): Promise<FactorSetupView> {
-    if (this.needsSetup(user)) return beginFactor(this.#parts, user, factor);
+    if (this.needsSetup(user)) return beginFactor(this.#deps, user, factor);
     throw new ShoalError('not-logged-in', 'You are not logged in', {
       hint: 'Log in first, then add the factor on the Account page.',
     });
@@ -78,7 +78,7 @@ export class LoginFactors {
 
   /** Ends the sessions that began with a password alone, before a second factor was required. */
   async enforce(): Promise<void> {
-    const { users, sessions, isRequired } = this.#parts;
+    const { users, sessions, isRequired } = this.#deps;
     if (!isRequired) return;
     for (const user of await users.list()) if (this.needsSetup(user)) await sessions.endAll(user);
   }

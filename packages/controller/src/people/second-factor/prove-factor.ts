@@ -3,7 +3,7 @@ import { noFactors } from '../access/factor-record.js';
 import { newSecret } from '../access/secrets.js';
 import type { User } from '../access/users.js';
 import { checkAppCode, countAttempt, isAppCode, plainCode } from './app-codes.js';
-import { changeFactors, type FactorComponents, openSecret } from './factor-records.js';
+import { changeFactors, type FactorDeps, openSecret } from './factor-records.js';
 import { challengeMs, passkeyOrigin, passkeyRefused, signingOptions, verifySignature } from './passkeys.js';
 import { withoutRecoveryCode } from './recovery-codes.js';
 
@@ -14,13 +14,13 @@ const mostChallenges = 5;
 export type UsedFactor = FactorKind | 'recovery-code';
 
 /** How this user can prove the second factor, with a new challenge for passkeys. */
-export async function newChallenge(parts: FactorComponents, user: User): Promise<FactorChallengeView> {
-  const { url } = parts.consoleAddress;
+export async function newChallenge(deps: FactorDeps, user: User): Promise<FactorChallengeView> {
+  const { url } = deps.consoleAddress;
   const { app, passkeys } = user.secondFactor ?? noFactors;
-  const challenge = { value: newSecret(), expiresAt: parts.now() + challengeMs };
+  const challenge = { value: newSecret(), expiresAt: deps.now() + challengeMs };
   const passkey = await signingOptions(url, passkeys, challenge.value);
   if (passkey !== null) {
-    await changeFactors(parts.users, user, (record) => ({
+    await changeFactors(deps.users, user, (record) => ({
       ...record,
       challenges: [...record.challenges, challenge].slice(-mostChallenges),
     }));
@@ -33,16 +33,16 @@ export async function newChallenge(parts: FactorComponents, user: User): Promise
  * @throws ShoalError `permission_denied`, `resource_exhausted`
  */
 export async function proveFactor(
-  parts: FactorComponents,
+  deps: FactorDeps,
   user: User,
   { code, passkey }: FactorProof,
 ): Promise<UsedFactor | undefined> {
-  if (passkey !== undefined) return provePasskey(parts, user, passkey);
-  return code === undefined ? undefined : proveCode(parts, user, plainCode(code));
+  if (passkey !== undefined) return provePasskey(deps, user, passkey);
+  return code === undefined ? undefined : proveCode(deps, user, plainCode(code));
 }
 
-async function proveCode(parts: FactorComponents, user: User, code: string): Promise<UsedFactor> {
-  const { users, sealingKey, now } = parts;
+async function proveCode(deps: FactorDeps, user: User, code: string): Promise<UsedFactor> {
+  const { users, sealingKey, now } = deps;
   await changeFactors(users, user, (record) => {
     if (record.app === undefined || !isAppCode(code)) {
       const recoveryHashes = withoutRecoveryCode(record.recoveryHashes, code);
@@ -60,11 +60,11 @@ async function proveCode(parts: FactorComponents, user: User, code: string): Pro
   return isAppCode(code) ? 'app' : 'recovery-code';
 }
 
-async function provePasskey(parts: FactorComponents, user: User, data: WebAuthnData): Promise<UsedFactor> {
-  const { url } = parts.consoleAddress;
+async function provePasskey(deps: FactorDeps, user: User, data: WebAuthnData): Promise<UsedFactor> {
+  const { url } = deps.consoleAddress;
   const { passkey, challenge } = await verifySignature(url, data, user.secondFactor?.passkeys ?? []);
-  const usedAt = parts.now();
-  await changeFactors(parts.users, user, (record) => {
+  const usedAt = deps.now();
+  await changeFactors(deps.users, user, (record) => {
     const open = record.challenges.find(({ value, expiresAt }) => value === challenge && usedAt < expiresAt);
     if (open === undefined || !record.passkeys.some(({ id }) => id === passkey.id)) throw passkeyRefused(url);
     return {

@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import { newSecret } from '../access/secrets.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import type { Challenge } from './provider.js';
 import { type Sealed, sealedWith } from './sealed.js';
 
@@ -34,7 +34,7 @@ export class Attempts {
   readonly #used = new RateLimiter(1, attemptMs);
   readonly #now: () => number;
 
-  constructor({ key, settings, now }: SsoComponents) {
+  constructor({ key, settings, now }: SsoDeps) {
     this.cookies = sealedWith(key, 'attempt', settings.issuer);
     this.#now = now;
   }

@@ -9,7 +9,7 @@ import type { SsoSettings } from './settings.js';
 export const callbackPath = '/api/v1/sso/callback';
 
 /** What the parts of single sign-on work with. */
-export interface SsoComponents {
+export interface SsoDeps {
   readonly settings: SsoSettings;
   readonly proxy?: ProxySettings | undefined;
   readonly store: Store;

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
 import { HeldSecret, readSecretFile, type SecretSource } from '../../base/config/secret-file.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import { Provider } from './provider.js';
 import { providerError } from './provider-error.js';
 import { createProviderFetch } from './provider-fetch.js';
@@ -19,15 +19,13 @@ const toleranceSeconds = 180;
  *
  * @throws ShoalError `sso-unavailable`, `sso-misconfigured`, or why a file can't be used
  */
-export async function connect(components: SsoComponents, stopping: AbortSignal): Promise<Provider> {
-  const { settings, key, consoleAddress } = components;
+export async function connect(deps: SsoDeps, stopping: AbortSignal): Promise<Provider> {
+  const { settings, key, consoleAddress } = deps;
   if (ShoalError.is(key)) throw key;
   const { clientId } = settings;
-  const { server, options, fetch, isPlain } = await reachProvider(components, stopping);
+  const { server, options, fetch, isPlain } = await reachProvider(deps, stopping);
   const client =
-    clientId === undefined
-      ? await registeredClient(components, options)
-      : await givenClient(clientId, settings);
+    clientId === undefined ? await registeredClient(deps, options) : await givenClient(clientId, settings);
   const metadata = { ...client, [oidc.clockTolerance]: toleranceSeconds };
   const config = new oidc.Configuration(server, client.client_id, metadata, authenticationOf(client));
   config[oidc.customFetch] = fetch;
@@ -44,7 +42,7 @@ interface ReachedProvider {
 
 /** Reads the provider's metadata, which changes nothing there. Throws like `connect`. */
 export async function reachProvider(
-  { settings, proxy }: SsoComponents,
+  { settings, proxy }: SsoDeps,
   stopping: AbortSignal,
 ): Promise<ReachedProvider> {
   const { caFile } = settings;

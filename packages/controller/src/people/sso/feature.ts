@@ -1,13 +1,13 @@
 import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import { type SsoSettings, ssoSection } from './settings.js';
 import { SignOn } from './sign-on.js';
 
-export interface Needs extends Omit<SsoComponents, 'settings' | 'key'> {
+export interface FeatureDeps extends Omit<SsoDeps, 'settings' | 'key'> {
   readonly config: { readonly sso?: SsoSettings };
-  readonly sealingKey: SsoComponents['key'];
+  readonly sealingKey: SsoDeps['key'];
   readonly followSettings: FollowSettings;
 }
 
@@ -15,16 +15,16 @@ export interface Needs extends Omit<SsoComponents, 'settings' | 'key'> {
 export const sso = feature({
   name: 'single sign-on',
   settings: ssoSection,
-  async open(needs: Needs) {
-    const sso = new SignOn({ ...needs, key: needs.sealingKey });
-    const stored = await needs.followSettings({
+  async open(deps: FeatureDeps) {
+    const sso = new SignOn({ ...deps, key: deps.sealingKey });
+    const stored = await deps.followSettings({
       section: ssoSection,
       // Otherwise another issuer could be sent the secret from the host's file.
       together: 'all',
       check: (config, actor) => sso.checkChange(config.sso, actor),
       apply: (config) => sso.configure(config.sso),
     });
-    await sso.configure((stored ?? needs.config).sso);
+    await sso.configure((stored ?? deps.config).sso);
     const notices = () => sso.current?.notices() ?? [];
     const help = "1 while the single sign-on provider can't confirm logins.";
     return {

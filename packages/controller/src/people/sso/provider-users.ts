@@ -6,7 +6,7 @@ import { hashOf } from '../access/secrets.js';
 import { checkUserName } from '../access/user-name.js';
 import type { User } from '../access/users.js';
 import { LeftOut, rightsFromClaim } from './claims.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import type { ProviderLogin } from './provider.js';
 import type { SsoSettings } from './settings.js';
 
@@ -31,7 +31,7 @@ export function requireRights(name: string, roles: unknown, settings: SsoSetting
 }
 
 /** Stores the rights that the provider gives a user now, and records a change. */
-export function updateRights({ users, now }: SsoComponents, user: User, rights: Rights): Promise<User> {
+export function updateRights({ users, now }: SsoDeps, user: User, rights: Rights): Promise<User> {
   const input = { name: user.name, ...rights, before: rightsOf(user) };
   const record = auditWrite({
     at: now(),
@@ -49,15 +49,15 @@ export function updateRights({ users, now }: SsoComponents, user: User, rights: 
  *
  * @throws ShoalError `sso-no-role`, `sso-user-disabled`
  */
-export async function admit(components: SsoComponents, login: ProviderLogin): Promise<User> {
-  const { settings, users, now } = components;
+export async function admit(deps: SsoDeps, login: ProviderLogin): Promise<User> {
+  const { settings, users, now } = deps;
   const provider = { issuer: settings.issuer, subject: login.grant.subject };
   const known = await users.byProvider(provider);
   const suffix = hashOf(JSON.stringify(provider)).slice(0, 8);
   const wanted = known?.name ?? userNameOf(login.name) ?? `sso:user-${suffix}`;
   if (known?.disabled) throw new ShoalError('sso-user-disabled', `User ${wanted} is disabled`);
   const rights = requireRights(wanted, login.roles, settings);
-  if (known !== undefined) return updateRights(components, known, rights);
+  if (known !== undefined) return updateRights(deps, known, rights);
   const name = (await users.get(wanted)) === undefined ? wanted : `${wanted}-${suffix}`;
   const input = { name, ...rights, ...provider };
   const record = auditWrite({

@@ -5,7 +5,7 @@ import { readSecretFile } from '../../base/config/secret-file.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { hashOf } from '../access/secrets.js';
-import { callbackPath, type SsoComponents } from './components.js';
+import { callbackPath, type SsoDeps } from './components.js';
 import { providerError } from './provider-error.js';
 import { sealedWith } from './sealed.js';
 
@@ -20,10 +20,10 @@ interface Registration {
  * public URL or registration token, and when the client's secret has expired.
  */
 export async function registeredClient(
-  components: SsoComponents,
+  deps: SsoDeps,
   options: DiscoveryRequestOptions,
 ): Promise<ClientMetadata> {
-  const { settings, store, key, consoleAddress, audit, now } = components;
+  const { settings, store, key, consoleAddress, audit, now } = deps;
   const sealed = sealedWith<Registration>(key, 'client', settings.issuer, consoleAddress.url);
   const stored = (await getJson<string>(store, keys.ssoClient))?.value;
   const known = sealed.open(stored);
@@ -36,7 +36,7 @@ export async function registeredClient(
   if (ShoalError.is(token)) throw token;
   // On a full disk this fails first. Otherwise each try would leave another client at the provider.
   await store.transact({ writes: [putJson(keys.ssoClient, stored ?? '')] });
-  const client = await register(components, { ...options, ...(token && { initialAccessToken: token }) });
+  const client = await register(deps, { ...options, ...(token && { initialAccessToken: token }) });
   const registration = sealed.seal({ client, tokenHash: token && hashOf(token) });
   await store.transact({ writes: [putJson(keys.ssoClient, registration)] });
   const input = { issuer: settings.issuer, clientId: client.client_id };
@@ -45,7 +45,7 @@ export async function registeredClient(
 }
 
 async function register(
-  { settings, consoleAddress: { url } }: SsoComponents,
+  { settings, consoleAddress: { url } }: SsoDeps,
   options: DiscoveryRequestOptions,
 ): Promise<ClientMetadata> {
   const wanted = {

@@ -3,7 +3,7 @@ import { byController } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import type { Grant, Provider } from './provider.js';
 import { UnclearRefusal } from './provider-error.js';
 import { requireRights, updateRights } from './provider-users.js';
@@ -15,13 +15,13 @@ const concurrency = 16;
 const shortGraceMs = 30_000;
 
 /** What `providerTokens` of a browser session holds. */
-export interface Confirmed {
+export interface ConfirmedTokens {
   readonly grant: Grant;
   /** When the provider last confirmed the login and its role, ms since the epoch. */
   readonly at: number;
 }
 
-type Ending = Pick<SsoComponents, 'users' | 'sessions' | 'audit' | 'now'>;
+type Ending = Pick<SsoDeps, 'users' | 'sessions' | 'audit' | 'now'>;
 
 async function end(
   { sessions, audit, now }: Ending,
@@ -42,14 +42,9 @@ async function end(
 }
 
 /** Logs out a user who has no role left. An admin is also demoted, or their invitations would stay valid. */
-async function dismiss(
-  components: SsoComponents,
-  user: User,
-  own: readonly Session[],
-  reason: string,
-): Promise<void> {
-  await end(components, own, reason);
-  if (user.role === 'admin') await updateRights(components, user, { role: 'viewer' });
+async function dismiss(deps: SsoDeps, user: User, own: readonly Session[], reason: string): Promise<void> {
+  await end(deps, own, reason);
+  if (user.role === 'admin') await updateRights(deps, user, { role: 'viewer' });
 }
 
 /** The provider's users who are logged in, each with their sessions, newest first. */
@@ -72,14 +67,14 @@ export async function endProviderSessions(components: Ending): Promise<void> {
  * tokens of their own, so they end with their user's last browser session.
  */
 export class SessionChecks {
-  readonly tokens: Sealed<Confirmed>;
-  readonly #components: SsoComponents;
+  readonly tokens: Sealed<ConfirmedTokens>;
+  readonly #deps: SsoDeps;
   /** Tokens that a full disk didn't take, by session. */
-  readonly #unsaved = new Map<string, Confirmed>();
+  readonly #unsaved = new Map<string, ConfirmedTokens>();
 
-  constructor(components: SsoComponents) {
-    this.#components = components;
-    this.tokens = sealedWith(components.key, 'tokens', components.settings.issuer);
+  constructor(deps: SsoDeps) {
+    this.#deps = deps;
+    this.tokens = sealedWith(deps.key, 'tokens', deps.settings.issuer);
   }
 
   /**
@@ -89,7 +84,7 @@ export class SessionChecks {
   async run(provider: Provider | ShoalError, stopping: AbortSignal): Promise<ShoalError[]> {
     const problems: ShoalError[] = [];
     const report = (thrown: unknown) => void problems.push(ShoalError.from(thrown));
-    await inParallel(await loggedIn(this.#components), concurrency, async ({ user, own }) => {
+    await inParallel(await loggedIn(this.#deps), concurrency, async ({ user, own }) => {
       if (!stopping.aborted) await this.#checkUser(provider, user, own, report).catch(report);
     });
     return problems;
@@ -101,7 +96,7 @@ export class SessionChecks {
     own: readonly Session[],
     report: (problem: ShoalError) => void,
   ): Promise<void> {
-    const components = this.#components;
+    const components = this.#deps;
     const checks = own
       .filter(({ kind }) => kind === 'browser')
       .map(async (session) => ({ session, ...(await this.#check(provider, session)) }));
@@ -121,16 +116,16 @@ export class SessionChecks {
 
   /** Ends a user's command line sessions if no browser session is left. */
   async endUnconfirmed(user: User): Promise<void> {
-    const left = await this.#components.sessions.list(user);
+    const left = await this.#deps.sessions.list(user);
     if (left.some(({ kind }) => kind === 'browser')) return;
-    await end(this.#components, left, 'The last login at the provider has ended');
+    await end(this.#deps, left, 'The last login at the provider has ended');
   }
 
   async #check(
     provider: Provider | ShoalError,
     session: Session,
   ): Promise<{ lasts: boolean; rights?: Rights; error?: ShoalError }> {
-    const { settings, now } = this.#components;
+    const { settings, now } = this.#deps;
     const before = this.#unsaved.get(session.id) ?? this.tokens.open(session.providerTokens);
     if (before === undefined) {
       return {
@@ -156,10 +151,10 @@ export class SessionChecks {
     }
   }
 
-  async #save(id: string, confirmed: Confirmed): Promise<void> {
+  async #save(id: string, confirmed: ConfirmedTokens): Promise<void> {
     this.#unsaved.set(id, confirmed);
     const providerTokens = this.tokens.seal(confirmed);
-    await this.#components.sessions.update(id, (session) => ({ ...session, providerTokens }));
+    await this.#deps.sessions.update(id, (session) => ({ ...session, providerTokens }));
     this.#unsaved.delete(id);
   }
 }

@@ -1,6 +1,6 @@
 import { ignoreDiskFull, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import { endProviderSessions } from './session-checks.js';
 import type { SsoSettings } from './settings.js';
 import { SingleSignOn } from './single-sign-on.js';
@@ -9,11 +9,11 @@ import { SingleSignOn } from './single-sign-on.js';
 export class SignOn {
   /** Undefined: it is off. */
   current: SingleSignOn | undefined;
-  readonly #components: Omit<SsoComponents, 'settings'>;
+  readonly #deps: Omit<SsoDeps, 'settings'>;
   #isServing = false;
 
-  constructor(components: Omit<SsoComponents, 'settings'>) {
-    this.#components = components;
+  constructor(deps: Omit<SsoDeps, 'settings'>) {
+    this.#deps = deps;
   }
 
   /** Without settings, it ends the sessions that an earlier provider left. */
@@ -22,8 +22,8 @@ export class SignOn {
     this.current = undefined;
     // Its checks must end first: a refresh token may work only once.
     await former?.stop();
-    if (settings === undefined) return endProviderSessions(this.#components).catch(ignoreDiskFull);
-    this.current = new SingleSignOn({ ...this.#components, settings });
+    if (settings === undefined) return endProviderSessions(this.#deps).catch(ignoreDiskFull);
+    this.current = new SingleSignOn({ ...this.#deps, settings });
     if (this.#isServing) this.current.start();
   }
 
@@ -40,7 +40,7 @@ export class SignOn {
     }
     if (settings === undefined) return;
     const { reachProvider } = await import('./connect.js');
-    await reachProvider({ ...this.#components, settings }, new AbortController().signal);
+    await reachProvider({ ...this.#deps, settings }, new AbortController().signal);
   }
 
   start(): void {

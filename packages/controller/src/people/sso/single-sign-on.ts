@@ -11,7 +11,7 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { User } from '../access/users.js';
 import { type Attempt, Attempts } from './attempts.js';
-import type { SsoComponents } from './components.js';
+import type { SsoDeps } from './components.js';
 import type { Provider } from './provider.js';
 import { admit } from './provider-users.js';
 import { SessionChecks } from './session-checks.js';
@@ -24,7 +24,7 @@ export class SingleSignOn {
   /** The provider's name for people. */
   readonly name: string;
   readonly attempts: Attempts;
-  readonly #components: SsoComponents;
+  readonly #deps: SsoDeps;
   readonly #checks: SessionChecks;
   readonly #rounds = new SerialQueue();
   readonly #admissions = new SerialQueue();
@@ -33,16 +33,16 @@ export class SingleSignOn {
   #timer: NodeJS.Timeout | undefined;
   #problem: { readonly since: number; readonly message: string } | undefined;
 
-  constructor(components: SsoComponents) {
-    this.name = components.settings.name;
-    this.attempts = new Attempts(components);
-    this.#components = components;
-    this.#checks = new SessionChecks(components);
+  constructor(deps: SsoDeps) {
+    this.name = deps.settings.name;
+    this.attempts = new Attempts(deps);
+    this.#deps = deps;
+    this.#checks = new SessionChecks(deps);
   }
 
   /** Starts the regular checks, without waiting for the provider. The public URL must be known. */
   start(): void {
-    const { checkEveryMs = checkMs } = this.#components.settings;
+    const { checkEveryMs = checkMs } = this.#deps.settings;
     void this.check().then(() => {
       if (!this.#stopping.signal.aborted) this.#timer = setTimeout(() => this.start(), checkEveryMs).unref();
     });
@@ -77,14 +77,14 @@ export class SingleSignOn {
   ): Promise<{ readonly user: User; readonly providerTokens: string }> {
     const challenge = this.attempts.use(attempt);
     const login = await (await this.#connect()).logIn(answer, challenge);
-    const user = await this.#admissions.run(() => admit(this.#components, login));
-    const confirmed = { grant: login.grant, at: this.#components.now() };
+    const user = await this.#admissions.run(() => admit(this.#deps, login));
+    const confirmed = { grant: login.grant, at: this.#deps.now() };
     return { user, providerTokens: this.#checks.tokens.seal(confirmed) };
   }
 
   /** Ends the caller's session if it came from the provider. Returns its logout page, if it has one and is up. */
   async logOut({ credential }: Actor): Promise<string | undefined> {
-    const { sessions, logger } = this.#components;
+    const { sessions, logger } = this.#deps;
     const active = credential?.kind === 'session' ? await sessions.get(credential.id) : undefined;
     const confirmed = this.#checks.tokens.open(active?.session.providerTokens);
     if (active === undefined || confirmed === undefined) return undefined;
@@ -118,7 +118,7 @@ export class SingleSignOn {
   /** Callers share one request, so a flood of logins doesn't multiply at the provider. */
   #connect(): Promise<Provider> {
     this.#connecting ??= import('./connect.js')
-      .then(({ connect }) => connect(this.#components, this.#stopping.signal))
+      .then(({ connect }) => connect(this.#deps, this.#stopping.signal))
       .catch((thrown: unknown) => {
         this.#report(ShoalError.from(thrown));
         throw thrown;
@@ -130,7 +130,7 @@ export class SingleSignOn {
   }
 
   #report(error: ShoalError | undefined): void {
-    const { logger, now } = this.#components;
+    const { logger, now } = this.#deps;
     const message = error && plainText(error.message, 500);
     if (message === this.#problem?.message || this.#stopping.signal.aborted) return;
     this.#problem = message === undefined ? undefined : { since: this.#problem?.since ?? now(), message };

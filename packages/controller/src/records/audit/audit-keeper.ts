@@ -25,7 +25,7 @@ const everyMs = 3_600_000;
 const subject = { kind: 'controller', name: '' } as const;
 
 /** What the keeper needs. */
-export interface AuditKeeperComponents extends ChainedStore {
+export interface AuditKeeperDeps extends ChainedStore {
   readonly retention: RetentionConfig;
   readonly syslog?: SyslogSettings;
   readonly logger: Logger;
@@ -34,7 +34,7 @@ export interface AuditKeeperComponents extends ChainedStore {
 
 /** Checks and prunes the audit log at the start and every hour, and forwards it to syslog. */
 export class AuditKeeper {
-  readonly #parts: AuditKeeperComponents;
+  readonly #deps: AuditKeeperDeps;
   /** A check would take pruning for damage, so they take turns. */
   readonly #queue = new SerialQueue();
   readonly #stopping = new AbortController();
@@ -43,13 +43,13 @@ export class AuditKeeper {
   #timer: NodeJS.Timeout | undefined;
   #check: AuditCheck | null = null;
 
-  constructor(parts: AuditKeeperComponents) {
-    this.#parts = parts;
+  constructor(deps: AuditKeeperDeps) {
+    this.#deps = deps;
   }
 
   /** Doesn't wait for the first check. */
   start(): void {
-    const { chain, syslog, logger, now } = this.#parts;
+    const { chain, syslog, logger, now } = this.#deps;
     if (ShoalError.is(chain)) {
       const text = `New entries aren't chained or sent to syslog, because ${chain.message}`;
       const problems = [{ kind: 'key', from: 0, to: 0, text }] as const;
@@ -71,11 +71,11 @@ export class AuditKeeper {
   async stop(): Promise<void> {
     this.interrupt();
     clearInterval(this.#timer);
-    await Promise.all([this.#queue.idle(), this.#forwarding, createAuditLog(this.#parts.store).flush()]);
+    await Promise.all([this.#queue.idle(), this.#forwarding, createAuditLog(this.#deps.store).flush()]);
   }
 
   async #maintain(chain: Chain): Promise<void> {
-    const { retention, logger, now } = this.#parts;
+    const { retention, logger, now } = this.#deps;
     const { signal } = this.#stopping;
     try {
       await chain.importEarlier().catch(ignoreDiskFull);
@@ -91,12 +91,12 @@ export class AuditKeeper {
 
   async #verify(chain: Chain): Promise<Verification & { readonly check: AuditCheck }> {
     const found = await verifyChain(chain, this.#stopping.signal);
-    this.#check = { at: this.#parts.now(), ...found.check };
+    this.#check = { at: this.#deps.now(), ...found.check };
     return { ...found, check: this.#check };
   }
 
   #chain(): Chain {
-    const { chain } = this.#parts;
+    const { chain } = this.#deps;
     if (ShoalError.is(chain)) throw chain;
     return chain;
   }
@@ -112,7 +112,7 @@ export class AuditKeeper {
 
   /** Records the current problems in the log and stops reporting them, so that new ones stand out. */
   accept(reason: string, actor: Actor): Promise<AuditCheck> {
-    const { store, now } = this.#parts;
+    const { store, now } = this.#deps;
     return this.#queue.run(async () => {
       const chain = this.#chain();
       const { check, outside } = await this.#verify(chain);
@@ -140,14 +140,14 @@ export class AuditKeeper {
     // After a restore, the caller's number can be ahead.
     const after = Math.min(input.after ?? Infinity, (await this.#chain().state()).sequence);
     yield* followAudit(
-      this.#parts.store,
+      this.#deps.store,
       { ...input, after },
       AbortSignal.any([signal, this.#stopping.signal]),
     );
   }
 
   async status(): Promise<AuditStatus> {
-    const { chain } = this.#parts;
+    const { chain } = this.#deps;
     const sequence = ShoalError.is(chain) ? 0 : (await chain.state()).sequence;
     return { sequence, check: this.#check, syslog: this.#forwarder?.view(sequence) ?? null };
   }

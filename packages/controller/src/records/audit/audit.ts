@@ -4,7 +4,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditPrefix, resultOf, type StoredEntry } from './entries.js';
-import { Floods } from './floods.js';
+import { RefusalThrottle } from './floods.js';
 import { redact } from './redact.js';
 import { searchAudit } from './search.js';
 
@@ -93,7 +93,7 @@ export function createAuditLog(store: Store): AuditLog {
 }
 
 function newAuditLog(store: Store): AuditLog {
-  const floods = new Floods();
+  const floods = new RefusalThrottle();
   let timer: NodeJS.Timeout | undefined;
   const write = (entry: StoredEntry) => store.transact({ writes: [writeOf(entry)] });
   const count = (entry: StoredEntry): void => {

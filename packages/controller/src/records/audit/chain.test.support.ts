@@ -2,7 +2,7 @@ import { createLogger, ShoalError } from '@shoal/common';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
 import { type AuditLog, type AuditRecord, createAuditLog } from './audit.js';
-import { AuditKeeper, type AuditKeeperComponents } from './audit-keeper.js';
+import { AuditKeeper, type AuditKeeperDeps } from './audit-keeper.js';
 import type { Chain } from './chain.js';
 import { openChainedStore } from './chained-store.js';
 import { verifyChain } from './verify.js';
@@ -15,7 +15,7 @@ export interface TestLog {
   readonly log: AuditLog;
   /** Each problem as `kind from-to`. */
   problems(): Promise<string[]>;
-  keeper(more?: Partial<AuditKeeperComponents>): AuditKeeper;
+  keeper(more?: Partial<AuditKeeperDeps>): AuditKeeper;
 }
 
 /** Opens the log in a store, as a controller does at its start. */

@@ -6,16 +6,16 @@ import { checkRange } from '../../base/store/check-range.js';
 import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
 import { type AuditLog, createAuditLog } from './audit.js';
-import { AuditKeeper, type AuditKeeperComponents } from './audit-keeper.js';
+import { AuditKeeper, type AuditKeeperDeps } from './audit-keeper.js';
 import { type AuditSettings, auditSection } from './settings.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly audit: Pick<AuditLog, 'search'>;
   readonly auditKeeper: Pick<AuditKeeper, 'follow' | 'status' | 'verify' | 'accept'>;
 }
 
 /** The audit log and its chain. */
-const operations: Rows<AuditOperations, Used> = {
+const operations: Rows<AuditOperations, OperationDeps> = {
   'audit.list': {
     summary: 'List who changed what, with the outcome; newest first',
     role: 'admin',
@@ -74,7 +74,7 @@ function addAuditMetrics(registry: Registry, audit: AuditKeeper): void {
   );
 }
 
-export type Needs = Omit<AuditKeeperComponents, 'retention' | 'syslog'> & {
+export type FeatureDeps = Omit<AuditKeeperDeps, 'retention' | 'syslog'> & {
   readonly config: BaseConfig & { readonly audit?: AuditSettings };
 };
 
@@ -82,7 +82,7 @@ export const audit = feature({
   name: 'audit',
   settings: auditSection,
   operations,
-  open({ config, store, chain, logger, now }: Needs) {
+  open({ config, store, chain, logger, now }: FeatureDeps) {
     const auditKeeper = new AuditKeeper({
       ...config.audit,
       retention: config.retention.audit,

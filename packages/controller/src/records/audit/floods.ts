@@ -36,7 +36,7 @@ const likenessOf = ({ actor, address, operation, door, credential }: StoredEntry
   JSON.stringify([actor, address, operation, door, credential?.id]);
 
 /** Decides which refusals get their own entry, and condenses the others into counts. Its memory is bounded. */
-export class Floods {
+export class RefusalThrottle {
   readonly #alike = new Tally(60_000);
   readonly #all = new Tally(3_600_000);
   readonly #counts = { stranger: new Map<string, StoredEntry>(), known: new Map<string, StoredEntry>() };

@@ -8,7 +8,7 @@ import {
   type BlueprintView,
   blueprintHash,
   createBlueprintSet,
-  givesWay,
+  isShadowable,
   type LoadedBlueprint,
   meantOrKnown,
   type Problem,
@@ -23,7 +23,7 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { Staged } from '../../base/store/staged.js';
+import type { StagedChange } from '../../base/store/staged.js';
 import type { Store } from '../../base/store/store.js';
 
 /**
@@ -35,7 +35,7 @@ interface UploadRecord {
   readonly by: string;
 }
 
-export interface LibraryComponents {
+export interface LibraryDeps {
   readonly store: Store;
   /** Directory of the built-in blueprints. */
   readonly builtin: string;
@@ -89,12 +89,12 @@ export async function preloadBlueprints(builtin: string, directories: readonly s
  * before, the uploaded one is used, because revisions may depend on it.
  */
 export class BlueprintLibrary {
-  readonly #parts: LibraryComponents;
+  readonly #deps: LibraryDeps;
   /** They only change with the program, and reading them takes over 100 ms. */
   #builtin: ScannedBlueprints | undefined;
 
-  constructor(parts: LibraryComponents) {
-    this.#parts = parts;
+  constructor(deps: LibraryDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -110,7 +110,7 @@ export class BlueprintLibrary {
 
   async list(): Promise<BlueprintList> {
     const shelf = await this.#shelf();
-    const used = await this.#parts.used();
+    const used = await this.#deps.used();
     const shelved = shelf.set.list().flatMap((loaded) => shelf.entries.get(keyOf(loaded)) ?? []);
     return { blueprints: shelved.map((one) => viewOf(one, shelf.set, used)), problems: shelf.problems };
   }
@@ -120,7 +120,7 @@ export class BlueprintLibrary {
     const shelf = await this.#shelf();
     const shelved = find(shelf, name);
     const { directory: _, ...blueprint } = shelved.loaded;
-    return { ...viewOf(shelved, shelf.set, await this.#parts.used()), blueprint };
+    return { ...viewOf(shelved, shelf.set, await this.#deps.used()), blueprint };
   }
 
   /**
@@ -129,8 +129,8 @@ export class BlueprintLibrary {
    */
   async add(files: BlueprintFiles, actor: Actor): Promise<AddedBlueprint> {
     const loaded = { ...(await parseBlueprint(files)), directory: '' };
-    return this.#parts.queue.run(async () => {
-      const { store, used } = this.#parts;
+    return this.#deps.queue.run(async () => {
+      const { store, used } = this.#deps;
       const { added, writes } = await this.stage([loaded], actor);
       const isNew = added.length > 0;
       if (isNew)
@@ -149,7 +149,7 @@ export class BlueprintLibrary {
   async stage(
     blueprints: readonly LoadedBlueprint[],
     actor: Actor,
-  ): Promise<Staged & { readonly added: string[] }> {
+  ): Promise<StagedChange & { readonly added: string[] }> {
     const entries = new Map(blueprints.length === 0 ? [] : (await this.#shelf()).entries);
     const uploads = new Map<string, UploadRecord>();
     for (const loaded of blueprints) {
@@ -157,9 +157,9 @@ export class BlueprintLibrary {
       const present = entries.get(key);
       if (present?.hash === hash) continue;
       await this.#checkRight(loaded.name, actor);
-      if (present !== undefined && !givesWay(present.loaded)) throw versionTaken(key, present);
+      if (present !== undefined && !isShadowable(present.loaded)) throw versionTaken(key, present);
       entries.set(key, { loaded, hash, source: 'uploaded', note: '' });
-      uploads.set(key, { hash, at: this.#parts.now(), by: actor.name });
+      uploads.set(key, { hash, at: this.#deps.now(), by: actor.name });
     }
     const writes = [...uploads].map(([key, upload]) => putJson(keys.uploadedBlueprint(key), upload));
     return { added: [...uploads.keys()], compare: [], writes, committed() {} };
@@ -173,7 +173,7 @@ export class BlueprintLibrary {
     if (actor.role === 'admin') return;
     // An update of Shoal can bring a name that was granted before.
     const isBuiltin = (await this.builtinNames()).has(name);
-    if (!isBuiltin && actor.blueprints?.includes(name)) return this.#parts.checkScope(name, actor);
+    if (!isBuiltin && actor.blueprints?.includes(name)) return this.#deps.checkScope(name, actor);
     throw new ShoalError(
       'blueprint-not-granted',
       `${actor.name} isn't allowed to add the blueprint ${name}`,
@@ -186,7 +186,7 @@ export class BlueprintLibrary {
   }
 
   async #builtins(): Promise<ScannedBlueprints> {
-    const { builtin } = this.#parts;
+    const { builtin } = this.#deps;
     this.#builtin ??= preloaded.get(builtin) ?? (await scanBlueprints([builtin], parse));
     return this.#builtin;
   }
@@ -195,7 +195,7 @@ export class BlueprintLibrary {
    * @throws ShoalError `not_found`, or `failed_precondition` if it is on disk or the newest revision uses it
    */
   async remove(nameAtVersion: string): Promise<BlueprintView> {
-    return this.#parts.queue.run(async () => {
+    return this.#deps.queue.run(async () => {
       const shelf = await this.#shelf();
       const shelved = find(shelf, nameAtVersion);
       const key = keyOf(shelved.loaded);
@@ -208,7 +208,7 @@ export class BlueprintLibrary {
           shelved.source === 'built-in' ? 'comes with Shoal' : `is in ${shelved.loaded.directory}`;
         throw new ShoalError('blueprint-not-uploaded', `${key} can't be removed, because it ${where}`);
       }
-      const used = await this.#parts.used();
+      const used = await this.#deps.used();
       const view = viewOf(shelved, shelf.set, used);
       if (view.usedBy.length > 0) {
         const services = view.usedBy.join(', ');
@@ -217,18 +217,18 @@ export class BlueprintLibrary {
         });
       }
       // The content is kept, because earlier revisions may be restored.
-      await this.#parts.store.transact({ writes: [{ type: 'delete', key: keys.uploadedBlueprint(key) }] });
+      await this.#deps.store.transact({ writes: [{ type: 'delete', key: keys.uploadedBlueprint(key) }] });
       return view;
     });
   }
 
   async #shelf(): Promise<Shelf> {
-    const { builtin, directories } = this.#parts;
+    const { builtin, directories } = this.#deps;
     const { blueprints, problems } = await scanBlueprints(directories, parse, await this.#builtins());
     const entries = new Map<string, Shelved>();
     const uploads = await this.#uploads();
     for (const loaded of blueprints) {
-      if (givesWay(loaded) && uploads.some((upload) => upload.loaded.name === loaded.name)) continue;
+      if (isShadowable(loaded) && uploads.some((upload) => upload.loaded.name === loaded.name)) continue;
       const source = loaded.directory.startsWith(`${builtin}/`) ? 'built-in' : 'directory';
       entries.set(keyOf(loaded), { loaded, hash: blueprintHash(loaded), source, note: '' });
     }
@@ -246,7 +246,7 @@ export class BlueprintLibrary {
   }
 
   async #uploads(): Promise<Shelved[]> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     const uploads = await listJson<UploadRecord>(store, keys.uploadedBlueprints);
     return Promise.all(
       uploads.map(async (upload): Promise<Shelved> => {

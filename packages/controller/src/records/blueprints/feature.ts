@@ -22,12 +22,12 @@ function filesOf({ archive, files, file = 'blueprint' }: OperationInput<'bluepri
   throw new ShoalError('blueprint-content-ambiguous', 'Expected either "archive" or "files"');
 }
 
-export interface Used {
+export interface OperationDeps {
   readonly library: Pick<BlueprintLibrary, 'list' | 'get' | 'add' | 'remove'>;
 }
 
 /** The blueprints that specs can use. */
-const operations: Rows<BlueprintOperations, Used> = {
+const operations: Rows<BlueprintOperations, OperationDeps> = {
   'blueprint.list': {
     summary: 'List all versions of all blueprints, and the services that use them',
     role: 'viewer',
@@ -75,7 +75,7 @@ async function checkBlueprints(library: BlueprintLibrary, logger: Logger): Promi
   }
 }
 
-export interface Needs {
+export interface FeatureDeps {
   readonly library: BlueprintLibrary;
   readonly manifests: Manifests;
   readonly rollouts: { readonly head: { readonly active: number } };
@@ -85,7 +85,7 @@ export interface Needs {
 export const blueprints = feature({
   name: 'blueprints',
   operations,
-  async open({ library, manifests, rollouts, logger }: Needs) {
+  async open({ library, manifests, rollouts, logger }: FeatureDeps) {
     await checkBlueprints(library, logger);
     const notices = async (nodes: readonly NodeView[]) => {
       if (rollouts.head.active === 0) return [];

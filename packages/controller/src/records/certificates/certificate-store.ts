@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { openText, SerialQueue, ShoalError, sealText, secretNamePattern } from '@shoal/common';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { Staged } from '../../base/store/staged.js';
+import type { StagedChange } from '../../base/store/staged.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { unknownName } from '../../base/store/unknown-name.js';
 import { detailsOf, hostsOf, parseChain } from './certificate-details.js';
@@ -18,7 +18,7 @@ import type {
 /** How many certificates a cluster can have. */
 export const maxCertificates = 1000;
 
-export interface CertificateStoreComponents {
+export interface CertificateStoreDeps {
   readonly store: Store;
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
@@ -44,17 +44,17 @@ export function validateCertificateName(name: string): void {
 
 /** Stores the newest and the previous version of each certificate. Keys stay encrypted in memory. */
 export class CertificateStore {
-  readonly #parts: CertificateStoreComponents;
+  readonly #deps: CertificateStoreDeps;
   readonly #newest = new Map<string, StoredCertificate>();
   readonly #listeners = new Set<(name: string) => void>();
   readonly #queue = new SerialQueue();
 
-  private constructor(parts: CertificateStoreComponents) {
-    this.#parts = parts;
+  private constructor(deps: CertificateStoreDeps) {
+    this.#deps = deps;
   }
 
-  static async open(parts: CertificateStoreComponents): Promise<CertificateStore> {
-    const certificates = new CertificateStore(parts);
+  static async open(deps: CertificateStoreDeps): Promise<CertificateStore> {
+    const certificates = new CertificateStore(deps);
     await certificates.load();
     return certificates;
   }
@@ -62,7 +62,7 @@ export class CertificateStore {
   /** Reads the stored certificates, and notifies the listeners of those that changed. */
   load(): Promise<void> {
     return this.#queue.run(async () => {
-      for (const stored of await listJson<StoredCertificate>(this.#parts.store, keys.certificates)) {
+      for (const stored of await listJson<StoredCertificate>(this.#deps.store, keys.certificates)) {
         this.#remember(stored.name, stored);
       }
     });
@@ -103,7 +103,7 @@ export class CertificateStore {
 
   /** The version before the newest; undefined if there was none. */
   async previous(name: string): Promise<StoredCertificate | undefined> {
-    return (await getJson<StoredCertificate>(this.#parts.store, keys.previousCertificate(name)))?.value;
+    return (await getJson<StoredCertificate>(this.#deps.store, keys.previousCertificate(name)))?.value;
   }
 
   /**
@@ -112,7 +112,7 @@ export class CertificateStore {
    * `failed_precondition`
    */
   put(added: NewCertificate, { expectedVersion, writes = [] }: PutOptions = {}): Promise<StoredCertificate> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     const { name } = added;
     return this.#queue.run(async () => {
       validateCertificateName(name);
@@ -142,7 +142,7 @@ export class CertificateStore {
    */
   stage(
     added: readonly NewClusterCertificate[],
-  ): Staged & { readonly stored: readonly ClusterCertificate[] } {
+  ): StagedChange & { readonly stored: readonly ClusterCertificate[] } {
     if (this.#newest.size + added.length > maxCertificates && added.length > 0) throw tooMany();
     const stored = added.map((one) => this.#fromCluster(one));
     return {
@@ -160,7 +160,7 @@ export class CertificateStore {
     return this.#queue.run(async () => {
       this.require(name);
       const own = [keys.certificate(name), keys.previousCertificate(name)];
-      await this.#parts.store.transact({
+      await this.#deps.store.transact({
         writes: own.map((key) => ({ type: 'delete', key })),
       });
       this.#remember(name, undefined);
@@ -184,7 +184,7 @@ export class CertificateStore {
     name,
     by,
   }: NewCertificate): Pick<StoredCertificate, 'name' | 'version' | 'updatedAt' | 'updatedBy'> {
-    return { name, version: randomBytes(8).toString('hex'), updatedAt: this.#parts.now(), updatedBy: by };
+    return { name, version: randomBytes(8).toString('hex'), updatedAt: this.#deps.now(), updatedBy: by };
   }
 
   #fromCluster(added: NewClusterCertificate): ClusterCertificate {
@@ -218,8 +218,8 @@ export class CertificateStore {
   }
 
   #sealingKey(): Buffer {
-    if (ShoalError.is(this.#parts.sealingKey)) throw this.#parts.sealingKey;
-    return this.#parts.sealingKey;
+    if (ShoalError.is(this.#deps.sealingKey)) throw this.#deps.sealingKey;
+    return this.#deps.sealingKey;
   }
 }
 

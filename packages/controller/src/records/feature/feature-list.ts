@@ -1,10 +1,10 @@
-import type { Logger, NodeView, Notice, Parts } from '@shoal/common';
+import type { Logger, NodeView, Notice, ShutdownStack } from '@shoal/common';
 import type { Registry } from 'prom-client';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
 import { ContainedFailures, failureNotice } from './contained-failures.js';
-import type { Feature, Opened } from './feature.js';
+import type { Feature, OpenedFeature } from './feature.js';
 import type { Rows } from './rows.js';
 
 /** A feature whose types the list has checked. */
@@ -64,17 +64,17 @@ export class FeatureList<
   }
 
   /** What replaces their parts for a caller with a scope. */
-  scoped(parts: Used, reach: Reach): Partial<Used> {
-    return Object.assign({}, ...this.#features.map(({ scoped }) => scoped?.(parts as object, reach)));
+  scoped(parts: Used, scope: ResolvedScope): Partial<Used> {
+    return Object.assign({}, ...this.#features.map(({ scoped }) => scoped?.(parts as object, scope)));
   }
 
   /** Opens and starts them in order. They end with `stops`. */
   async open(
     given: Given & { readonly config: Config; readonly logger: Logger },
-    stops: Parts,
+    stops: ShutdownStack,
   ): Promise<OpenFeatures<All>> {
     let parts: object = given;
-    const all: (Opened<object> & { readonly name: string })[] = [];
+    const all: (OpenedFeature<object> & { readonly name: string })[] = [];
     for (const { name, open } of this.#features) {
       const opened = await open(parts);
       parts = { ...parts, ...opened.parts };

@@ -1,6 +1,6 @@
-import type { NodeView, Notice, Part } from '@shoal/common';
+import type { Lifecycle, NodeView, Notice } from '@shoal/common';
 import type { Registry } from 'prom-client';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
 import type { Rows } from './rows.js';
@@ -8,13 +8,13 @@ import type { Rows } from './rows.js';
 type Notices = readonly Notice[] | Promise<readonly Notice[]>;
 
 /** What a feature offers during one term of a leader. */
-export interface Opened<Parts> {
+export interface OpenedFeature<Parts> {
   /** For its operations, and for the features after it. */
   readonly parts: Parts;
   /** Started before the next feature opens, and stopped in reverse order. */
-  readonly running?: Part;
+  readonly running?: Lifecycle;
   /** Started once both ports serve, and stopped before they close. */
-  readonly serving?: Part | undefined;
+  readonly serving?: Lifecycle | undefined;
   /** What needs attention, for callers without a scope. `nodes`: those that the caller sees. */
   readonly notices?: (nodes: readonly NodeView[]) => Notices;
   /** The same for callers with a scope. Default: none. */
@@ -37,8 +37,8 @@ export interface Feature<Needs, Parts, Used, Group, File, Config> {
   readonly settings?: Section<File, Config>;
   readonly operations?: Rows<Group, Used>;
   /** What its operations get instead for a caller with a scope. Required if a row limits itself to the scope. */
-  readonly scoped?: (parts: NoInfer<Needs & Parts>, reach: Reach) => NoInfer<Used>;
-  readonly open: (needs: Needs) => Opened<Parts> | Promise<Opened<Parts>>;
+  readonly scoped?: (parts: NoInfer<Needs & Parts>, scope: ResolvedScope) => NoInfer<Used>;
+  readonly open: (needs: Needs) => OpenedFeature<Parts> | Promise<OpenedFeature<Parts>>;
 }
 
 /** Declares a feature. It only serves to infer the types. */

@@ -1,7 +1,7 @@
-import { type AlertOperations, createLogger, createNotice, Parts, ShoalError } from '@shoal/common';
+import { type AlertOperations, createLogger, createNotice, ShoalError, ShutdownStack } from '@shoal/common';
 import { Registry } from 'prom-client';
 import t from 'tap';
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import { joinSections } from '../../base/config/config-reader.js';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
 import type { Condition } from './condition.js';
@@ -52,7 +52,7 @@ const tea = feature({
 const list = new FeatureList<Given>().add(kettle).add(tea);
 
 async function open(flags = {}) {
-  const [log, stops] = [[] as string[], new Parts(logger)];
+  const [log, stops] = [[] as string[], new ShutdownStack(logger)];
   const config = await joinSections(list.settings).read({ config: {}, flags });
   return { log, stops, opened: await list.open({ log, config, logger }, stops) };
 }
@@ -69,7 +69,7 @@ t.test('features open in order with their settings and the earlier parts, and st
 t.test("a feature that needs a later one doesn't compile, and would lack its part", async (t) => {
   // @ts-expect-error: nothing before it builds `water`
   const wrong = new FeatureList<Given>().add(tea);
-  t.has((await wrong.open({ log: [], config: {}, logger }, new Parts(logger))).parts, {
+  t.has((await wrong.open({ log: [], config: {}, logger }, new ShutdownStack(logger))).parts, {
     tea: 'at undefined',
   });
 });
@@ -112,7 +112,7 @@ t.test('a row can only respect scopes if its feature has a scoped view', async (
   const limited = new FeatureList().add(
     feature({ ...open, scoped: (_, { caller }) => ({ who: caller.name }) }),
   );
-  const reach = new Reach({ name: 'wim' }, { siteOf: () => undefined, runs: () => false });
+  const reach = new ResolvedScope({ name: 'wim' }, { siteOf: () => undefined, runs: () => false });
   t.strictSame(limited.scoped({ who: 'everyone' }, reach), { who: 'wim' });
 });
 
@@ -132,7 +132,7 @@ async function openWithFault(fault: () => void, conditions: readonly Condition[]
     }),
   });
   const config = await joinSections(list.settings).read({ config: {}, flags: {} });
-  return list.add(faulty).open({ log: [], config, logger }, new Parts(logger));
+  return list.add(faulty).open({ log: [], config, logger }, new ShutdownStack(logger));
 }
 
 t.test("an exception in a feature becomes a notice beside the others', and its alerts stay", async (t) => {

@@ -1,11 +1,11 @@
 import type { Store } from '../../base/store/store.js';
 import { feature } from '../feature/feature.js';
-import { Idempotency, type IdempotencyComponents } from './idempotency.js';
+import { Idempotency, type IdempotencyDeps } from './idempotency.js';
 import { KeptRequests } from './kept-requests.js';
 
 const pruneMs = 600_000;
 
-export type Needs = Omit<IdempotencyComponents, 'kept' | 'signal'> & {
+export type FeatureDeps = Omit<IdempotencyDeps, 'kept' | 'signal'> & {
   readonly store: Store;
   readonly isPaused: () => boolean;
 };
@@ -13,7 +13,7 @@ export type Needs = Omit<IdempotencyComponents, 'kept' | 'signal'> & {
 /** Safe retries. It has no operations: the dispatcher uses it for every write that carries a key. */
 export const idempotency = feature({
   name: 'idempotency keys',
-  async open({ store, sealingKey, isPaused, logger, now }: Needs) {
+  async open({ store, sealingKey, isPaused, logger, now }: FeatureDeps) {
     const kept = new KeptRequests(store, now);
     await kept.load();
     const stopped = new AbortController();

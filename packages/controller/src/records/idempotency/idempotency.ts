@@ -33,7 +33,7 @@ export interface Claim {
   release(): void;
 }
 
-export interface IdempotencyComponents {
+export interface IdempotencyDeps {
   readonly kept: KeptRequests;
   readonly sealingKey: Buffer | ShoalError;
   /** Aborts when the leader stops. */
@@ -53,12 +53,12 @@ function isOwn({ accountId }: KeptRequest, actor: Actor): boolean {
 
 /** Lets a write with an idempotency key run at most once, and answers its retries. */
 export class Idempotency {
-  readonly #parts: IdempotencyComponents;
+  readonly #deps: IdempotencyDeps;
   readonly #claimed = new Map<string, Promise<void>>();
   readonly #keys: { requests?: Buffer; answers?: Buffer } = {};
 
-  constructor(parts: IdempotencyComponents) {
-    this.#parts = parts;
+  constructor(deps: IdempotencyDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -66,7 +66,7 @@ export class Idempotency {
    * @throws ShoalError `idempotency-...`, `secrets-key-...`
    */
   async claim({ key, actor, operation, input }: KeyedRequest): Promise<Replay | Claim> {
-    const { kept, now } = this.#parts;
+    const { kept, now } = this.#deps;
     // By name, so that a retry is recognized after a new login, or with a rotated token.
     const caller = sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32);
     const id = keys.idempotencyKeys(caller) + sha256(parseKey(key));
@@ -125,7 +125,7 @@ export class Idempotency {
   }
 
   async #run(id: string, request: KeptRequest, change: Parameters<Claim['run']>[0]): Promise<unknown> {
-    const { kept, signal, logger } = this.#parts;
+    const { kept, signal, logger } = this.#deps;
     const room = () => callerBytes - kept.callerBytes(id);
     // The caller must get the outcome anyway. A later leader will report it as unknown.
     const warn = (err: unknown) =>
@@ -155,7 +155,7 @@ export class Idempotency {
   }
 
   #key(purpose: 'requests' | 'answers'): Buffer {
-    const { sealingKey } = this.#parts;
+    const { sealingKey } = this.#deps;
     if (ShoalError.is(sealingKey)) throw sealingKey;
     this.#keys[purpose] ??= Buffer.from(
       hkdfSync('sha256', sealingKey, '', `shoal idempotency ${purpose}`, sealKeyBytes),

@@ -12,7 +12,7 @@ import {
   blueprintHash,
   manifestHead,
   manifestPayload,
-  parseSpecInTurns,
+  parseSpecAsync,
   ShoalError,
   sharedHead,
   signDocument,
@@ -145,7 +145,7 @@ export class Manifests {
       byName.set(name, blueprint);
     }
     const known = this.#parsed?.text === record.spec ? this.#parsed.spec : undefined;
-    const spec = known ?? (await parseSpecInTurns(record.spec, record.file));
+    const spec = known ?? (await parseSpecAsync(record.spec, record.file));
     const { secrets = {} } = record;
     this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
   }

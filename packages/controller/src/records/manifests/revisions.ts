@@ -10,7 +10,7 @@ import type {
   RevisionView,
   RolloutStatus,
 } from '@shoal/common';
-import { isRolloutEnded, parseSpecInTurns, ShoalError } from '@shoal/common';
+import { isRolloutEnded, parseSpecAsync, ShoalError } from '@shoal/common';
 import { type Actor, byController } from '../../base/callers/actor.js';
 import { decodeJson, getJson, pagesUnder, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -200,8 +200,8 @@ export class Revisions {
     const after = await this.record(last);
     const first = from ?? after.basedOn;
     const before = first === 0 ? undefined : await this.record(first);
-    const beforeSpec = before === undefined ? undefined : await parseSpecInTurns(before.spec, before.file);
-    const afterSpec = await parseSpecInTurns(after.spec, after.file);
+    const beforeSpec = before === undefined ? undefined : await parseSpecAsync(before.spec, before.file);
+    const afterSpec = await parseSpecAsync(after.spec, after.file);
     return {
       from: first,
       to: last,

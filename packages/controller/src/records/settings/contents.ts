@@ -20,7 +20,7 @@ type Replace = (field: Field) => readonly [key: string, value: unknown];
 export type Contents = Readonly<Record<string, string>>;
 
 /** A section's values with its name and schema. */
-export interface Described {
+export interface DescribedSection {
   readonly name: string;
   readonly schema: JsonSchema;
   readonly values: SettingValues;
@@ -45,7 +45,7 @@ function replaceIn(value: unknown, schema: JsonSchema | undefined, at: string, r
   return Object.fromEntries(entries);
 }
 
-function replaceFields({ name, schema, values }: Described, replace: Replace): SettingValues {
+function replaceFields({ name, schema, values }: DescribedSection, replace: Replace): SettingValues {
   return replaceIn(values, schema, name, replace) as SettingValues;
 }
 
@@ -78,7 +78,7 @@ function checkedText({ key, path }: Field, given: string): string {
  * @throws ShoalError `setting-names-path`, `config-invalid`
  */
 export function takeContents(
-  section: Described,
+  section: DescribedSection,
   known: Contents,
   newId: () => string,
 ): { readonly values: SettingValues; readonly contents: Contents } {
@@ -100,7 +100,7 @@ export function takeContents(
 
 /** The values with the keys of `controller.yaml`. `asFile` gives what stands for the file of a content. */
 export function putContents(
-  section: Described,
+  section: DescribedSection,
   contents: Contents,
   asFile: (text: string) => unknown,
 ): SettingValues {
@@ -111,7 +111,7 @@ export function putContents(
 }
 
 /** Values from `controller.yaml` without their secrets. */
-export function hideContents(section: Described): SettingValues {
+export function hideContents(section: DescribedSection): SettingValues {
   return replaceFields(section, (field) => [
     field.key,
     field.kind === 'file' ? field.value : reference('', String(field.value), field),

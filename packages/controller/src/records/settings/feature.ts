@@ -8,19 +8,19 @@ import {
 } from '@shoal/common';
 import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
-import type { Storable } from './read-section.js';
-import { type SettingsComponents, StoredSection } from './stored-section.js';
+import type { StorableSection } from './read-section.js';
+import { type SettingsDeps, StoredSection } from './stored-section.js';
 
 type OpenSection = Pick<StoredSection<unknown>, 'view' | 'set'>;
 
-export interface Used {
+export interface OperationDeps {
   readonly settingsSection: (name: SettingsName) => OpenSection;
 }
 
 /** Offers a section to administrators. Returns its settings, or undefined if those of `controller.yaml` apply. */
-export type FollowSettings = <Config>(rules: Storable<Config>) => Promise<Config | undefined>;
+export type FollowSettings = <Config>(rules: StorableSection<Config>) => Promise<Config | undefined>;
 
-const operations: Rows<SettingOperations, Used> = {
+const operations: Rows<SettingOperations, OperationDeps> = {
   'setting.get': {
     summary: 'Show the settings of alerts, backups or single sign-on, without their secrets',
     role: 'admin',
@@ -55,10 +55,10 @@ function unusableNotices({ name, problem }: SettingsView): Notice[] {
 export const storedSettings = feature({
   name: 'stored settings',
   operations,
-  open(needs: SettingsComponents) {
+  open(deps: SettingsDeps) {
     const sections = {} as Record<SettingsName, OpenSection>;
     const followSettings: FollowSettings = (rules) => {
-      const section = new StoredSection(needs, rules);
+      const section = new StoredSection(deps, rules);
       sections[rules.section.storedAs] = section;
       return section.load();
     };

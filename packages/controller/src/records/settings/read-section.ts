@@ -10,10 +10,10 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { Section } from '../../base/config/base-config.js';
 import { HeldSecret } from '../../base/config/secret-file.js';
-import { type Contents, type Described, putContents } from './contents.js';
+import { type Contents, type DescribedSection, putContents } from './contents.js';
 
 /** How a feature's section of `controller.yaml` is set at run time. */
-export interface Storable<Config> {
+export interface StorableSection<Config> {
   readonly section: Pick<Section<never, Config>, 'read' | 'defaults'> & {
     readonly storedAs: SettingsName;
     readonly schema: Readonly<Record<string, unknown>>;
@@ -28,13 +28,13 @@ export interface Storable<Config> {
   readonly apply: (config: Config) => Promise<void>;
 }
 
-type Rules<Config> = Omit<Storable<Config>, 'check' | 'apply'>;
+type Rules<Config> = Omit<StorableSection<Config>, 'check' | 'apply'>;
 
 /** Adds the section's name and schema to its values. */
 export function described(
   { section: { storedAs, schema } }: Rules<unknown>,
   values: SettingValues,
-): Described {
+): DescribedSection {
   return { name: storedAs, schema: schema[storedAs] as JsonSchema, values };
 }
 

@@ -17,10 +17,10 @@ import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditWrite } from '../audit/audit.js';
 import { type Contents, hideContents, takeContents } from './contents.js';
-import { defaultValues, described, fixedKeys, readSection, type Storable } from './read-section.js';
+import { defaultValues, described, fixedKeys, readSection, type StorableSection } from './read-section.js';
 
 /** What stored settings need. */
-export interface SettingsComponents {
+export interface SettingsDeps {
   readonly config: Pick<BaseConfig, 'fixed'>;
   readonly store: Store;
   readonly sealingKey: Buffer | ShoalError;
@@ -35,8 +35,8 @@ type SettingsRecord = Pick<SettingsView, 'settings' | 'version' | 'updatedAt' | 
 
 /** One section of the settings in the store. Only the leader writes it, so it is read once in a term. */
 export class StoredSection<Config> {
-  readonly #parts: SettingsComponents;
-  readonly #rules: Storable<Config>;
+  readonly #deps: SettingsDeps;
+  readonly #rules: StorableSection<Config>;
   readonly #name: SettingsName;
   readonly #fixed: SettingValues;
   readonly #changes = new SerialQueue();
@@ -44,16 +44,16 @@ export class StoredSection<Config> {
   #contents: Contents = {};
   #problem: string | null = null;
 
-  constructor(parts: SettingsComponents, rules: Storable<Config>) {
-    this.#parts = parts;
+  constructor(deps: SettingsDeps, rules: StorableSection<Config>) {
+    this.#deps = deps;
     this.#rules = rules;
     this.#name = rules.section.storedAs;
-    this.#fixed = parts.config.fixed?.[this.#name] ?? {};
+    this.#fixed = deps.config.fixed?.[this.#name] ?? {};
   }
 
   /** Undefined if nothing stored applies. Unusable settings are left out, so that the controller still starts. */
   async load(): Promise<Config | undefined> {
-    const { store, logger } = this.#parts;
+    const { store, logger } = this.#deps;
     this.#record = (await getJson<SettingsRecord>(store, keys.settings(this.#name)))?.value ?? this.#record;
     const values = this.view().settings;
     if (Object.keys(values).length === 0) return undefined;
@@ -88,14 +88,14 @@ export class StoredSection<Config> {
       fixedKeys: closed,
       defaults: defaultValues(this.#rules),
       problem: this.#problem,
-      consoleUrl: this.#parts.consoleAddress.url,
+      consoleUrl: this.#deps.consoleAddress.url,
     };
   }
 
   /** Checks the settings, stores them with their audit record, and puts them in force. */
   set(input: OperationInput<'setting.set'>, actor: Actor): Promise<SettingsView> {
     return this.#changes.run(async () => {
-      const { store, now } = this.#parts;
+      const { store, now } = this.#deps;
       const [name, rules] = [this.#name, this.#rules];
       this.#checkAllowed(input);
       const newId = () => randomBytes(8).toString('hex');
@@ -147,7 +147,7 @@ export class StoredSection<Config> {
   }
 
   #key(): Buffer {
-    if (ShoalError.is(this.#parts.sealingKey)) throw this.#parts.sealingKey;
-    return this.#parts.sealingKey;
+    if (ShoalError.is(this.#deps.sealingKey)) throw this.#deps.sealingKey;
+    return this.#deps.sealingKey;
   }
 }

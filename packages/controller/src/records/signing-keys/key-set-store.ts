@@ -10,12 +10,12 @@ import {
 } from '@shoal/common';
 import { getJson, listJson, putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { Staged } from '../../base/store/staged.js';
+import type { StagedChange } from '../../base/store/staged.js';
 import type { Store } from '../../base/store/store.js';
 import type { KeySet, NewKey } from './key-set.js';
 import { firstSet } from './machine.js';
 
-export interface KeySetStoreComponents {
+export interface KeySetStoreDeps {
   readonly store: Store;
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
@@ -27,23 +27,23 @@ type Listener = (before: KeySet | undefined, after: KeySet | undefined) => void;
 
 /** Stores the sets of signing keys. Private keys stay encrypted in memory. Change it in the queue of commits. */
 export class KeySetStore {
-  readonly #parts: KeySetStoreComponents;
+  readonly #deps: KeySetStoreDeps;
   readonly #sets = new Map<string, KeySet>();
   readonly #listeners = new Set<Listener>();
 
-  private constructor(parts: KeySetStoreComponents) {
-    this.#parts = parts;
+  private constructor(deps: KeySetStoreDeps) {
+    this.#deps = deps;
   }
 
-  static async open(parts: KeySetStoreComponents): Promise<KeySetStore> {
-    const sets = new KeySetStore(parts);
+  static async open(deps: KeySetStoreDeps): Promise<KeySetStore> {
+    const sets = new KeySetStore(deps);
     await sets.load();
     return sets;
   }
 
   /** Reads the stored sets, and notifies the listeners of those that changed. */
   async load(): Promise<void> {
-    for (const set of await listJson<KeySet>(this.#parts.store, keys.keySets)) this.#remember(set.name, set);
+    for (const set of await listJson<KeySet>(this.#deps.store, keys.keySets)) this.#remember(set.name, set);
   }
 
   /** By name. */
@@ -65,7 +65,7 @@ export class KeySetStore {
   }
 
   /** Creates the sets of a spec that don't exist yet, without storing them. Throws like `createKey`. */
-  async stage({ signingKeys = {} }: Pick<Spec, 'signingKeys'>, by: string): Promise<Staged> {
+  async stage({ signingKeys = {} }: Pick<Spec, 'signingKeys'>, by: string): Promise<StagedChange> {
     const sets: KeySet[] = [];
     for (const [name, declared] of Object.entries(signingKeys)) {
       if (this.#sets.has(name) || (await this.#read(name)) !== undefined) continue;
@@ -83,7 +83,7 @@ export class KeySetStore {
 
   /** Creates a key for a set, without storing it. @throws ShoalError `failed_precondition` without secrets.key */
   async createKey(name: string, algorithm: SigningAlgorithm, by: string): Promise<NewKey> {
-    const createdAt = this.#parts.now();
+    const createdAt = this.#deps.now();
     const { privateKey, ...key } = await createTokenKey(name, algorithm, createdAt);
     const sealedKey = sealText(privateKey, this.#sealingKey(), contextOf(name, key.kid)).toString('base64');
     return { ...key, sealedKey, createdAt, createdBy: by };
@@ -123,13 +123,13 @@ export class KeySetStore {
 
   /** A write whose answer was lost may have been committed. */
   async #read(name: string): Promise<Stored<KeySet> | undefined> {
-    const present = await getJson<KeySet>(this.#parts.store, keys.keySet(name));
+    const present = await getJson<KeySet>(this.#deps.store, keys.keySet(name));
     this.#remember(name, present?.value);
     return present;
   }
 
   async #write(name: string, change: (present: KeySet | undefined) => KeySet | undefined): Promise<void> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     const key = keys.keySet(name);
     const present = await this.#read(name);
     const next = change(present?.value);
@@ -155,8 +155,8 @@ export class KeySetStore {
   }
 
   #sealingKey(): Buffer {
-    if (ShoalError.is(this.#parts.sealingKey)) throw this.#parts.sealingKey;
-    return this.#parts.sealingKey;
+    if (ShoalError.is(this.#deps.sealingKey)) throw this.#deps.sealingKey;
+    return this.#deps.sealingKey;
   }
 }
 

@@ -4,10 +4,10 @@ import type { Caller } from '../../base/callers/outside-scope.js';
 import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
 import type { SecretHistory } from './secret-history.js';
-import { Secrets, type SecretsComponents } from './secrets.js';
+import { Secrets, type SecretsDeps } from './secrets.js';
 import type { Vault } from './vault.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly secrets: Pick<Secrets, 'set' | 'list' | 'remove' | 'recipient'>;
 }
 
@@ -15,7 +15,7 @@ export interface Used {
  * Secrets, without their values. Operators may set them: they can apply a spec, and a spec can write any
  * secret to a place where they can read it.
  */
-const operations: Rows<SecretOperations, Used> = {
+const operations: Rows<SecretOperations, OperationDeps> = {
   'secret.set': {
     summary: 'Set or change the value of a secret',
     role: 'operator',
@@ -64,7 +64,7 @@ function lockedNotices({ problem }: Vault): Notice[] {
   ];
 }
 
-export interface Needs extends Omit<SecretsComponents, 'history'> {
+export interface FeatureDeps extends Omit<SecretsDeps, 'history'> {
   readonly secretHistory: SecretHistory;
   readonly vault: Vault;
   readonly scopes: {
@@ -76,10 +76,10 @@ export interface Needs extends Omit<SecretsComponents, 'history'> {
 export const secrets = feature({
   name: 'secrets',
   operations,
-  open(needs: Needs) {
-    const notices = () => lockedNotices(needs.vault);
+  open(deps: FeatureDeps) {
+    const notices = () => lockedNotices(deps.vault);
     return {
-      parts: { secrets: new Secrets({ ...needs, history: needs.secretHistory }) },
+      parts: { secrets: new Secrets({ ...deps, history: deps.secretHistory }) },
       notices,
       scopedNotices: notices,
     };

@@ -18,7 +18,7 @@ interface SecretUse {
 /** The services that use each secret, by its name. */
 type Users = ReadonlyMap<string, SecretView['usedBy']>;
 
-export interface SecretsComponents {
+export interface SecretsDeps {
   readonly store: Store;
   readonly vault: Vault;
   readonly revisions: Revisions;
@@ -81,15 +81,15 @@ export function useWrites(versions: Readonly<Record<string, string>>, revision: 
 
 /** Sets, lists and removes secrets, and finds out which revisions use them. */
 export class Secrets {
-  readonly #parts: SecretsComponents;
+  readonly #deps: SecretsDeps;
 
-  constructor(parts: SecretsComponents) {
-    this.#parts = parts;
+  constructor(deps: SecretsDeps) {
+    this.#deps = deps;
   }
 
   /** `check` runs first in the queue, and may refuse. So only those who may replace a value can test a guess. */
   set(name: string, value: string, actor: Actor, check?: () => Promise<void>): Promise<SecretView> {
-    const { vault, revisions, secretsInUse, queue, logger } = this.#parts;
+    const { vault, revisions, secretsInUse, queue, logger } = this.#deps;
     return queue.run(async () => {
       await check?.();
       const uses = await this.#uses(name);
@@ -110,11 +110,11 @@ export class Secrets {
 
   /** @throws ShoalError `failed_precondition` without secrets.key */
   async recipient(): Promise<string> {
-    return (await this.#parts.vault.ageKey()).recipient;
+    return (await this.#deps.vault.ageKey()).recipient;
   }
 
   async list(): Promise<readonly SecretView[]> {
-    const { vault, revisions, history } = this.#parts;
+    const { vault, revisions, history } = this.#deps;
     const { latest } = (await revisions.head()).value;
     const users = await this.#users(latest);
     const spans = await history.read();
@@ -131,14 +131,14 @@ export class Secrets {
     actor: Actor,
     check?: () => Promise<void>,
   ): Promise<readonly number[]> {
-    return this.#parts.queue.run(async () => {
+    return this.#deps.queue.run(async () => {
       await check?.();
       return this.#remove(name, force, actor);
     });
   }
 
   async #remove(name: string, force: boolean, actor: Actor): Promise<readonly number[]> {
-    const { vault, revisions, logger } = this.#parts;
+    const { vault, revisions, logger } = this.#deps;
     vault.check(name);
     const { latest } = (await revisions.head()).value;
     const uses = await this.#uses(name);
@@ -160,7 +160,7 @@ export class Secrets {
   }
 
   #view(name: string, spans: readonly Span[], latest: number, users: Users): SecretView {
-    const { vault } = this.#parts;
+    const { vault } = this.#deps;
     const newest = spans.findLast(({ first, last }) => first <= latest && latest <= last);
     const version = vault.current(name, newest ? [{ [name]: newest.version }] : []) ?? '';
     const { createdAt = 0, createdBy = '' } = vault.value(name, version) ?? {};
@@ -183,8 +183,8 @@ export class Secrets {
   async #users(revision: number): Promise<Users> {
     const users = new Map<string, SecretView['usedBy']>();
     if (revision === 0) return users;
-    const { spec, blueprints, secrets } = await this.#parts.manifests.content(revision);
-    const places = Object.keys(secrets).length === 0 ? [] : this.#parts.places();
+    const { spec, blueprints, secrets } = await this.#deps.manifests.content(revision);
+    const places = Object.keys(secrets).length === 0 ? [] : this.#deps.places();
     for (const [service, definition] of Object.entries(spec.services)) {
       const blueprint = blueprints.get(definition.blueprint);
       if (blueprint === undefined) continue;
@@ -204,6 +204,6 @@ export class Secrets {
 
   /** Sorted by revision. */
   #uses(name: string): Promise<SecretUse[]> {
-    return listJson<SecretUse>(this.#parts.store, keys.secretUses(name));
+    return listJson<SecretUse>(this.#deps.store, keys.secretUses(name));
   }
 }

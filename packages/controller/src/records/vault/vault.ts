@@ -14,7 +14,7 @@ import {
 } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
-import type { Staged } from '../../base/store/staged.js';
+import type { StagedChange } from '../../base/store/staged.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { unknownName } from '../../base/store/unknown-name.js';
 import type { SecretVersions } from '../manifests/manifests.js';
@@ -46,7 +46,7 @@ export interface StoredSecret {
   readonly version: string;
 }
 
-export interface VaultComponents {
+export interface VaultDeps {
   readonly store: Store;
   readonly dataDir: string;
   readonly now: () => number;
@@ -57,28 +57,28 @@ export interface VaultComponents {
  * for a node, or for a `Disclosure`.
  */
 export class Vault {
-  readonly #parts: VaultComponents;
+  readonly #deps: VaultDeps;
   readonly #key: Buffer | ShoalError;
   readonly #newest = new Map<string, string>();
   readonly #values = new Map<string, StoredValue>();
 
-  private constructor(parts: VaultComponents, key: Buffer | ShoalError) {
-    this.#parts = parts;
+  private constructor(deps: VaultDeps, key: Buffer | ShoalError) {
+    this.#deps = deps;
     this.#key = key;
   }
 
-  static async open(parts: VaultComponents): Promise<Vault> {
-    const vault = new Vault(parts, await openSealingKey(parts.dataDir, parts.store));
+  static async open(deps: VaultDeps): Promise<Vault> {
+    const vault = new Vault(deps, await openSealingKey(deps.dataDir, deps.store));
     await vault.load();
     return vault;
   }
 
   /** Reads the stored secrets. */
   async load(): Promise<void> {
-    for (const value of await listJson<StoredValue>(this.#parts.store, keys.secretValues)) {
+    for (const value of await listJson<StoredValue>(this.#deps.store, keys.secretValues)) {
       this.#values.set(idOf(value.name, value.version), value);
     }
-    for (const { name, version } of await listJson<StoredSecret>(this.#parts.store, keys.secrets)) {
+    for (const { name, version } of await listJson<StoredSecret>(this.#deps.store, keys.secrets)) {
       this.#newest.set(name, version);
     }
   }
@@ -176,7 +176,7 @@ export class Vault {
     const dropped = this.versions(name).filter(
       (old) => !needed.has(old) && old !== staged.stored[0]?.version,
     );
-    await this.#parts.store.transact({
+    await this.#deps.store.transact({
       writes: [
         ...staged.writes,
         ...dropped.map((old): Write => ({ type: 'delete', key: keys.secretValue(name, old) })),
@@ -195,7 +195,7 @@ export class Vault {
     values: ReadonlyMap<string, string>,
     createdBy: string,
     { inUse = [], isAttached = false }: { readonly inUse?: SecretsInUse; readonly isAttached?: boolean } = {},
-  ): Staged & { readonly stored: readonly StoredValue[] } {
+  ): StagedChange & { readonly stored: readonly StoredValue[] } {
     const added = [...values.keys()].filter((name) => !this.#newest.has(name));
     const stored = [...values].map(([name, value]): StoredValue => {
       const version = this.versionWith(
@@ -233,7 +233,7 @@ export class Vault {
   async remove(name: string): Promise<void> {
     this.check(name);
     const versions = this.versions(name);
-    await this.#parts.store.transact({
+    await this.#deps.store.transact({
       writes: [
         { type: 'delete', key: keys.secret(name) },
         ...versions.map((version): Write => ({ type: 'delete', key: keys.secretValue(name, version) })),
@@ -286,7 +286,7 @@ export class Vault {
     validateSecretValue(name, value);
     if (ShoalError.is(this.#key)) throw this.#key;
     const sealed = sealText(value, this.#key, atRest('controller', name, version)).toString('base64');
-    return { name, version, createdAt: this.#parts.now(), createdBy, sealed };
+    return { name, version, createdAt: this.#deps.now(), createdBy, sealed };
   }
 
   #open({ name, version, sealed }: StoredValue): string {

@@ -34,7 +34,7 @@ import {
 import type { BackupConfig, BackupSettings } from './settings.js';
 
 /** What backups need. */
-export interface BackupComponents {
+export interface BackupDeps {
   readonly config: Pick<BackupConfig, 'dataDir' | 'backup' | 'license' | 'proxy'>;
   /** The path of `controller.yaml`, if one is used. */
   readonly configFile: string | undefined;
@@ -54,7 +54,7 @@ const keptDownloads = 16;
 
 /** Makes backups, on request and on schedule. */
 export class Backups {
-  #parts: BackupComponents;
+  #deps: BackupDeps;
   readonly #stopping = new AbortController();
   /** Ends the requests to a destination that is being replaced. */
   #replacing = new AbortController();
@@ -66,14 +66,14 @@ export class Backups {
   #failure: BackupFailure | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: BackupComponents) {
-    this.#parts = parts;
+  constructor(deps: BackupDeps) {
+    this.#deps = deps;
     this.#destination = this.#createDestination();
   }
 
   /** Starts the schedule. A backup that is due begins immediately. */
   async start(): Promise<void> {
-    this.#state = (await getJson<BackupState>(this.#parts.store, keys.backups))?.value ?? {};
+    this.#state = (await getJson<BackupState>(this.#deps.store, keys.backups))?.value ?? {};
     await this.#reportRestore();
     this.#timer = setInterval(() => void this.runIfDue(), checkEveryMs);
     void this.runIfDue();
@@ -83,7 +83,7 @@ export class Backups {
   async configure(backup: BackupSettings): Promise<void> {
     this.#replacing.abort(new ShoalError('cancelled', 'The settings of backups have changed'));
     await this.#runs.run(async () => {
-      this.#parts = { ...this.#parts, config: { ...this.#parts.config, backup } };
+      this.#deps = { ...this.#deps, config: { ...this.#deps.config, backup } };
       this.#replacing = new AbortController();
       this.#destination = this.#createDestination();
       this.#failure = undefined;
@@ -114,7 +114,7 @@ export class Backups {
   /** Makes the scheduled backup if it is due. Never rejects: a failure becomes a notice. */
   runIfDue(): Promise<void> {
     return this.#runs.run(async () => {
-      if (this.#parts.isPaused?.()) return;
+      if (this.#deps.isPaused?.()) return;
       const facts = this.#facts();
       if (nextBackupAt(facts) === facts.now) await this.#run(null).catch(() => undefined);
     });
@@ -140,7 +140,7 @@ export class Backups {
     const input = { name: prepared.name };
     await this.#save(
       {},
-      auditWrite({ at: this.#parts.now(), actor, operation: 'backup.download', input, outcome: 'ok' }),
+      auditWrite({ at: this.#deps.now(), actor, operation: 'backup.download', input, outcome: 'ok' }),
     );
     for await (const part of streamBackup(prepared)) {
       if (part instanceof Uint8Array) yield { data: Buffer.from(part).toString('base64') };
@@ -169,18 +169,18 @@ export class Backups {
   /** The files that another controller needs. This creates the key, so that all make backups with the same one. */
   async clusterFiles(): Promise<Record<string, string>> {
     await this.#key();
-    return readClusterFiles(this.#parts.config.dataDir);
+    return readClusterFiles(this.#deps.config.dataDir);
   }
 
   #createDestination(): Destination | undefined {
     return createDestination(
-      this.#parts.config,
+      this.#deps.config,
       AbortSignal.any([this.#stopping.signal, this.#replacing.signal]),
     );
   }
 
   #facts(): BackupFacts {
-    const { config, now } = this.#parts;
+    const { config, now } = this.#deps;
     const destination = this.#destination?.label ?? null;
     return {
       state: this.#state,
@@ -192,7 +192,7 @@ export class Backups {
   }
 
   #key(): Promise<BackupKey> {
-    return this.#keyUses.run(() => ensureBackupKey(this.#parts.config.dataDir));
+    return this.#keyUses.run(() => ensureBackupKey(this.#deps.config.dataDir));
   }
 
   #configured(): Destination {
@@ -203,7 +203,7 @@ export class Backups {
   }
 
   async #prepare(): Promise<NewBackup> {
-    const { store, config, configFile, cluster, now } = this.#parts;
+    const { store, config, configFile, cluster, now } = this.#deps;
     const { signal } = this.#stopping;
     signal.throwIfAborted();
     const key = await this.#key();
@@ -240,22 +240,22 @@ export class Backups {
   }
 
   async #removeExpired(good: BackupView): Promise<void> {
-    if (this.#parts.isPaused?.()) return;
+    if (this.#deps.isPaused?.()) return;
     const { backups } = await this.list();
-    for (const { name } of expiredBackups(backups, good, this.#parts.config.backup.keep)) {
+    for (const { name } of expiredBackups(backups, good, this.#deps.config.backup.keep)) {
       await this.#configured().remove(name);
     }
   }
 
   async #succeeded(backup: BackupView, by: string | null, change: BackupState): Promise<void> {
     await this.#save({ ...change, lastGoodAt: backup.createdAt });
-    this.#parts.logger.info({ backup }, 'backup made and checked');
-    this.#parts.timeline.add({ kind: 'backup', by, text: 'A backup was made and checked' });
+    this.#deps.logger.info({ backup }, 'backup made and checked');
+    this.#deps.timeline.add({ kind: 'backup', by, text: 'A backup was made and checked' });
   }
 
   #failed(what: string, error: unknown, retry: boolean): void {
     if (this.#stopping.signal.aborted || this.#replacing.signal.aborted) return;
-    const { logger, timeline, now } = this.#parts;
+    const { logger, timeline, now } = this.#deps;
     const { message, hint } = ShoalError.from(error);
     const text = `${what}: ${message}`;
     logger.error({ err: error }, what);
@@ -270,13 +270,13 @@ export class Backups {
   /** Only logs a failure, because backups must work while the controller's disk is full. */
   async #save(change: BackupState, ...alongside: Write[]): Promise<void> {
     this.#state = { ...this.#state, ...change };
-    await this.#parts.store
+    await this.#deps.store
       .transact({ writes: [putJson(keys.backups, this.#state), ...alongside] })
-      .catch((error: unknown) => this.#parts.logger.warn({ err: error }, 'state of backups not stored'));
+      .catch((error: unknown) => this.#deps.logger.warn({ err: error }, 'state of backups not stored'));
   }
 
   async #reportRestore(): Promise<void> {
-    const { store, timeline, logger } = this.#parts;
+    const { store, timeline, logger } = this.#deps;
     const mark = (await getJson<RestoredMark>(store, keys.restored))?.value;
     if (mark === undefined || mark.reported) return;
     const text = `The controller's data was restored to its state of ${utcTime(mark.backupAt)}`;

@@ -34,7 +34,7 @@ export async function withEtcd<T>(
   const { EtcdClient, EtcdStore, checkPrefix, claimPrefix, health } = await import(
     '../../base/etcd/index.js'
   );
-  const { Board } = await import('../../base/election/board.js');
+  const { ElectionKeys } = await import('../../base/election/board.js');
   const client = await EtcdClient.open(settings, key);
   try {
     await checkPrefix(client);
@@ -42,8 +42,8 @@ export async function withEtcd<T>(
     return await use({
       prefix: prefixOf(settings),
       store,
-      members: async () => (await new Board(client).read()).members,
-      leader: async () => (await new Board(client).read()).leader?.name ?? null,
+      members: async () => (await new ElectionKeys(client).read()).members,
+      leader: async () => (await new ElectionKeys(client).read()).leader?.name ?? null,
       health: () => health(client, Date.now()),
       mark: async () => (await getJson<MoveMark>(store, keys.move))?.value,
       async setMark(mark) {

@@ -4,15 +4,15 @@ import { addGauge } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
-import { type BackupComponents, Backups } from './backups.js';
+import { type BackupDeps, Backups } from './backups.js';
 import { backupSection, resolveFolder } from './settings.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
 }
 
 /** Backups and their key. */
-const operations: Rows<BackupOperations, Used> = {
+const operations: Rows<BackupOperations, OperationDeps> = {
   'backup.create': {
     summary: 'Store a backup in the configured folder or bucket, and check it',
     role: 'admin',
@@ -65,14 +65,14 @@ export const backups = feature({
   name: 'backups',
   settings: backupSection,
   operations,
-  async open(needs: BackupComponents & { readonly followSettings: FollowSettings }) {
-    const stored = await needs.followSettings({
+  async open(deps: BackupDeps & { readonly followSettings: FollowSettings }) {
+    const stored = await deps.followSettings({
       section: backupSection,
       together: ['folder', 's3'],
-      resolve: (values) => resolveFolder(values, needs.config.dataDir),
+      resolve: (values) => resolveFolder(values, deps.config.dataDir),
       apply: ({ backup }): Promise<void> => backups.configure(backup),
     });
-    const backups = new Backups({ ...needs, config: { ...needs.config, ...stored } });
+    const backups = new Backups({ ...deps, config: { ...deps.config, ...stored } });
     return {
       parts: { backups },
       running: backups,

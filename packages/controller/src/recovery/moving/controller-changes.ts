@@ -26,7 +26,7 @@ export interface ControllerSetup {
   readonly absent: readonly string[];
 }
 
-export interface ControllerChangesComponents {
+export interface ControllerChangesDeps {
   /** This controller's settings, as they are written now. */
   readonly readSettings: () => Promise<Record<string, unknown>>;
   readonly cluster: { readonly name: string };
@@ -45,18 +45,18 @@ const tokenTtlMs = 15 * 60_000;
 
 /** Adds and removes controllers, on the leader. */
 export class ControllerChanges {
-  readonly #parts: ControllerChangesComponents;
+  readonly #deps: ControllerChangesDeps;
 
-  constructor(parts: ControllerChangesComponents) {
-    this.#parts = parts;
+  constructor(deps: ControllerChangesDeps) {
+    this.#deps = deps;
   }
 
   /** A token for one new controller, and this controller's addresses. */
   async createToken(actor: Actor): Promise<NewTokenView & { addresses: readonly string[] }> {
     const addresses = this.#roster().self.grpc;
-    const creator = { createdBy: actor.name, origin: await creatorOf(this.#parts.store, actor) };
+    const creator = { createdBy: actor.name, origin: await creatorOf(this.#deps.store, actor) };
     return {
-      ...(await this.#parts.tokens.create({ ttlMs: tokenTtlMs, uses: 1, ...creator, for: 'controller' })),
+      ...(await this.#deps.tokens.create({ ttlMs: tokenTtlMs, uses: 1, ...creator, for: 'controller' })),
       addresses,
     };
   }
@@ -66,7 +66,7 @@ export class ControllerChanges {
     { secret, name, hostSecret }: AddControllerRequest__Output,
     address: string,
   ): Promise<ControllerSetup> {
-    const { store, tokens, timeline, now } = this.#parts;
+    const { store, tokens, timeline, now } = this.#deps;
     const record = (by: string, outcome: string, details = {}): AuditRecord => ({
       at: now(),
       actor: { name: by, door: 'grpc', address },
@@ -103,7 +103,7 @@ export class ControllerChanges {
     by: string,
     signal: AbortSignal,
   ): Promise<OperationOutput<'controller.remove'>> {
-    const { history, timeline } = this.#parts;
+    const { history, timeline } = this.#deps;
     const roster = this.#roster();
     const { alive } = memberNamed(roster.members(), name);
     if (name === roster.self.name) {
@@ -133,7 +133,7 @@ export class ControllerChanges {
   }
 
   async #setup(): Promise<ControllerSetup> {
-    const { readSettings, cluster, backups } = this.#parts;
+    const { readSettings, cluster, backups } = this.#deps;
     const settings = {
       ...sharedSettings(await readSettings()),
       'cluster.name': cluster.name,
@@ -143,7 +143,7 @@ export class ControllerChanges {
   }
 
   #roster(): Roster {
-    if (this.#parts.roster !== undefined) return this.#parts.roster;
+    if (this.#deps.roster !== undefined) return this.#deps.roster;
     throw new ShoalError(
       'store-not-etcd',
       'This cluster uses the embedded store, which has only one controller',

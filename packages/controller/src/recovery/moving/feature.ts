@@ -1,14 +1,14 @@
 import type { ControllerChangeOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { ControllerChanges, type ControllerChangesComponents } from './controller-changes.js';
+import { ControllerChanges, type ControllerChangesDeps } from './controller-changes.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly controllerChanges: Pick<ControllerChanges, 'createToken' | 'remove'>;
 }
 
 /** Adding and removing controllers. */
-const operations: Rows<ControllerChangeOperations, Used> = {
+const operations: Rows<ControllerChangeOperations, OperationDeps> = {
   'controller.token': {
     summary: 'Create a token that lets one host become a controller',
     role: 'admin',
@@ -28,7 +28,7 @@ const operations: Rows<ControllerChangeOperations, Used> = {
 export const controllerChanges = feature({
   name: 'changes of controllers',
   operations,
-  open: (needs: ControllerChangesComponents) => ({
-    parts: { controllerChanges: new ControllerChanges(needs) },
+  open: (deps: ControllerChangesDeps) => ({
+    parts: { controllerChanges: new ControllerChanges(deps) },
   }),
 });

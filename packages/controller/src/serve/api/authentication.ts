@@ -11,7 +11,7 @@ import {
 } from '../../people/access/sessions.js';
 import type { User } from '../../people/access/users.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
-import { type RefusalComponents, recordRefusal } from './record-refusal.js';
+import { type RefusalDeps, recordRefusal } from './record-refusal.js';
 import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
 
 const cookieName = 'shoal_session';
@@ -36,7 +36,7 @@ export interface Authentication {
   logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
 }
 
-export interface AuthenticationComponents extends RefusalComponents {
+export interface AuthenticationDeps extends RefusalDeps {
   readonly sessions: Sessions;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly proxies: Pick<Proxies, 'loggedInThrough'>;
@@ -52,8 +52,8 @@ function tokenOf(request: FastifyRequest): string | undefined {
   return request.cookies[cookieName] === undefined || isApiToken(bearer ?? '') ? bearer : undefined;
 }
 
-export function createAuthentication(components: AuthenticationComponents): Authentication {
-  const { sessions, apiTokens, proxies } = components;
+export function createAuthentication(deps: AuthenticationDeps): Authentication {
+  const { sessions, apiTokens, proxies } = deps;
   const sessionOf = async (request: FastifyRequest, touch: boolean) => {
     const secret = request.cookies[cookieName];
     return secret === undefined ? undefined : sessions.find('browser', secret, { touch });
@@ -79,7 +79,7 @@ export function createAuthentication(components: AuthenticationComponents): Auth
       request.actor = await identify(request, true);
       if (request.actor !== undefined) return;
       const error = new ShoalError('not-logged-in', 'You are not logged in', { hint: 'Log in first.' });
-      await recordRefusal(request, error, components);
+      await recordRefusal(request, error, deps);
       throw error;
     },
     async logIn(reply, user, details) {

@@ -6,7 +6,7 @@ import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
-export interface CliLoginRoutesComponents {
+export interface CliLoginRoutesDeps {
   /** Undefined: there are no such routes. */
   readonly cliLogins?: Pick<CliLogins, 'start' | 'finish'>;
   readonly audit: AuditLog;
@@ -18,8 +18,8 @@ const startBody = bodySchema('csrPem', 'client');
 const finishBody = bodySchema('code', 'secret');
 
 /** Adds the two steps of `shoal login` that need no session. */
-export function addCliLoginRoutes(app: FastifyInstance, components: CliLoginRoutesComponents): void {
-  const { cliLogins, audit, timeline, now } = components;
+export function addCliLoginRoutes(app: FastifyInstance, deps: CliLoginRoutesDeps): void {
+  const { cliLogins, audit, timeline, now } = deps;
   if (cliLogins === undefined) return;
   const record = (request: FastifyRequest, name: string, outcome: string) => {
     const actor = { name, door: 'http', address: request.ip } as const;

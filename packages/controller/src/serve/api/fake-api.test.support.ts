@@ -10,7 +10,7 @@ import { hashPassword } from '../../people/access/password.js';
 import { Proxies } from '../../people/access/proxies.js';
 import { createSessions } from '../../people/access/sessions.js';
 import { createUsers, newUser } from '../../people/access/users.js';
-import { ApiTokens, type ApiTokensComponents } from '../../people/api-tokens/api-tokens.js';
+import { ApiTokens, type ApiTokensDeps } from '../../people/api-tokens/api-tokens.js';
 import { LoginFactors } from '../../people/second-factor/login-factors.js';
 import { FixedMembership } from '../../records/cluster/membership.js';
 import { createDispatcher, type Dispatcher } from '../operations/dispatcher.js';
@@ -46,7 +46,7 @@ export interface FakeApi {
 }
 
 /** The cluster of API tokens. */
-export const cluster: ApiTokensComponents['cluster'] = {
+export const cluster: ApiTokensDeps['cluster'] = {
   id: 'c'.repeat(20),
   authority: { fingerprint: 'f'.repeat(64) },
 };

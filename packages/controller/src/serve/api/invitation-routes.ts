@@ -8,7 +8,7 @@ import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
-export interface InvitationRoutesComponents {
+export interface InvitationRoutesDeps {
   readonly store: Store;
   readonly audit: AuditLog;
   readonly timeline: Pick<Timeline, 'add'>;
@@ -24,7 +24,7 @@ const acceptBody = bodySchema('token', 'password');
  */
 export function addInvitationRoutes(
   app: FastifyInstance,
-  { store, audit, timeline, now }: InvitationRoutesComponents,
+  { store, audit, timeline, now }: InvitationRoutesDeps,
 ): void {
   const refuse =
     (address: string) =>

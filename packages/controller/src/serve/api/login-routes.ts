@@ -19,7 +19,7 @@ import { restPrefix } from '../operations/table.js';
 import type { Authentication } from './authentication.js';
 import { bodyLimit, bodyOf, shortText } from './request-body.js';
 
-export interface LoginRoutesComponents {
+export interface LoginRoutesDeps {
   readonly users: Users;
   readonly checkLogin: Login;
   readonly loginFactors: LoginFactors;
@@ -57,14 +57,14 @@ export function shownUser(user: IdentityView): { user: IdentityView } {
 }
 
 /** Adds the routes for logging in with a password. Each step sends it again: there is no partial session. */
-export function addLoginRoutes(app: FastifyInstance, components: LoginRoutesComponents): void {
-  const { checkLogin, loginFactors, authentication, audit, timeline, now } = components;
+export function addLoginRoutes(app: FastifyInstance, deps: LoginRoutesDeps): void {
+  const { checkLogin, loginFactors, authentication, audit, timeline, now } = deps;
   const afterPassword = <T>(request: FastifyRequest, body: Credentials, step: (user: User) => Promise<T>) =>
     checkLogin(body.name, body.password, request.ip)
       .then(step)
       .catch(explainFailedLogin)
       .catch(async (thrown: unknown) => {
-        await recordRefusal(components, body.name, request.ip, ShoalError.from(thrown));
+        await recordRefusal(deps, body.name, request.ip, ShoalError.from(thrown));
         throw thrown;
       });
 
@@ -92,7 +92,7 @@ export function addLoginRoutes(app: FastifyInstance, components: LoginRoutesComp
 }
 
 async function recordRefusal(
-  { users, audit, timeline, now }: LoginRoutesComponents,
+  { users, audit, timeline, now }: LoginRoutesDeps,
   typedName: string,
   address: string,
   error: ShoalError,

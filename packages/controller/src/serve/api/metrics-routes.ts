@@ -7,7 +7,7 @@ import { checkMetricsPermission } from './metrics-permission.js';
 import { readMetricsToken } from './metrics-token.js';
 import { bearerOf } from './request-origin.js';
 
-export interface MetricsRoutesComponents {
+export interface MetricsRoutesDeps {
   readonly metrics: Pick<Metrics, 'registry' | 'nodes'>;
   readonly authentication: Authentication;
   readonly audit: AuditLog;
@@ -20,8 +20,8 @@ export interface MetricsRoutesComponents {
 const nodesPath = '/metrics/nodes';
 
 /** Adds the routes for Prometheus. They need the metrics token, or a caller without a scope. */
-export async function addMetricsRoutes(app: FastifyInstance, parts: MetricsRoutesComponents): Promise<void> {
-  const { metrics, authentication, audit, dataDir, now } = parts;
+export async function addMetricsRoutes(app: FastifyInstance, deps: MetricsRoutesDeps): Promise<void> {
+  const { metrics, authentication, audit, dataDir, now } = deps;
   const { registry, nodes } = metrics;
   const tokenHash = hashOf(await readMetricsToken(dataDir));
   await app.register(async (scope) => {

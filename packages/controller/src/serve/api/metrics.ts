@@ -3,7 +3,7 @@ import { Counter, Histogram, type Registry } from 'prom-client';
 import { addGauge, addSeries, addTotal } from '../../base/metrics/metric-kinds.js';
 import type { Store } from '../../base/store/store.js';
 import { firstEnds } from '../../fleet/nodes/certificate-ends.js';
-import type { Holds } from '../../fleet/nodes/holds.js';
+import type { PauseReasons } from '../../fleet/nodes/holds.js';
 import { driftsOf } from '../../fleet/nodes/node-view.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -20,11 +20,11 @@ import { registryWithProcessMetrics } from './process-metrics.js';
 import { addTakeoverMetrics } from './takeover-metrics.js';
 import { addTrafficMetrics } from './traffic-metrics.js';
 
-export interface MetricsComponents {
+export interface MetricsDeps {
   readonly store: Pick<Store, 'revision'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & { readonly offers: Pick<Nodes['offers'], 'counts'> };
   /** Default: never on hold. */
-  readonly holds?: Holds;
+  readonly holds?: PauseReasons;
   readonly rollouts: Pick<Rollouts, 'statuses'>;
   readonly takeover?: Pick<Takeover, 'view'>;
   readonly membership: Pick<Membership, 'stats'>;
@@ -73,7 +73,7 @@ function addCounts(
 }
 
 /** By service only, because the nodes of a service normally have the same certificates. */
-function addCertificateMetrics(registry: Registry, { nodes }: MetricsComponents): void {
+function addCertificateMetrics(registry: Registry, { nodes }: MetricsDeps): void {
   const help = 'When the first certificate of a service expires, seconds since the epoch.';
   addSeries(registry, 'shoal_service_certificate_expires_seconds', help, ['service'], () =>
     [...firstEnds(nodes.views())].map(([service, end]) => [{ service }, end / 1000]),
@@ -81,7 +81,7 @@ function addCertificateMetrics(registry: Registry, { nodes }: MetricsComponents)
 }
 
 /** Refused gossip indicates a wrong key, another cluster on the network, or an attack. */
-function addGossipMetrics(registry: Registry, { membership }: MetricsComponents): void {
+function addGossipMetrics(registry: Registry, { membership }: MetricsDeps): void {
   addTotal(
     registry,
     'shoal_gossip_packets_refused_total',
@@ -104,7 +104,7 @@ function addGossipMetrics(registry: Registry, { membership }: MetricsComponents)
 
 function addClusterMetrics(
   registry: Registry,
-  { nodes, rollouts, store, logs, stats, traffic }: MetricsComponents,
+  { nodes, rollouts, store, logs, stats, traffic }: MetricsDeps,
 ): void {
   addCounts(registry, 'shoal_nodes', 'Nodes by status.', nodeStatuses, async () => nodes.views());
   addCounts(registry, 'shoal_rollouts', 'The newest 100 rollouts by status.', rolloutStatuses, () =>
@@ -133,7 +133,7 @@ function addClusterMetrics(
   addGauge(registry, 'shoal_traffic_storage_bytes', 'Size of the traffic storage.', () => traffic.bytes);
 }
 
-function addOfferMetrics(registry: Registry, { nodes }: MetricsComponents): void {
+function addOfferMetrics(registry: Registry, { nodes }: MetricsDeps): void {
   const add = (name: string, help: string, what: keyof OfferCount): void =>
     addSeries(registry, name, help, ['kind'], () =>
       Object.entries(nodes.offers.counts).map(([kind, count]) => [{ kind }, count[what]]),
@@ -142,20 +142,20 @@ function addOfferMetrics(registry: Registry, { nodes }: MetricsComponents): void
   add('shoal_offer_bytes_total', 'Size of the offered manifests as sent, in bytes.', 'bytes');
 }
 
-export function createMetrics(components: MetricsComponents): Metrics {
+export function createMetrics(deps: MetricsDeps): Metrics {
   const registry = registryWithProcessMetrics();
-  addClusterMetrics(registry, components);
-  addGossipMetrics(registry, components);
-  addOfferMetrics(registry, components);
-  if (components.takeover !== undefined) addTakeoverMetrics(registry, components.takeover);
-  addCertificateMetrics(registry, components);
+  addClusterMetrics(registry, deps);
+  addGossipMetrics(registry, deps);
+  addOfferMetrics(registry, deps);
+  if (deps.takeover !== undefined) addTakeoverMetrics(registry, deps.takeover);
+  addCertificateMetrics(registry, deps);
   addGauge(
     registry,
     'shoal_controller_on_hold',
     '1 while the controller changes nothing on any node, else 0.',
-    () => Number(components.holds?.isHeld ?? false),
+    () => Number(deps.holds?.isHeld ?? false),
   );
-  addTrafficMetrics(registry, components.traffic.totals);
+  addTrafficMetrics(registry, deps.traffic.totals);
   let streams = () => 0;
   addGauge(registry, 'shoal_event_streams', 'Open server-sent event streams.', () => streams());
   const registers = [registry];
@@ -187,7 +187,7 @@ export function createMetrics(components: MetricsComponents): Metrics {
   });
   return {
     registry,
-    nodes: new NodeMetrics(components.nodes, components.allStats),
+    nodes: new NodeMetrics(deps.nodes, deps.allStats),
     observeOperation({ operation, door, code, seconds: took, stream }) {
       calls.inc({ operation, door, code });
       if (!stream) callSeconds.observe({ operation, door }, took);

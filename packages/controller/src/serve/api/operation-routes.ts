@@ -13,7 +13,7 @@ import { sendEvents } from './event-stream.js';
 import { inputOf } from './request-input.js';
 
 /** What the routes need. */
-export interface OperationRoutesComponents {
+export interface OperationRoutesDeps {
   readonly dispatcher: Dispatcher;
   readonly authentication: Authentication;
   readonly streams: StreamLimiter;
@@ -25,16 +25,16 @@ export interface OperationRoutesComponents {
 const refusalMs = 100;
 
 /** Adds a route for each operation, and one for the OpenAPI document. */
-export function addOperationRoutes(app: FastifyInstance, components: OperationRoutesComponents): void {
-  const { operations } = components.dispatcher;
+export function addOperationRoutes(app: FastifyInstance, deps: OperationRoutesDeps): void {
+  const { operations } = deps.dispatcher;
   for (const row of operations) {
     app.route({
       method: row.http.method,
       url: `${restPrefix}${row.http.path}`,
       bodyLimit: largestRequest,
       handler: row.stream
-        ? (request, reply) => answerStream(row, request, reply, components)
-        : (request, reply) => answerOnce(row, request, reply, components),
+        ? (request, reply) => answerStream(row, request, reply, deps)
+        : (request, reply) => answerOnce(row, request, reply, deps),
     });
   }
   app.get(`${restPrefix}/openapi.json`, async () => openApiDocument(operations));
@@ -44,7 +44,7 @@ async function answerOnce(
   row: AnyOperation,
   request: FastifyRequest,
   reply: FastifyReply,
-  { dispatcher }: OperationRoutesComponents,
+  { dispatcher }: OperationRoutesDeps,
 ): Promise<unknown> {
   const abort = new AbortController();
   reply.raw.once('close', () => abort.abort());
@@ -56,9 +56,9 @@ async function answerStream(
   row: AnyOperation,
   request: FastifyRequest,
   reply: FastifyReply,
-  components: OperationRoutesComponents,
+  deps: OperationRoutesDeps,
 ): Promise<FastifyReply> {
-  const { dispatcher, authentication, streams, heartbeatMs, headers } = components;
+  const { dispatcher, authentication, streams, heartbeatMs, headers } = deps;
   const actor = requiredActor(request);
   const abort = new AbortController();
   const leave = streams.enter(actor.name, abort);

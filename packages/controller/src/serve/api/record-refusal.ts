@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 
 /** Where refusals are recorded. */
-export interface RefusalComponents {
+export interface RefusalDeps {
   readonly audit: Pick<AuditLog, 'record'>;
   readonly now: () => number;
 }
@@ -11,7 +11,7 @@ export interface RefusalComponents {
 export async function recordRefusal(
   request: FastifyRequest,
   error: unknown,
-  { audit, now }: RefusalComponents,
+  { audit, now }: RefusalDeps,
 ): Promise<void> {
   const { ip, method, routeOptions } = request;
   if (routeOptions.url === undefined) return;

@@ -1,8 +1,8 @@
 import { plainText, ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { webhookPath } from '../../changes/git/git-source.js';
-import type { Arrival, Proxies } from '../../people/access/proxies.js';
-import { type RefusalComponents, recordRefusal } from './record-refusal.js';
+import type { Proxies, RequestOrigin } from '../../people/access/proxies.js';
+import { type RefusalDeps, recordRefusal } from './record-refusal.js';
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -19,7 +19,7 @@ export interface OriginOptions {
 }
 
 /** For all routes: sets `request.ip` to the client behind trusted proxies, and refuses changes from other sites. */
-export function addOriginChecks(app: FastifyInstance, options: OriginOptions & RefusalComponents): void {
+export function addOriginChecks(app: FastifyInstance, options: OriginOptions & RefusalDeps): void {
   const { publicUrl, proxies } = options;
   app.decorate('publicUrl', publicUrl);
   app.addHook('onRequest', async (request) => {
@@ -46,7 +46,7 @@ export function isSecure({ protocol, server, headers }: FastifyRequest): boolean
 }
 
 /** How the request arrived if it came through a proxy; undefined if nothing shows that. */
-export function proxiedArrival(request: FastifyRequest): Arrival | undefined {
+export function proxiedArrival(request: FastifyRequest): RequestOrigin | undefined {
   // The redirect from a single sign-on has no origin, but always goes to the public URL.
   const { origin = request.method === 'GET' ? request.server.publicUrl : undefined, host } = request.headers;
   const arrival = arrivalOf(request);
@@ -59,7 +59,7 @@ export function bearerOf({ headers }: Pick<FastifyRequest, 'headers'>): string |
   return /^Bearer(?: +|$)(.*)$/i.exec(headers.authorization ?? '')?.[1];
 }
 
-function arrivalOf({ socket, headers }: FastifyRequest): Arrival {
+function arrivalOf({ socket, headers }: FastifyRequest): RequestOrigin {
   return { peer: socket.remoteAddress ?? '', forwardedFor: headers['x-forwarded-for']?.toString() };
 }
 

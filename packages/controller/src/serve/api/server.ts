@@ -20,7 +20,7 @@ import { createAuthentication } from './authentication.js';
 import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
-import { addGitWebhookRoute, type GitWebhookComponents } from './git-webhook-route.js';
+import { addGitWebhookRoute, type GitWebhookDeps } from './git-webhook-route.js';
 import { addInvitationRoutes } from './invitation-routes.js';
 import type { Metrics } from './metrics.js';
 import { addMetricsRoutes } from './metrics-routes.js';
@@ -29,7 +29,7 @@ import { addOriginChecks, type OriginOptions, transportHeaders } from './request
 import { addSessionRoutes } from './session-routes.js';
 import { addSsoRoutes } from './sso-routes.js';
 
-export interface ApiServerOptions extends OriginOptions, Pick<GitWebhookComponents, 'gitSource'> {
+export interface ApiServerOptions extends OriginOptions, Pick<GitWebhookDeps, 'gitSource'> {
   readonly consoleAddress: ConsoleAddress;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly dispatcher: Dispatcher;

@@ -7,10 +7,10 @@ import { completeFirstRun } from '../../people/access/first-run.js';
 import type { SignOn } from '../../people/sso/sign-on.js';
 import { outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
-import { addLoginRoutes, type LoginRoutesComponents, shownUser } from './login-routes.js';
+import { addLoginRoutes, type LoginRoutesDeps, shownUser } from './login-routes.js';
 import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
-export interface SessionRoutesComponents extends LoginRoutesComponents {
+export interface SessionRoutesDeps extends LoginRoutesDeps {
   readonly store: Store;
   readonly sso?: Pick<SignOn, 'current'> | undefined;
   readonly logger: Logger;
@@ -19,8 +19,8 @@ export interface SessionRoutesComponents extends LoginRoutesComponents {
 const firstRunBody = bodySchema('token', 'name', 'password');
 
 /** Adds the API routes that need no session: current user, login, logout, first run. */
-export function addSessionRoutes(app: FastifyInstance, components: SessionRoutesComponents): void {
-  const { store, users, authentication, audit, timeline, logger, now } = components;
+export function addSessionRoutes(app: FastifyInstance, deps: SessionRoutesDeps): void {
+  const { store, users, authentication, audit, timeline, logger, now } = deps;
   const firstRuns = new RateLimiter(20, 60_000);
 
   app.get(`${restPrefix}/session`, async (request) => {
@@ -29,11 +29,11 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
     return { ...user, firstRun: !(await users.exist()) };
   });
 
-  addLoginRoutes(app, components);
+  addLoginRoutes(app, deps);
 
   app.post(`${restPrefix}/logout`, { bodyLimit }, async (request, reply) => {
     const actor = await authentication.actorOf(request);
-    const redirect = actor && (await components.sso?.current?.logOut(actor));
+    const redirect = actor && (await deps.sso?.current?.logOut(actor));
     await authentication.logOut(request, reply);
     if (actor?.credential?.kind === 'session')
       await audit.record({ at: now(), actor, operation: 'session.logout', input: {}, outcome: 'ok' });
@@ -60,7 +60,7 @@ export function addSessionRoutes(app: FastifyInstance, components: SessionRoutes
       },
     );
     logger.info({ user: user.name }, 'first administrator created');
-    if (components.loginFactors.needsSetup(user)) return { user: null };
+    if (deps.loginFactors.needsSetup(user)) return { user: null };
     await authentication.logIn(reply, user);
     timeline.add(loginEvent(user.name));
     return shownUser(user);

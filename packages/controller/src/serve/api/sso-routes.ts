@@ -12,7 +12,7 @@ import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';
 import type { Authentication } from './authentication.js';
 
-export interface SsoRoutesComponents {
+export interface SsoRoutesDeps {
   readonly sso?: Pick<SignOn, 'current'> | undefined;
   readonly sessions: Sessions;
   readonly authentication: Authentication;
@@ -40,8 +40,8 @@ function attemptCookie(publicUrl: string, state: string) {
 }
 
 /** Adds the routes that send a browser to the provider, and log it in when it returns. */
-export function addSsoRoutes(app: FastifyInstance, components: SsoRoutesComponents): void {
-  const { sso: signOn, sessions, authentication, consoleAddress, audit, timeline, logger, now } = components;
+export function addSsoRoutes(app: FastifyInstance, deps: SsoRoutesDeps): void {
+  const { sso: signOn, sessions, authentication, consoleAddress, audit, timeline, logger, now } = deps;
   // The login must start at the public URL, or its cookie would be missing on the way back.
   app.get(`${restPrefix}/sso`, async () => ({
     provider: signOn?.current

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 
 /** Holds the handlers of a server that stays open while they are replaced, and the requests that they serve. */
-export class Attachment<T> {
+export class HandlerSlot<T> {
   readonly #open = new Set<() => void>();
   readonly #events = new EventEmitter();
   #current: T | undefined;

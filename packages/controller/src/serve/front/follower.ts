@@ -17,7 +17,7 @@ export interface Follower {
 }
 
 /** What both servers need to find the handlers for a request. */
-export interface FrontComponents {
+export interface FrontDeps {
   readonly router: Router;
   readonly follower: Follower;
   /** Undefined with the embedded store. */

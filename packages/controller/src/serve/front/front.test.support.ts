@@ -7,9 +7,9 @@ import {
   fromServiceError,
   type IssuedIdentity,
   type OperationsClient,
-  Parts,
   parseAddress,
   type ShoalError,
+  ShutdownStack,
   services,
 } from '@shoal/common';
 import type { Test } from 'tap';
@@ -65,7 +65,7 @@ async function startRelay(t: Test, to: string): Promise<{ address: string; freez
 export async function startFronts(t: Test, leaderWaitMs = 60_000): Promise<TestFronts> {
   const config = await readControllerConfig(options(t.testdir({ data: {} })));
   const certificate = await ServerCertificate.issue({ authority, hosts: [], ttlMs: 3_600_000, now, logger });
-  const stops = new Parts(logger);
+  const stops = new ShutdownStack(logger);
   t.teardown(() => stops.stop());
   const members: TestFronts['members'] = [];
   const listeners = new Set<() => void>();

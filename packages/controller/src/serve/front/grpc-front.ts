@@ -5,8 +5,8 @@ import type { OperationRequest__Output } from '@shoal/common';
 import { fromServiceError, onlyReads, services as proto } from '@shoal/common';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import type { GrpcService } from '../link/grpc-server.js';
-import { Attachment } from './attachment.js';
-import type { FrontComponents } from './follower.js';
+import { HandlerSlot } from './attachment.js';
+import type { FrontDeps } from './follower.js';
 import { failCall, forwardGrpc, type ReceivedCall } from './forward-grpc.js';
 import { clientIn, isForwarded } from './forwarded-client.js';
 import { notLeading } from './front-errors.js';
@@ -25,13 +25,13 @@ const operationOf = (call: ReceivedCall['call']): string =>
 
 /** Receives the calls of agents and people, and passes them to the leader's handlers, here or elsewhere. */
 export class GrpcFront {
-  readonly #parts: FrontComponents;
+  readonly #deps: FrontDeps;
   readonly #operations: readonly AnyOperation[];
-  readonly #local = new Attachment<Handlers>();
+  readonly #local = new HandlerSlot<Handlers>();
   readonly #watches = new Set<() => void>();
 
-  constructor(parts: FrontComponents, operations: readonly AnyOperation[]) {
-    this.#parts = parts;
+  constructor(deps: FrontDeps, operations: readonly AnyOperation[]) {
+    this.#deps = deps;
     this.#operations = operations;
   }
 
@@ -92,7 +92,7 @@ export class GrpcFront {
   }
 
   async #receive(name: string, received: ReceivedCall): Promise<void> {
-    const { shared, follower } = this.#parts;
+    const { shared, follower } = this.#deps;
     const { call, callback, method } = received;
     const isRelayed = shared !== undefined && isForwarded(call.metadata);
     if (isRelayed) {
@@ -111,7 +111,7 @@ export class GrpcFront {
   }
 
   async #route(received: ReceivedCall): Promise<void> {
-    const { router, shared } = this.#parts;
+    const { router, shared } = this.#deps;
     const { call, isRead } = received;
     const left = new AbortController();
     call.once('cancelled', () => left.abort());
@@ -131,21 +131,21 @@ export class GrpcFront {
   }
 
   async #isOwnList({ call, callback }: ReceivedCall): Promise<boolean> {
-    const { list, isAdmin } = this.#parts.follower;
+    const { list, isAdmin } = this.#deps.follower;
     return (
       list !== undefined && callback !== undefined && operationOf(call) === 'controller.list' && isAdmin(call)
     );
   }
 
   async #sendOwnList({ callback }: ReceivedCall): Promise<void> {
-    callback?.(null, { outputJson: Buffer.from(JSON.stringify(await this.#parts.follower.list?.())) });
+    callback?.(null, { outputJson: Buffer.from(JSON.stringify(await this.#deps.follower.list?.())) });
   }
 
   #serve(handlers: Handlers, received: ReceivedCall): void {
     const { call, callback, method, isRead } = received;
     const cut = (): void => {
       call.emit('cancelled');
-      failCall(received, this.#parts.router.cutOff(isRead));
+      failCall(received, this.#deps.router.cutOff(isRead));
     };
     const untrack = this.#local.track(cut);
     const ended = (): void => {

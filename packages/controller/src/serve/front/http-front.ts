@@ -4,15 +4,15 @@ import { errorStatus, type PeersHandlers, toServiceError } from '@shoal/common';
 import { hashOf, isSecretOf } from '../../people/access/secrets.js';
 import { publicError } from '../api/error-reply.js';
 import { bearerOf } from '../api/request-origin.js';
-import { Attachment } from './attachment.js';
-import type { FrontComponents } from './follower.js';
+import { HandlerSlot } from './attachment.js';
+import type { FrontDeps } from './follower.js';
 import { askLeader, isRead, passOn } from './forward-http.js';
 import { clientIn } from './forwarded-client.js';
 import { notLeading } from './front-errors.js';
 import type { Attempt } from './router.js';
 import { socketOf } from './tunnel.js';
 
-export interface HttpFrontComponents extends FrontComponents {
+export interface HttpFrontDeps extends FrontDeps {
   /** For the responses that are made here. */
   readonly headers: Readonly<Record<string, string>>;
   /** The body of `/readyz`, or its error. */
@@ -31,8 +31,8 @@ const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?')[0] ?? '
 
 /** Receives HTTP requests, and passes them to the leader's routes, here or elsewhere. */
 export class HttpFront {
-  readonly #parts: HttpFrontComponents;
-  readonly #local = new Attachment<RequestListener>();
+  readonly #deps: HttpFrontDeps;
+  readonly #local = new HandlerSlot<RequestListener>();
   /** Parses forwarded requests. It has no port. */
   readonly #forwarded = createServer((request, response) => {
     const routes = this.#local.current;
@@ -41,8 +41,8 @@ export class HttpFront {
     else this.#serve(routes, request, response, () => response.destroy());
   });
 
-  constructor(parts: HttpFrontComponents) {
-    this.#parts = parts;
+  constructor(deps: HttpFrontDeps) {
+    this.#deps = deps;
   }
 
   get isAttached(): boolean {
@@ -63,7 +63,7 @@ export class HttpFront {
   /** Serves `Peers.Http`. */
   accept(
     call: Parameters<PeersHandlers['Http']>[0],
-    { peers, roster }: NonNullable<FrontComponents['shared']>,
+    { peers, roster }: NonNullable<FrontDeps['shared']>,
   ): void {
     try {
       peers.caller(call);
@@ -77,12 +77,12 @@ export class HttpFront {
   }
 
   async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { router, own, readiness } = this.#parts;
+    const { router, own, readiness } = this.#deps;
     const path = pathOf(request);
     if (path === '/readyz' && isRead(request))
       return this.#send(response, 200, JSON.stringify(await readiness()));
     // A leader's own metrics need the store.
-    const isCutOff = path === '/metrics' && this.#parts.shared?.roster.storeProblem() !== undefined;
+    const isCutOff = path === '/metrics' && this.#deps.shared?.roster.storeProblem() !== undefined;
     const routes = isCutOff ? undefined : this.#local.current;
     if (routes !== undefined) return this.#serve(routes, request, response);
     if (own !== undefined && isRead(request) && !leadersPaths.test(path)) {
@@ -100,7 +100,7 @@ export class HttpFront {
   }
 
   async #forward(request: IncomingMessage, response: ServerResponse, attempt: Attempt): Promise<void> {
-    const { shared } = this.#parts;
+    const { shared } = this.#deps;
     if (shared === undefined) return;
     const answer = await askLeader(request, attempt, shared.peers);
     // The leader decides who may read metrics, but each controller reports its own.
@@ -112,7 +112,7 @@ export class HttpFront {
     routes: RequestListener,
     request: IncomingMessage,
     response: ServerResponse,
-    cut = () => this.#fail(response, this.#parts.router.cutOff(isRead(request))),
+    cut = () => this.#fail(response, this.#deps.router.cutOff(isRead(request))),
   ): void {
     response.once('close', this.#local.track(cut));
     routes(request, response);
@@ -125,7 +125,7 @@ export class HttpFront {
   }
 
   async #sendMetrics(response: ServerResponse): Promise<void> {
-    const { metrics } = this.#parts.follower;
+    const { metrics } = this.#deps.follower;
     this.#send(response, 200, (await metrics?.metrics()) ?? '', metrics?.contentType ?? 'text/plain');
   }
 
@@ -136,7 +136,7 @@ export class HttpFront {
     type = 'application/json; charset=utf-8',
   ): void {
     response
-      .writeHead(status, { ...this.#parts.headers, 'content-type': type, 'cache-control': 'no-store' })
+      .writeHead(status, { ...this.#deps.headers, 'content-type': type, 'cache-control': 'no-store' })
       .end(body);
   }
 }

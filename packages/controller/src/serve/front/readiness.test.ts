@@ -1,11 +1,11 @@
 import t from 'tap';
-import type { FrontComponents } from './follower.js';
+import type { FrontDeps } from './follower.js';
 import { createReadiness } from './readiness.js';
 import { leaderWaitMs, Router } from './router.js';
 
 t.test('a controller without a leader stays ready only for the time of an election', async (t) => {
   let [isLeading, elapsed] = [false, 0];
-  const front = { router: new Router(undefined), shared: {} } as FrontComponents;
+  const front = { router: new Router(undefined), shared: {} } as FrontDeps;
   const check = createReadiness(
     front,
     () => isLeading,

@@ -1,5 +1,5 @@
-import { Attachment } from './attachment.js';
-import type { FrontComponents } from './follower.js';
+import { HandlerSlot } from './attachment.js';
+import type { FrontDeps } from './follower.js';
 import { leadingCall } from './forward-grpc.js';
 import { leaderWaitMs } from './router.js';
 
@@ -13,13 +13,13 @@ export interface Readiness {
  * an election, because a balancer would otherwise drop all controllers at once. `elapsed`: a monotonic clock, ms.
  */
 export function createReadiness(
-  { router, shared }: FrontComponents,
+  { router, shared }: FrontDeps,
   isLeading: () => boolean,
   elapsed: () => number = () => performance.now(),
 ): () => Promise<Readiness> {
   let readyAt = -Infinity;
   const reachLeader = (): Promise<void> =>
-    router.route(new Attachment(), {
+    router.route(new HandlerSlot(), {
       isRead: true,
       signal: new AbortController().signal,
       waitMs: 0,

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
-import type { Attachment } from './attachment.js';
+import type { HandlerSlot } from './attachment.js';
 import { interrupted, leaderUnavailable, stopping } from './front-errors.js';
 
 /** One attempt to pass a request to the leader. */
@@ -44,7 +44,7 @@ export class Router {
   }
 
   /** @throws ShoalError `unavailable`, whose reason says whether the request may have been carried out */
-  async route<T>(local: Attachment<T>, request: RoutedRequest<T>): Promise<void> {
+  async route<T>(local: HandlerSlot<T>, request: RoutedRequest<T>): Promise<void> {
     const deadline = performance.now() + (request.waitMs ?? this.#waitMs);
     while (!request.signal.aborted) {
       if (local.current !== undefined) return request.serve(local.current);

@@ -19,16 +19,13 @@ const readWithinMs = 1000;
 /** Time for an agent to send its first message, ms. */
 const beginWithinMs = 10_000;
 
-export interface FollowerLinkComponents {
+export interface FollowerLinkDeps {
   readonly store: Store;
   readonly cluster: Pick<ClusterIdentity, 'signingKey'>;
 }
 
 /** How a controller that doesn't lead answers an agent: with the leader's claim, if that is news to the agent. */
-export function createFollowerLink({
-  store,
-  cluster,
-}: FollowerLinkComponents): Pick<LinkHandlers, 'Control'> {
+export function createFollowerLink({ store, cluster }: FollowerLinkDeps): Pick<LinkHandlers, 'Control'> {
   const read = (text: string | undefined) => readClaim(text, cluster.signingKey.publicKeyPem);
   let claim: SignedClaim | undefined;
   let reading: Promise<void> | undefined;

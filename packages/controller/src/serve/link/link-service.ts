@@ -17,7 +17,7 @@ import {
   toServiceError,
   version,
 } from '@shoal/common';
-import { type Permit, unconfirmedError } from '../../base/roster/leadership.js';
+import { type LeadershipGuard, unconfirmedError } from '../../base/roster/leadership.js';
 import type { ImageArchives } from '../../changes/images/archives.js';
 import type { DownloadCache } from '../../changes/uploads/download-cache.js';
 import type { CertificateDelivery } from '../../fleet/certificate-delivery/certificate-delivery.js';
@@ -31,7 +31,7 @@ import { Session, type SessionListener } from '../../fleet/nodes/session.js';
 import type { StepEvents } from '../../fleet/rollout/step-events.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
 import type { TaskReports } from '../../fleet/tasks/task-reports.js';
-import { FirstNew } from '../../observe/telemetry/first-new.js';
+import { ResendDetector } from '../../observe/telemetry/first-new.js';
 import { NodeClock } from '../../observe/telemetry/node-clock.js';
 import type { LogStorage, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Recovery } from '../../recovery/recovery.js';
@@ -48,11 +48,11 @@ const reportIntervalS = 30;
 /** Time for an agent to send its first message, ms. */
 const beginWithinMs = 10_000;
 
-export interface LinkComponents {
+export interface LinkDeps {
   readonly clusterId: string;
   readonly callers: Callers;
   readonly takeover: Pick<Takeover, 'role' | 'claim' | 'agentArrived' | 'refuseOnStandby'>;
-  readonly permit: Permit;
+  readonly permit: LeadershipGuard;
   readonly nodes: Nodes;
   readonly drains: DrainRequests;
   readonly recovery: Pick<Recovery, 'compare'>;
@@ -88,41 +88,41 @@ export interface LinkComponents {
 type ControlStream = ServerDuplexStream<AgentMessage__Output, ControllerMessage>;
 
 /** Handles the agents' connections: `Link` in proto/shoal/v1/link.proto. */
-export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
-  const { callers, logs, stats, logger, stopping, now } = parts;
+export function createLinkHandlers(deps: LinkDeps): LinkHandlers {
+  const { callers, logs, stats, logger, stopping, now } = deps;
   /** The calling node, if this controller may decide for it. */
   const asLeader = (call: Parameters<Callers['node']>[0]): string => {
-    if (!parts.permit.isHeld()) throw unconfirmedError();
-    parts.takeover.refuseOnStandby();
+    if (!deps.permit.isHeld()) throw unconfirmedError();
+    deps.takeover.refuseOnStandby();
     return callers.node(call).name;
   };
   return {
-    Control: (call) => serveControl(call, parts),
+    Control: (call) => serveControl(call, deps),
     FetchPackage: unary(async (call) => {
       callers.node(call);
       const { sha256, offset, forStep } = call.request;
       if (forStep)
         return {
-          data: (await parts.archives.part(sha256, offset)) ?? (await parts.packages.part(sha256, offset)),
+          data: (await deps.archives.part(sha256, offset)) ?? (await deps.packages.part(sha256, offset)),
         };
       return { data: await readPackagePart(stagedDirectory, sha256, offset) };
     }),
     FetchUpload: unary(async (call) =>
-      parts.downloadCache.part(callers.node(call).name, call.request.sha256, call.request.offset),
+      deps.downloadCache.part(callers.node(call).name, call.request.sha256, call.request.offset),
     ),
     FindPackages: unary(async (call) => {
       callers.node(call);
-      return { packages: await parts.packages.forStep(call.request) };
+      return { packages: await deps.packages.forStep(call.request) };
     }),
     SignCertificate: unary(async (call) =>
-      parts.certificates.sign(asLeader(call), call.request.name, call.request.csrPem),
+      deps.certificates.sign(asLeader(call), call.request.name, call.request.csrPem),
     ),
-    ClaimTask: unary(async (call) => parts.taskReports.claim(asLeader(call), call.request)),
+    ClaimTask: unary(async (call) => deps.taskReports.claim(asLeader(call), call.request)),
     ReportTaskRun: unary(async (call) => {
-      await parts.taskReports.report(asLeader(call), call.request);
+      await deps.taskReports.report(asLeader(call), call.request);
       return {};
     }),
-    CheckDrain: unary(async (call) => parts.drainChecks.check(asLeader(call), call.request)),
+    CheckDrain: unary(async (call) => deps.drainChecks.check(asLeader(call), call.request)),
     ShipLogs: (call) => {
       refusing(call, () => {
         const caller = callers.node(call);
@@ -141,7 +141,7 @@ export function createLinkHandlers(parts: LinkComponents): LinkHandlers {
       refusing(call, () => {
         const caller = callers.node(call);
         const { name } = caller;
-        const firstNew = new FirstNew();
+        const firstNew = new ResendDetector();
         const clock = new NodeClock();
         void serveBulk(
           call,
@@ -187,29 +187,29 @@ function retryLater(ms: number): Error {
 }
 
 /** On standby: sends the agent the active controller's addresses, and throws. */
-function redirectOnStandby(call: ControlStream, { takeover }: LinkComponents): void {
+function redirectOnStandby(call: ControlStream, { takeover }: LinkDeps): void {
   if (takeover.role === 'standby') call.write({ sequence: 1, claim: takeover.claim ?? '' });
   takeover.refuseOnStandby();
 }
 
-function serveControl(call: ControlStream, parts: LinkComponents): void {
+function serveControl(call: ControlStream, deps: LinkDeps): void {
   refusing(call, () => {
-    if (!parts.permit.isHeld()) throw unconfirmedError();
-    const wasRemoved = parts.callers.wasRemoved(call);
-    redirectOnStandby(call, parts);
+    if (!deps.permit.isHeld()) throw unconfirmedError();
+    const wasRemoved = deps.callers.wasRemoved(call);
+    redirectOnStandby(call, deps);
     // The agent was offline when its node was removed. Once notified, it leaves the gossip and stops
     // connecting.
     if (wasRemoved) {
-      const { claim } = parts.takeover;
+      const { claim } = deps.takeover;
       call.write({ sequence: 1, removed: true, ...(claim === undefined ? {} : { claim }) });
     }
-    const caller = parts.callers.node(call);
-    const waitMs = parts.admission.admit();
+    const caller = deps.callers.node(call);
+    const waitMs = deps.admission.admit();
     if (waitMs > 0) {
       call.emit('error', retryLater(waitMs));
       return;
     }
-    new ControlLink(call, caller, parts).run();
+    new ControlLink(call, caller, deps).run();
   });
 }
 
@@ -218,19 +218,19 @@ class ControlLink implements SessionListener {
   readonly #call: ControlStream;
   readonly #caller: Principal;
   readonly #node: string;
-  readonly #parts: LinkComponents;
+  readonly #deps: LinkDeps;
   readonly #session: Session;
   readonly #timer: NodeJS.Timeout;
 
-  constructor(call: ControlStream, caller: Principal, parts: LinkComponents) {
+  constructor(call: ControlStream, caller: Principal, deps: LinkDeps) {
     this.#call = call;
     this.#caller = caller;
     this.#node = caller.name;
-    this.#parts = parts;
+    this.#deps = deps;
     const sink: MessageSink = {
       write: (message) => call.write(message),
       once: (event, listener) => call.once(event, listener),
-      permit: parts.permit,
+      permit: deps.permit,
     };
     this.#session = new Session(
       caller.name,
@@ -260,10 +260,10 @@ class ControlLink implements SessionListener {
   /** Accepts the first message after checking that no other host has this node's identity. */
   async #admit(message: AgentMessage__Output, agent: LinkedAgent): Promise<void> {
     this.#call.pause();
-    await this.#parts.takeover.agentArrived(message.hello?.claim);
-    const refusal = await this.#parts.nodes.refusal(this.#node, agent);
-    if (refusal === undefined && this.#parts.takeover.role === 'active')
-      await this.#parts.recovery.compare(this.#node, message);
+    await this.#deps.takeover.agentArrived(message.hello?.claim);
+    const refusal = await this.#deps.nodes.refusal(this.#node, agent);
+    if (refusal === undefined && this.#deps.takeover.role === 'active')
+      await this.#deps.recovery.compare(this.#node, message);
     if (this.#call.cancelled) return;
     if (refusal === undefined) this.#take(message);
     else this.#fail(refusal);
@@ -284,11 +284,11 @@ class ControlLink implements SessionListener {
   }
 
   #begin({ hello }: AgentMessage__Output): void {
-    redirectOnStandby(this.#call, this.#parts);
+    redirectOnStandby(this.#call, this.#deps);
     // The node may have been removed or renamed since the stream opened. The next call notifies its agent.
-    this.#parts.callers.confirmNode(this.#caller);
+    this.#deps.callers.confirmNode(this.#caller);
     if (hello === null) return;
-    const { nodes, drains, leases, clusterId, gossipKeys, gossipSeeds, siteSeen, logger } = this.#parts;
+    const { nodes, drains, leases, clusterId, gossipKeys, gossipSeeds, siteSeen, logger } = this.#deps;
     siteSeen(this.#node, hello.site);
     leases.lastSerial(this.#node, hello.leaseSerial);
     const { isHeld } = nodes.holds;
@@ -307,7 +307,7 @@ class ControlLink implements SessionListener {
       sendsNodeList: true,
     };
     const { outbox } = this.#session;
-    const { claim } = this.#parts.takeover;
+    const { claim } = this.#deps.takeover;
     if (claim !== undefined) outbox.put({ claim });
     outbox.put({ welcome, gossipKeys: isHeld ? [] : [...gossipKeys()], ...(lease && { lease }) });
     if (!isHeld) outbox.put({ drain: { services: [...drains.get(this.#node)] } });
@@ -324,43 +324,43 @@ class ControlLink implements SessionListener {
     try {
       return leases.grant(this.#node);
     } catch (error) {
-      this.#parts.logger.error({ err: error, node: this.#node }, 'lease not granted');
+      this.#deps.logger.error({ err: error, node: this.#node }, 'lease not granted');
       return undefined;
     }
   }
 
   reported(...[report, hello]: Parameters<SessionListener['reported']>): void {
-    this.#parts.nodes.reported(this.#node, report, hello);
+    this.#deps.nodes.reported(this.#node, report, hello);
   }
 
   stepEvents(events: readonly StepEvent__Output[]): void {
-    const latest = this.#parts.latestRevision();
+    const latest = this.#deps.latestRevision();
     for (const { revision, service, step, kind, text, atMs } of events) {
       // Events for unknown revisions would be stored forever.
       if (!Number.isInteger(revision) || revision < 1 || revision > latest) continue;
       const event = { node: this.#node, revision, service, step, kind, text, at: atMs };
-      const kept = this.#parts.stepEvents.append(event);
-      if (kept !== undefined) this.#parts.events.publish({ type: 'step', event: kept });
+      const kept = this.#deps.stepEvents.append(event);
+      if (kept !== undefined) this.#deps.events.publish({ type: 'step', event: kept });
     }
   }
 
   fullOfferAsked({ revision, hash, reason }: FullOfferRequest__Output): void {
-    this.#parts.logger.warn({ node: this.#node, revision, hash, reason }, 'node asked for a full manifest');
-    this.#parts.nodes.reconcile(this.#node);
+    this.#deps.logger.warn({ node: this.#node, revision, hash, reason }, 'node asked for a full manifest');
+    this.#deps.nodes.reconcile(this.#node);
   }
 
   seen(): void {
-    this.#parts.nodes.seen(this.#node);
+    this.#deps.nodes.seen(this.#node);
   }
 
   #fail(error: ShoalError): void {
-    this.#parts.logger.warn({ err: error, node: this.#node }, 'agent refused');
+    this.#deps.logger.warn({ err: error, node: this.#node }, 'agent refused');
     this.#session.close(error);
   }
 
   #finish(reason: ShoalError | undefined): void {
     clearTimeout(this.#timer);
-    this.#parts.nodes.disconnected(this.#session);
+    this.#deps.nodes.disconnected(this.#session);
     if (this.#call.cancelled) return;
     if (reason === undefined) this.#call.end();
     else this.#call.emit('error', toServiceError(reason));

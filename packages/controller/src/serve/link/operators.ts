@@ -14,7 +14,7 @@ interface Origin {
   readonly address: string;
 }
 
-export interface OperatorsComponents {
+export interface OperatorsDeps {
   readonly callers: Pick<Callers, 'principal'>;
   /** Records its refusals itself. */
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
@@ -34,10 +34,10 @@ export function addressOf(call: Pick<OperationsCall, 'getPeer'>): string {
 
 /** Identifies the people and programs that call operations over gRPC. */
 export class Operators {
-  readonly #parts: OperatorsComponents;
+  readonly #deps: OperatorsDeps;
 
-  constructor(parts: OperatorsComponents) {
-    this.#parts = parts;
+  constructor(deps: OperatorsDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -46,7 +46,7 @@ export class Operators {
    * @throws ShoalError `unauthenticated`; `permission_denied` for nodes
    */
   async identify(call: OperationsCall): Promise<Actor> {
-    const { callers, apiTokens, audit, now } = this.#parts;
+    const { callers, apiTokens, audit, now } = this.#deps;
     const origin: Origin = { door: 'grpc', address: addressOf(call) };
     const [authorization] = call.metadata.get('authorization');
     const [, token] = /^Bearer +(\S+)$/i.exec(String(authorization)) ?? [];
@@ -70,7 +70,7 @@ export class Operators {
   }
 
   async #user({ name, fingerprint = '' }: Principal, origin: Origin): Promise<Actor> {
-    const found = await this.#parts.sessions.find('cli', fingerprint, { touch: true });
+    const found = await this.#deps.sessions.find('cli', fingerprint, { touch: true });
     if (found !== undefined) return sessionActor(found, origin);
     throw new ShoalError('cli-login-ended', `The login of ${name} has ended`, {
       hint: 'Log in again: shoal login',
@@ -88,7 +88,7 @@ export class Operators {
         'certificate-without-role',
         `The client certificate of ${name} doesn't contain a role`,
       );
-    if (generation < (await this.#parts.adminCredentials.generation())) {
+    if (generation < (await this.#deps.adminCredentials.generation())) {
       throw new ShoalError('admin-credentials-revoked', 'This copy of admin-credentials.json was revoked', {
         hint: "Delete it, and log in with the console's address: shoal login URL",
       });

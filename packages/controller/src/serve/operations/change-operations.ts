@@ -1,10 +1,10 @@
 import type { ChangeOperations } from '@shoal/common';
 import { sha256 } from '@shoal/common';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /** Specs and their revisions. */
-export const changeOperations: Rows<ChangeOperations, OperationParts> = {
+export const changeOperations: Rows<ChangeOperations, CoreOperationDeps> = {
   'spec.edit': {
     summary: 'Return the spec with some values changed, without storing it',
     role: 'operator',

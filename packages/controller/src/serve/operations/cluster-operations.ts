@@ -1,7 +1,7 @@
 import { type ClusterOperations, parseDuration, ShoalError } from '@shoal/common';
 import { rightsOf } from '../../people/access/rights.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 import { watchCluster } from './watches.js';
 
 const minuteMs = 60_000;
@@ -22,7 +22,7 @@ function drainOf({ name, service }: { name: string; service?: string }): Record<
 }
 
 /** Nodes, members, join tokens, and the cluster as a whole. */
-export const clusterOperations: Rows<ClusterOperations, OperationParts> = {
+export const clusterOperations: Rows<ClusterOperations, CoreOperationDeps> = {
   'status.get': {
     summary: 'Show an overview of the cluster',
     role: 'viewer',

@@ -2,7 +2,7 @@ import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import type { Store } from '../../base/store/store.js';
-import type { Holds } from '../../fleet/nodes/holds.js';
+import type { PauseReasons } from '../../fleet/nodes/holds.js';
 import type { ChangeRequest } from '../../observe/timeline/request-events.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { resultOf } from '../../records/audit/entries.js';
@@ -24,12 +24,12 @@ export interface OperationObservation {
 }
 
 /** What a dispatcher needs. */
-export interface DispatcherComponents<Parts> {
+export interface DispatcherDeps<Parts> {
   readonly operations: readonly AnyOperation<Parts>[];
   readonly parts: Parts;
   readonly store: Store;
   /** Default: never on hold. */
-  readonly holds?: Holds;
+  readonly holds?: PauseReasons;
   /** Default: idempotency keys are ignored. */
   readonly idempotency?: Idempotency;
   readonly logger: Logger;
@@ -101,10 +101,10 @@ function rowOf(operations: readonly AnyOperation[], name: string, stream: boolea
   return row;
 }
 
-export function createDispatcher<Parts>(components: DispatcherComponents<Parts>): Dispatcher {
-  const { operations, parts, store, logger, observe, advise = (_, result) => result } = components;
+export function createDispatcher<Parts>(deps: DispatcherDeps<Parts>): Dispatcher {
+  const { operations, parts, store, logger, observe, advise = (_, result) => result } = deps;
   const audit = createAuditLog(store);
-  const recording = { ...components, audit, refusedChanges: new RefusedChanges(components.now) };
+  const recording = { ...deps, audit, refusedChanges: new RefusedChanges(deps.now) };
 
   /** Reads are only recorded if they are refused. */
   const recordRefusedRead = async (
@@ -116,7 +116,7 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
     if (changes(row) || resultOf(outcomeOf(thrown)) !== 'refused') return;
     const target = targetIn(input);
     const outcome = outcomeWithout(thrown, input, target);
-    await audit.record({ at: components.now(), actor, operation: row.name, input: target, outcome });
+    await audit.record({ at: deps.now(), actor, operation: row.name, input: target, outcome });
   };
 
   const observed = ({ name: operation, stream }: AnyOperation, actor: Actor) => {
@@ -177,8 +177,7 @@ export function createDispatcher<Parts>(components: DispatcherComponents<Parts>)
   };
 }
 
-interface Recording
-  extends Pick<DispatcherComponents<unknown>, 'now' | 'requested' | 'holds' | 'idempotency'> {
+interface Recording extends Pick<DispatcherDeps<unknown>, 'now' | 'requested' | 'holds' | 'idempotency'> {
   readonly audit: AuditLog;
   readonly refusedChanges: RefusedChanges;
 }

@@ -1,10 +1,10 @@
 import type { DriftOperations } from '@shoal/common';
 import { driftsOf } from '../../fleet/nodes/node-view.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /** Finding and repairing drift. */
-export const driftOperations: Rows<DriftOperations, OperationParts> = {
+export const driftOperations: Rows<DriftOperations, CoreOperationDeps> = {
   'drift.list': {
     summary: 'List configuration drift with its differences',
     role: 'viewer',

@@ -1,29 +1,29 @@
 import type { EventOperations, EventView } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /**
  * Removed nodes may have events.
  * @throws ShoalError `not_found` for an unknown node without events
  */
-async function refuseUnknownNode(node: string | undefined, parts: OperationParts): Promise<void> {
+async function refuseUnknownNode(node: string | undefined, deps: CoreOperationDeps): Promise<void> {
   if (node === undefined) return;
-  const { events } = await parts.timeline.list({ node }, 1);
-  if (events.length === 0) parts.nodes.view(node);
+  const { events } = await deps.timeline.list({ node }, 1);
+  if (events.length === 0) deps.nodes.view(node);
 }
 
 async function* follow(
-  filter: Parameters<OperationParts['timeline']['follow']>[0],
-  parts: OperationParts,
+  filter: Parameters<CoreOperationDeps['timeline']['follow']>[0],
+  deps: CoreOperationDeps,
   signal: AbortSignal,
 ): AsyncGenerator<EventView> {
-  await refuseUnknownNode(filter.node, parts);
-  yield* parts.timeline.follow(filter, signal);
+  await refuseUnknownNode(filter.node, deps);
+  yield* deps.timeline.follow(filter, signal);
 }
 
 /** The timeline: what happened in the cluster. */
-export const eventOperations: Rows<EventOperations, OperationParts> = {
+export const eventOperations: Rows<EventOperations, CoreOperationDeps> = {
   'event.list': {
     summary: 'List what happened in the cluster, newest first',
     role: 'viewer',

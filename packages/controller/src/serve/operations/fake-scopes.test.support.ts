@@ -1,10 +1,10 @@
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import type { TableParts } from '../../features.js';
 import { node } from './fake-views.test.support.js';
 
 /** Scopes in a cluster with one site, which allow all changes. */
 export const fakeScopes: TableParts['scopes'] = {
-  reach: (caller) => new Reach(caller, { siteOf: () => node.site, runs: () => true }),
+  reach: (caller) => new ResolvedScope(caller, { siteOf: () => node.site, runs: () => true }),
   admit: async ({ secrets }) => secrets,
   settableSecrets: async (names) => names,
   checkBlueprint: async () => undefined,

@@ -20,7 +20,7 @@ export type OperationsCall =
   | ServerWritableStream<OperationRequest__Output, OperationResponse>;
 
 /** What the gRPC service needs. */
-export interface OperationsHandlersComponents {
+export interface OperationsHandlersDeps {
   readonly dispatcher: Dispatcher;
   /** Identifies the caller, or throws why it is refused. */
   readonly identify: (call: OperationsCall) => Promise<Actor>;
@@ -70,10 +70,10 @@ async function keepChecking(
 
 /** The implementation of the service `shoal.v1.Operations`, or with another format of the typed methods. */
 export function createOperationsHandlers(
-  components: OperationsHandlersComponents,
+  deps: OperationsHandlersDeps,
   format: Format<{ readonly operation: string }> = json,
 ): OperationsHandlers {
-  const { dispatcher, identify } = components;
+  const { dispatcher, identify } = deps;
 
   const answer = async (
     call: ServerUnaryCall<OperationRequest__Output, OperationResponse>,

@@ -6,7 +6,7 @@ import t, { type Test } from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { wrapStore } from '../../base/store/wrap-store.js';
-import { Holds } from '../../fleet/nodes/holds.js';
+import { PauseReasons } from '../../fleet/nodes/holds.js';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import { idempotency } from '../../records/idempotency/feature.js';
 import { createDispatcher } from './dispatcher.js';
@@ -23,7 +23,7 @@ function createWorld(t: Test) {
     time: Date.UTC(2027, 0, 1),
     runs: 0,
     isFull: false,
-    holds: new Holds(),
+    holds: new PauseReasons(),
     sealingKey: randomBytes(32) as Buffer | ShoalError,
     change: (_signal: AbortSignal): unknown => ({ run: world.runs }),
     stored: () => plain.list('idempotency/', { limit: 10_000 }),

@@ -26,7 +26,7 @@ import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
 
 /** What the rows in this folder work with. Those of features name their own parts. */
-export interface OperationParts {
+export interface CoreOperationDeps {
   readonly status: Pick<ClusterStatus, 'view'>;
   readonly tokens: Pick<Tokens, 'create' | 'list' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {

@@ -1,6 +1,6 @@
 import type { OperationInput, RolloutOperations, RolloutRequestView } from '@shoal/common';
 import type { OperationContext, Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 import { watchRollout } from './watches.js';
 
 type Input = OperationInput<'rollout.abort'>;
@@ -13,13 +13,13 @@ function request(what: RolloutRequestView['what'], summary: string) {
     scope: 'checked',
     http: { method: 'POST', path: `/rollout/${what}` },
     audit: { input: (input: Input) => input, writtenByPart: () => true },
-    run: (input: Input, { parts, actor }: OperationContext<OperationParts>) =>
+    run: (input: Input, { parts, actor }: OperationContext<CoreOperationDeps>) =>
       parts.driver.request({ ...input, what }, actor),
   } as const;
 }
 
 /** Rollouts, and requests for the newest one. */
-export const rolloutOperations: Rows<RolloutOperations, OperationParts> = {
+export const rolloutOperations: Rows<RolloutOperations, CoreOperationDeps> = {
   'rollout.get': {
     summary: 'Show a rollout with its nodes and the events of their steps',
     role: 'viewer',

@@ -1,6 +1,6 @@
 import { isMapping, ShoalError } from '@shoal/common';
 import { unknownName } from '../../base/store/unknown-name.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /**
  * What an operation has thrown, with a hint that suggests only secrets and certificates that the caller can
@@ -9,7 +9,7 @@ import type { OperationParts } from './parts.js';
 export async function withScopedHint(
   thrown: unknown,
   input: unknown,
-  { secrets, certificates }: Pick<OperationParts, 'secrets' | 'certificates'>,
+  { secrets, certificates }: Pick<CoreOperationDeps, 'secrets' | 'certificates'>,
 ): Promise<unknown> {
   const reason = ShoalError.is(thrown) ? thrown.reason : undefined;
   if (reason !== 'secret-unknown' && reason !== 'certificate-unknown') return thrown;

@@ -1,6 +1,6 @@
 import { type ClusterEvent, type RolloutView, ShoalError } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import {
   scopedLogs,
   scopedStats,
@@ -9,14 +9,14 @@ import {
 } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 import { withScopedHint } from './scoped-hints.js';
 
 /** What replaces the parts of features for a caller with a scope. */
-export type ScopeFeatures<Parts> = (parts: Parts, reach: Reach) => object;
+export type ScopeFeatures<Parts> = (parts: Parts, scope: ResolvedScope) => object;
 
 /** Makes a row work with parts that are limited to the caller's scope, so that it needs no checks of its own. */
-export function withScopedParts<Parts extends OperationParts>(
+export function withScopedDeps<Parts extends CoreOperationDeps>(
   row: AnyOperation<Parts>,
   scopeFeatures: ScopeFeatures<Parts>,
 ): AnyOperation<Parts> {
@@ -51,7 +51,7 @@ export function withScopedParts<Parts extends OperationParts>(
 }
 
 /** `SpecChanges` isn't replaced: it checks the scope of the author in each commit. */
-function scopedContext<Parts extends OperationParts>(
+function scopedContext<Parts extends CoreOperationDeps>(
   context: OperationContext<Parts>,
   scopeFeatures: ScopeFeatures<Parts>,
 ): OperationContext<Parts> {
@@ -81,50 +81,53 @@ function scopedContext<Parts extends OperationParts>(
 }
 
 function nodeParts(
-  { nodes, nodeChanges }: OperationParts,
-  reach: Reach,
-): Pick<OperationParts, 'nodes' | 'nodeChanges'> {
+  { nodes, nodeChanges }: CoreOperationDeps,
+  scope: ResolvedScope,
+): Pick<CoreOperationDeps, 'nodes' | 'nodeChanges'> {
   return {
     nodes: {
-      views: () => scopedNodes(nodes.views(), reach),
+      views: () => scopedNodes(nodes.views(), scope),
       view(node) {
-        reach.check({ node });
-        return scopedNode(nodes.view(node), reach);
+        scope.check({ node });
+        return scopedNode(nodes.view(node), scope);
       },
       ask: (node) => ({
         members: () => nodes.ask(node).members(),
         repair(service) {
-          reach.checkChange(node, service);
+          scope.checkChange(node, service);
           return nodes.ask(node).repair(service);
         },
       }),
     },
     nodeChanges: {
       async drain(node, service, actor) {
-        reach.checkChange(nodes.view(node).name, service);
-        return scopedNode(await nodeChanges.drain(node, service, actor), reach);
+        scope.checkChange(nodes.view(node).name, service);
+        return scopedNode(await nodeChanges.drain(node, service, actor), scope);
       },
       async undrain(node, service) {
-        reach.checkChange(nodes.view(node).name, service);
-        return scopedNode(await nodeChanges.undrain(node, service), reach);
+        scope.checkChange(nodes.view(node).name, service);
+        return scopedNode(await nodeChanges.undrain(node, service), scope);
       },
-      remove: (node) => Promise.reject(outsideScope(reach.caller, `the removal of node ${node}`)),
+      remove: (node) => Promise.reject(outsideScope(scope.caller, `the removal of node ${node}`)),
     },
   };
 }
 
-function specParts({ planner, nodes }: OperationParts, reach: Reach): Pick<OperationParts, 'planner'> {
+function specParts(
+  { planner, nodes }: CoreOperationDeps,
+  scope: ResolvedScope,
+): Pick<CoreOperationDeps, 'planner'> {
   return {
     planner: {
       async plan(input, actor) {
-        for (const node of input.nodes ?? []) reach.check({ site: nodes.view(node).site });
+        for (const node of input.nodes ?? []) scope.check({ site: nodes.view(node).site });
         const asked =
           input.nodes ??
           nodes
             .views()
             .map(({ name }) => name)
-            .filter((node) => reach.hasSiteOf(node));
-        return scopedPlan(await planner.plan({ ...input, nodes: asked }, actor), reach);
+            .filter((node) => scope.hasSiteOf(node));
+        return scopedPlan(await planner.plan({ ...input, nodes: asked }, actor), scope);
       },
       removalWarnings: (node) => planner.removalWarnings(node),
     },
@@ -132,17 +135,17 @@ function specParts({ planner, nodes }: OperationParts, reach: Reach): Pick<Opera
 }
 
 function rolloutParts(
-  { rollouts, driver, canary, status, events, nodes, scopes }: OperationParts,
-  reach: Reach,
-): Pick<OperationParts, 'rollouts' | 'driver' | 'canary' | 'status' | 'events'> {
-  const check = (): Promise<void> => scopes.checkRollout(reach.caller);
+  { rollouts, driver, canary, status, events, nodes, scopes }: CoreOperationDeps,
+  scope: ResolvedScope,
+): Pick<CoreOperationDeps, 'rollouts' | 'driver' | 'canary' | 'status' | 'events'> {
+  const check = (): Promise<void> => scopes.checkRollout(scope.caller);
   // A stream sends a rollout again for each of its nodes, so the last answer is kept.
   let judged = { revision: 0, mayAct: false };
   const show = async (rollout: RolloutView): Promise<RolloutView> => {
     const { revision, possible } = rollout;
-    if (possible.length === 0) return scopedRollout(rollout, reach, false);
+    if (possible.length === 0) return scopedRollout(rollout, scope, false);
     if (judged.revision !== revision) judged = { revision, mayAct: await isPermitted(check()) };
-    return scopedRollout(rollout, reach, judged.mayAct);
+    return scopedRollout(rollout, scope, judged.mayAct);
   };
   return {
     rollouts: {
@@ -151,31 +154,31 @@ function rolloutParts(
         const { events: steps, ...rollout } = await rollouts.get(revision);
         return {
           ...(await show(rollout)),
-          events: steps.filter(({ node, service }) => reach.has(node, service)),
+          events: steps.filter(({ node, service }) => scope.has(node, service)),
         };
       },
     },
     driver: {
       retryNode(node) {
-        reach.checkChange(node, undefined);
+        scope.checkChange(node, undefined);
         return driver.retryNode(node);
       },
       request: async (request, actor) =>
-        scopedRollout(await driver.request(request, actor, check), reach, true),
+        scopedRollout(await driver.request(request, actor, check), scope, true),
     },
-    canary: { of: async (rollout) => canary?.of(rollout, ({ node, service }) => reach.has(node, service)) },
+    canary: { of: async (rollout) => canary?.of(rollout, ({ node, service }) => scope.has(node, service)) },
     status: {
       async view() {
-        const view = await status.view(reach);
-        return { ...view, scope: reach.scope, rollout: view.rollout && (await show(view.rollout)) };
+        const view = await status.view(scope);
+        return { ...view, scope: scope.scope, rollout: view.rollout && (await show(view.rollout)) };
       },
     },
     events: {
       async *subscribe(signal) {
-        const shown = new Set(scopedNodes(nodes.views(), reach).map(({ name }) => name));
+        const shown = new Set(scopedNodes(nodes.views(), scope).map(({ name }) => name));
         for await (const event of events.subscribe(signal)) {
           if (event.type === 'rollout') yield { ...event, rollout: await show(event.rollout) };
-          else yield* scopedEvent(event, reach, shown);
+          else yield* scopedEvent(event, scope, shown);
         }
       },
     },
@@ -195,20 +198,20 @@ async function isPermitted(check: Promise<void>): Promise<boolean> {
 /** `shown`: the nodes that the subscriber knows. One that leaves the scope is reported as removed. */
 function scopedEvent(
   event: Exclude<ClusterEvent, { type: 'rollout' }>,
-  reach: Reach,
+  scope: ResolvedScope,
   shown: Set<string>,
 ): ClusterEvent[] {
   switch (event.type) {
     case 'node': {
       const { name } = event.node;
-      if (!reach.touches(name)) return scopedEvent({ type: 'node-removed', name }, reach, shown);
+      if (!scope.touches(name)) return scopedEvent({ type: 'node-removed', name }, scope, shown);
       shown.add(name);
-      return [{ ...event, node: scopedNode(event.node, reach) }];
+      return [{ ...event, node: scopedNode(event.node, scope) }];
     }
     case 'node-removed':
       return shown.delete(event.name) ? [event] : [];
     case 'step':
-      return reach.has(event.event.node, event.event.service) ? [event] : [];
+      return scope.has(event.event.node, event.event.service) ? [event] : [];
     case 'revision':
     case 'member':
     case 'gossip-keys':

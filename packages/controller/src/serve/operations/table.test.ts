@@ -150,7 +150,7 @@ type Answer = { readonly output: unknown } | { readonly code: string };
 
 type Door = (row: AnyOperation, role: Role | undefined) => Promise<Answer>;
 
-async function httpDoor(api: FakeApi): Promise<Door> {
+async function httpTransport(api: FakeApi): Promise<Door> {
   return async (row, role) => {
     const cookie = role === undefined ? undefined : await api.cookieOf(role);
     const input = { ...inputs[row.name] };
@@ -182,7 +182,7 @@ async function httpDoor(api: FakeApi): Promise<Door> {
   };
 }
 
-async function grpcDoor(test: Test, api: FakeApi): Promise<Door> {
+async function grpcTransport(test: Test, api: FakeApi): Promise<Door> {
   const server = new Server();
   const identify = async (call: { metadata: { get(key: string): unknown[] } }) => {
     const [role] = call.metadata.get('role');
@@ -242,8 +242,8 @@ function allowed(row: AnyOperation, role: Role): boolean {
 t.test('gRPC and HTTP enforce the role that each row declares', async (t) => {
   const api = await createFakeApi(t, { logger: createLogger({ name: 'test', level: 'silent' }) });
   const doors: readonly [string, Door][] = [
-    ['http', await httpDoor(api)],
-    ['grpc', await grpcDoor(t, api)],
+    ['http', await httpTransport(api)],
+    ['grpc', await grpcTransport(t, api)],
   ];
   for (const role of roles) await api.cookieOf(role);
   for (const row of operations) {
@@ -285,8 +285,8 @@ t.test('gRPC and HTTP enforce the role that each row declares', async (t) => {
 
 t.test('gRPC and HTTP return the same', async (t) => {
   const api = await createFakeApi(t, {});
-  const http = await httpDoor(api);
-  const grpc = await grpcDoor(t, api);
+  const http = await httpTransport(api);
+  const grpc = await grpcTransport(t, api);
   for (const row of operations) {
     const before = api.parts.asked.length;
     const first = await http(row, 'admin');

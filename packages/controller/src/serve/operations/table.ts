@@ -18,9 +18,9 @@ import { clusterOperations } from './cluster-operations.js';
 import { driftOperations } from './drift-operations.js';
 import { eventOperations } from './event-operations.js';
 import { operationSchemas } from './generated/schemas.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 import { rolloutOperations } from './rollout-operations.js';
-import { type ScopeFeatures, withScopedParts } from './scoped-parts.js';
+import { type ScopeFeatures, withScopedDeps } from './scoped-parts.js';
 import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
@@ -41,7 +41,7 @@ export const coreRows: Rows<
     TelemetryOperations &
     TrafficOperations &
     EventOperations,
-  OperationParts
+  CoreOperationDeps
 > = {
   ...clusterOperations,
   ...driftOperations,
@@ -54,14 +54,14 @@ export const coreRows: Rows<
 };
 
 /** Makes the table from a row for every operation. REST routes, OpenAPI, gRPC, roles and the audit log follow from it. */
-export function createTable<Parts extends OperationParts>(
+export function createTable<Parts extends CoreOperationDeps>(
   rows: Rows<OperationTypes, Parts>,
   scopeFeatures: ScopeFeatures<Parts>,
 ): readonly AnyOperation<Parts>[] {
   // In the order of `OperationTypes`, so that it doesn't depend on that of the features.
   return (Object.keys(operationSchemas) as OperationName[]).map((name) => {
     const row = rows[name];
-    return withScopedParts({ ...row, name, stream: 'watch' in row } as AnyOperation<Parts>, scopeFeatures);
+    return withScopedDeps({ ...row, name, stream: 'watch' in row } as AnyOperation<Parts>, scopeFeatures);
   });
 }
 

@@ -1,9 +1,9 @@
 import { ShoalError, type TakeoverOperations } from '@shoal/common';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /** Which controller manages the cluster. */
-export const takeoverOperations: Rows<TakeoverOperations, OperationParts> = {
+export const takeoverOperations: Rows<TakeoverOperations, CoreOperationDeps> = {
   'controller.get': {
     summary: 'Show which controller manages the cluster, and the addresses that nodes receive',
     role: 'viewer',

@@ -1,7 +1,7 @@
 import type { LogLine, TelemetryOperations } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /**
  * Removed nodes may have left lines or samples.
@@ -9,7 +9,7 @@ import type { OperationParts } from './parts.js';
  */
 async function refuseUnknownNode(
   node: string | undefined,
-  { nodes, logs }: Pick<OperationParts, 'nodes' | 'logs'>,
+  { nodes, logs }: Pick<CoreOperationDeps, 'nodes' | 'logs'>,
 ): Promise<void> {
   if (node === undefined) return;
   try {
@@ -25,16 +25,16 @@ function withNotes<T>(found: T, notes: readonly string[]): T {
 }
 
 async function* follow(
-  query: Parameters<OperationParts['logs']['follow']>[0],
-  parts: OperationParts,
+  query: Parameters<CoreOperationDeps['logs']['follow']>[0],
+  deps: CoreOperationDeps,
   signal: AbortSignal,
 ): AsyncGenerator<LogLine> {
-  await refuseUnknownNode(query.node, parts);
-  yield* parts.logs.follow(query, signal);
+  await refuseUnknownNode(query.node, deps);
+  yield* deps.logs.follow(query, signal);
 }
 
 /** Logs and metrics of the nodes. */
-export const telemetryOperations: Rows<TelemetryOperations, OperationParts> = {
+export const telemetryOperations: Rows<TelemetryOperations, CoreOperationDeps> = {
   'log.search': {
     summary: 'Search the logs of all nodes; returns the newest matches, oldest first',
     role: 'viewer',

@@ -2,20 +2,20 @@ import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/comm
 import { checkRange } from '../../base/store/check-range.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /** @throws ShoalError `not_found` for an unknown node without stored traffic */
-async function query(input: OperationInput<'traffic.query'>, parts: OperationParts): Promise<TrafficView> {
+async function query(input: OperationInput<'traffic.query'>, deps: CoreOperationDeps): Promise<TrafficView> {
   checkRange(input.since, input.until);
-  parts.liveTraffic.watch(input);
-  const view = await withCurrentRates(input, (asked) => parts.traffic.query(asked));
+  deps.liveTraffic.watch(input);
+  const view = await withCurrentRates(input, (asked) => deps.traffic.query(asked));
   const isEmpty = view.groups.every(({ total }) => total.requests === 0);
-  if (isEmpty && input.node !== undefined) parts.nodes.view(input.node);
+  if (isEmpty && input.node !== undefined) deps.nodes.view(input.node);
   return view;
 }
 
 /** Services and their traffic. */
-export const trafficOperations: Rows<TrafficOperations, OperationParts> = {
+export const trafficOperations: Rows<TrafficOperations, CoreOperationDeps> = {
   'traffic.query': {
     summary: 'Show requests, errors and latency over time',
     role: 'viewer',

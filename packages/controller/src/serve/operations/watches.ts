@@ -1,14 +1,14 @@
 import { type ClusterEvent, isRolloutEnded, type StepEventView } from '@shoal/common';
 import { subscribeNow } from '../../fleet/nodes/event-bus.js';
-import type { OperationParts } from './parts.js';
+import type { CoreOperationDeps } from './parts.js';
 
 /** For `event.watch`: a `node` event for each node, then every change. */
 export async function* watchCluster(
-  parts: OperationParts,
+  deps: CoreOperationDeps,
   signal: AbortSignal,
 ): AsyncGenerator<ClusterEvent> {
-  const events = subscribeNow(parts.events, signal);
-  for (const node of parts.nodes.views()) yield { type: 'node', node };
+  const events = subscribeNow(deps.events, signal);
+  for (const node of deps.nodes.views()) yield { type: 'node', node };
   yield* events;
 }
 
@@ -18,14 +18,14 @@ function stepKey(event: StepEventView): string {
 
 /** For `rollout.watch`: the steps so far and the rollout, then its changes until it ends. */
 export async function* watchRollout(
-  parts: OperationParts,
+  deps: CoreOperationDeps,
   revision: number | undefined,
   outer: AbortSignal,
 ): AsyncGenerator<ClusterEvent> {
   const ended = new AbortController();
-  const events = subscribeNow(parts.events, AbortSignal.any([outer, ended.signal]));
+  const events = subscribeNow(deps.events, AbortSignal.any([outer, ended.signal]));
   try {
-    const { events: steps, ...rollout } = await parts.rollouts.get(revision);
+    const { events: steps, ...rollout } = await deps.rollouts.get(revision);
     const sent = new Set(steps.map(stepKey));
     for (const event of steps) yield { type: 'step', event };
     yield { type: 'rollout', rollout };

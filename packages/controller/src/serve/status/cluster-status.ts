@@ -6,13 +6,13 @@ import {
   type StatusView,
   version,
 } from '@shoal/common';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { GitSource } from '../../changes/git/git-source.js';
 import { scopedDrains } from '../../changes/scopes/scoped-views.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import { certificateNotices } from '../../fleet/nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../../fleet/nodes/drain-requests.js';
-import type { Holds } from '../../fleet/nodes/holds.js';
+import type { PauseReasons } from '../../fleet/nodes/holds.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { attentionNotice } from '../../fleet/rollout/notice.js';
@@ -35,12 +35,12 @@ import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { scopedSources } from './scoped-sources.js';
 
-export interface StatusComponents {
+export interface StatusDeps {
   readonly cluster: { readonly id: string; readonly name: string };
   readonly startedAt: number;
   readonly license: Pick<LicenseKeeper, 'view'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
-  readonly holds: Pick<Holds, 'notices' | 'isHeld'>;
+  readonly holds: Pick<PauseReasons, 'notices' | 'isHeld'>;
   readonly drains: Pick<DrainRequests, 'all'>;
   readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -60,25 +60,24 @@ export interface StatusComponents {
 
 /** An overview of the cluster, with everything that needs attention. */
 export class ClusterStatus {
-  readonly #parts: StatusComponents;
+  readonly #deps: StatusDeps;
 
-  constructor(parts: StatusComponents) {
-    this.#parts = parts;
+  constructor(deps: StatusDeps) {
+    this.#deps = deps;
   }
 
   /** `reach`: only these nodes and services; `rollout` stays complete. */
-  async view(reach?: Reach): Promise<StatusView> {
-    if (reach !== undefined) return new ClusterStatus(within(this.#parts, reach)).view();
-    const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } =
-      this.#parts;
+  async view(scope?: ResolvedScope): Promise<StatusView> {
+    if (scope !== undefined) return new ClusterStatus(within(this.#deps, scope)).view();
+    const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } = this.#deps;
     const failed: Notice[] = [];
     const optional = async <T>(source: string, read: () => T | Promise<T>): Promise<T | undefined> => {
-      const result = await this.#parts.failures.attempt(source, read);
+      const result = await this.#deps.failures.attempt(source, read);
       if (result === undefined) failed.push(failureNotice(source));
       return result?.value;
     };
     const refusals = (await optional('refused requests', () => refusedRequests(stats, now()))) ?? [];
-    const git = await optional('which commit runs', () => this.#parts.gitSource.view());
+    const git = await optional('which commit runs', () => this.#deps.gitSource.view());
     const { active } = rollouts.head;
     const backups = 'the backups of services';
     const content = active === 0 ? undefined : await optional(backups, () => manifests.content(active));
@@ -87,7 +86,7 @@ export class ClusterStatus {
       (content && (await optional(backups, () => dataBackups(content, views, stats.latest(), now())))) ?? [];
     const licensed = license.view();
     const { newest, head } = rollouts;
-    const listed = this.#parts.listControllers();
+    const listed = this.#deps.listControllers();
     const own = this.#notices(views, refusals, [...dataBackupNotices(data, now()), ...failed]);
     // Read in one turn, so that its parts agree.
     const view = {
@@ -101,7 +100,7 @@ export class ClusterStatus {
       nodes: countWords(views.map(({ status }) => status)),
       leases: countWords(views.flatMap(({ lease }) => lease?.state ?? [])),
       drained: drains.all(),
-      backup: this.#parts.backups.view(),
+      backup: this.#deps.backups.view(),
       dataBackups: data,
       ...(listed.store === 'etcd' ? { controllers: listed.controllers } : {}),
       ...(git && {
@@ -110,8 +109,7 @@ export class ClusterStatus {
       rollout: newest === undefined ? null : rolloutView(newest, newest.revision, holds.isHeld),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
-    const found =
-      own === undefined ? holds.notices() : [...own, ...(await this.#parts.notices(views, false))];
+    const found = own === undefined ? holds.notices() : [...own, ...(await this.#deps.notices(views, false))];
     const notices = [...listed.notices, ...found];
     return { ...view, notices, warnings: [...licensed.warnings, ...notices].map(noticeText) };
   }
@@ -122,18 +120,18 @@ export class ClusterStatus {
     refusals: readonly RefusedRequests[],
     others: readonly Notice[],
   ): Notice[] | undefined {
-    const { nodes, rollouts, alerts, now } = this.#parts;
-    const controller = this.#parts.takeover.view();
+    const { nodes, rollouts, alerts, now } = this.#deps;
+    const controller = this.#deps.takeover.view();
     if (controller.role === 'standby') return undefined;
     const at = now();
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
     // The Git source has notices of its own, with more actions.
     const active = alerts.notices().filter(({ code }) => code !== 'git-blocked');
     return [
-      ...this.#parts.holds.notices(),
+      ...this.#deps.holds.notices(),
       ...takeoverNotices(controller),
       ...active,
-      ...hostNotices(this.#parts.hosts()),
+      ...hostNotices(this.#deps.hosts()),
       ...nodes.copies.notices(),
       ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
@@ -146,16 +144,16 @@ export class ClusterStatus {
 }
 
 /** Names each part, so that a new one doesn't compile until somebody has decided what a scope may see of it. */
-function within(parts: StatusComponents, reach: Reach): StatusComponents {
-  const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = parts;
-  const { manifests, backups, gitSource, failures, now } = parts;
-  const sources = scopedSources(parts, reach);
+function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
+  const { cluster, startedAt, license, holds, rollouts, listControllers, takeover } = deps;
+  const { manifests, backups, gitSource, failures, now } = deps;
+  const sources = scopedSources(deps, scope);
   const copies = {
-    notices: () => parts.nodes.copies.notices().filter(({ subject }) => reach.touches(subject.name)),
+    notices: () => deps.nodes.copies.notices().filter(({ subject }) => scope.touches(subject.name)),
   };
-  const drained = parts.drains
+  const drained = deps.drains
     .all()
-    .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, reach) }));
+    .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, scope) }));
   return {
     cluster,
     startedAt,
@@ -172,8 +170,8 @@ function within(parts: StatusComponents, reach: Reach): StatusComponents {
     ...sources,
     nodes: { ...sources.nodes, copies },
     drains: { all: () => drained.filter(({ services }) => services.length > 0) },
-    hosts: () => parts.hosts().filter(({ name }) => reach.touches(name)),
-    notices: (nodes) => parts.notices(nodes, true),
+    hosts: () => deps.hosts().filter(({ name }) => scope.touches(name)),
+    notices: (nodes) => deps.notices(nodes, true),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Scope } from '@shoal/common';
 import t from 'tap';
-import { Reach } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/reach.js';
 import { scopedSources } from './scoped-sources.js';
 
 type Sources = Parameters<typeof scopedSources>[0];
@@ -20,7 +20,10 @@ const alerts = Object.entries({
 
 function shownTo(scope: Scope): string[] {
   const sources = { alerts: { notices: (isShown: () => boolean) => alerts.filter(isShown) } };
-  const scoped = scopedSources(sources as unknown as Sources, new Reach({ name: 'viewer', scope }, layout));
+  const scoped = scopedSources(
+    sources as unknown as Sources,
+    new ResolvedScope({ name: 'viewer', scope }, layout),
+  );
   return scoped.alerts.notices().map(({ text }) => text);
 }
 

@@ -1,5 +1,5 @@
 import { inScope } from '@shoal/common';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import { scopedStats } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNodes } from '../../changes/scopes/scoped-views.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -14,25 +14,25 @@ interface Sources {
 }
 
 /** Limits the sources instead of the views, so that no count or notice can reveal what is outside the scope. */
-export function scopedSources({ nodes, stats, alerts }: Sources, reach: Reach): Sources {
+export function scopedSources({ nodes, stats, alerts }: Sources, scope: ResolvedScope): Sources {
   return {
-    nodes: { views: () => scopedNodes(nodes.views(), reach) },
-    stats: scopedStats(stats, reach),
+    nodes: { views: () => scopedNodes(nodes.views(), scope) },
+    stats: scopedStats(stats, scope),
     alerts: {
       notices: () =>
         alerts.notices(({ code, subject: { kind, name }, nodes: measuredBy, usedBy = [] }) => {
           if (kind === 'certificate') {
-            const inside = usedBy.flatMap((use) => use.nodes.map((node) => reach.has(node, use.service)));
+            const inside = usedBy.flatMap((use) => use.nodes.map((node) => scope.has(node, use.service)));
             // A refusal quotes one of the services.
             return inside.includes(true) && !(code === 'certificate-refused' && inside.includes(false));
           }
           if (kind === 'signing-key')
-            return usedBy.every((use) => use.nodes.every((node) => reach.has(node, use.service)));
+            return usedBy.every((use) => use.nodes.every((node) => scope.has(node, use.service)));
           if (kind === 'protection') return code === 'under-attack';
-          if (kind === 'node') return code === 'node-unhealthy' ? reach.has(name) : reach.touches(name);
+          if (kind === 'node') return code === 'node-unhealthy' ? scope.has(name) : scope.touches(name);
           return measuredBy.length === 0
-            ? inScope(reach.scope, { service: name })
-            : measuredBy.every((node) => reach.has(node, name));
+            ? inScope(scope.scope, { service: name })
+            : measuredBy.every((node) => scope.has(node, name));
         }),
     },
   };

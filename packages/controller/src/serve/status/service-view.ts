@@ -28,7 +28,7 @@ export interface KnownServices {
   /** The traffic of all nodes by service. */
   readonly totals: ReadonlyMap<string, TrafficFigures>;
   readonly backends: readonly FoundBackend[];
-  /** See `CutTags.reason`. */
+  /** See `TruncatedTags.reason`. */
   readonly whyUnlisted: (service: string, node: string) => string | undefined;
 }
 

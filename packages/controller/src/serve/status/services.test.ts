@@ -6,12 +6,12 @@ import {
   type TrafficView,
 } from '@shoal/common';
 import t from 'tap';
-import { CutTags } from '../../fleet/nodes/cut-tags.js';
+import { TruncatedTags } from '../../fleet/nodes/cut-tags.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { backendsOf, noRequests } from './service-backends.js';
 import { memberState } from './service-members.js';
-import { Services, type ServicesComponents } from './services.js';
+import { Services, type ServicesDeps } from './services.js';
 
 const web: ServiceStatusView = {
   service: 'web',
@@ -85,7 +85,7 @@ const figures = (requests: number, errors = 0) => ({ ...noRequests, requests, er
 
 const ask = () => ({ serviceReport: async () => [] });
 
-function services(change: Partial<ServicesComponents> = {}): Services {
+function services(change: Partial<ServicesDeps> = {}): Services {
   const place = (name: string, site: string, address: string, service: string): NodeView => ({
     ...ok,
     ...{ name, site, address: `${address}:9896`, services: [{ ...web, service }] },
@@ -324,7 +324,9 @@ t.test('a plan warns about a node with too many services for an old agent', asyn
     { name: 'lb-1', site: 'edge', agentVersion },
     { name: 'web-9', site: 'berlin', agentVersion: '0.2.0' },
   ];
-  t.match(new CutTags(crowded, blueprints, nodes('0.1.0')).warnings(), [/web-9 has too many .* on lb-1/]);
-  t.same(new CutTags(crowded, blueprints, nodes('0.2.0')).warnings(), []);
-  t.same(new CutTags(spec, blueprints, nodes('0.1.0')).warnings(), []);
+  t.match(new TruncatedTags(crowded, blueprints, nodes('0.1.0')).warnings(), [
+    /web-9 has too many .* on lb-1/,
+  ]);
+  t.same(new TruncatedTags(crowded, blueprints, nodes('0.2.0')).warnings(), []);
+  t.same(new TruncatedTags(spec, blueprints, nodes('0.1.0')).warnings(), []);
 });

@@ -13,8 +13,8 @@ import {
   scopeListHas,
 } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { Reach } from '../../base/callers/reach.js';
-import { CutTags } from '../../fleet/nodes/cut-tags.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
+import { TruncatedTags } from '../../fleet/nodes/cut-tags.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Questions } from '../../fleet/nodes/questions.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -29,7 +29,7 @@ import { backendsOf } from './service-backends.js';
 import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
-export interface ServicesComponents {
+export interface ServicesDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest'>>;
   readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<Questions, 'serviceReport'> };
@@ -51,18 +51,18 @@ const natural = new Intl.Collator('en', { numeric: true });
 
 /** The services of the newest revision, with their members, backends and traffic. */
 export class Services {
-  readonly #parts: ServicesComponents;
+  readonly #deps: ServicesDeps;
 
-  constructor(parts: ServicesComponents) {
-    this.#parts = parts;
+  constructor(deps: ServicesDeps) {
+    this.#deps = deps;
   }
 
   /** `reach`: only these nodes and services. */
-  async list(reach?: Reach): Promise<readonly ServiceSummary[]> {
-    const { services, known } = await this.#all(reach);
+  async list(scope?: ResolvedScope): Promise<readonly ServiceSummary[]> {
+    const { services, known } = await this.#all(scope);
     return services
       .map(([name, service]) => serviceView(name, service, known))
-      .filter((view) => isShown(view, reach))
+      .filter((view) => isShown(view, scope))
       .map(
         ({
           nodes: _nodes,
@@ -76,13 +76,13 @@ export class Services {
   }
 
   /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
-  async get(name: string, reach?: Reach): Promise<ServiceView> {
-    const { services, known } = await this.#all(reach);
+  async get(name: string, scope?: ResolvedScope): Promise<ServiceView> {
+    const { services, known } = await this.#all(scope);
     const found = services.find(([other]) => other === name);
     if (found !== undefined) {
       const view = serviceView(...found, known);
-      if (reach === undefined || isShown(view, reach)) return this.#withAddresses(view, known.nodes);
-      throw outsideScope(reach.caller, `service ${name}`);
+      if (scope === undefined || isShown(view, scope)) return this.#withAddresses(view, known.nodes);
+      throw outsideScope(scope.caller, `service ${name}`);
     }
     const near = nearest(
       name,
@@ -93,10 +93,10 @@ export class Services {
   }
 
   /** @throws ShoalError `not_found`, `permission_denied` outside `reach` */
-  async report(input: OperationInput<'service.report'>, reach?: Reach): Promise<ReportView> {
-    const { manifests, rollouts, nodes } = this.#parts;
-    reach?.check({ node: input.node });
-    const service = await this.get(input.name, reach);
+  async report(input: OperationInput<'service.report'>, scope?: ResolvedScope): Promise<ReportView> {
+    const { manifests, rollouts, nodes } = this.#deps;
+    scope?.check({ node: input.node });
+    const service = await this.get(input.name, scope);
     const { spec, blueprints } = await manifests.content(rollouts.head.latest);
     const definitions = blueprints.get(spec.services[input.name]?.blueprint ?? '')?.reports ?? [];
     return collectReport(input, definitions, service.nodes, async (node, report, timeoutMs) =>
@@ -107,13 +107,13 @@ export class Services {
   /** Why a search doesn't find all lines. During a rollout, the settings of both revisions apply. */
   async logNotes(
     filter: Pick<OperationInput<'log.search'>, 'node' | 'service' | 'source'>,
-    reach?: Reach,
+    scope?: ResolvedScope,
   ): Promise<string[]> {
-    const { manifests, rollouts, nodes } = this.#parts;
+    const { manifests, rollouts, nodes } = this.#deps;
     const { active, latest } = rollouts.head;
     const revisions = [...new Set([active, rollouts.newest?.undone ? active : latest])].filter(Boolean);
     const contents = await Promise.all(revisions.map((revision) => manifests.content(revision)));
-    const isAnyNode = filter.node === undefined && reach === undefined;
+    const isAnyNode = filter.node === undefined && scope === undefined;
     const isSearched = (name: string, service: ServiceSpec): boolean =>
       (filter.service ?? name) === name &&
       (isAnyNode ||
@@ -123,7 +123,7 @@ export class Services {
             (node) =>
               (filter.node ?? node.name) === node.name &&
               runsOn(service, node) &&
-              (reach?.has(node.name, name) ?? true),
+              (scope?.has(node.name, name) ?? true),
           ));
     const notes = contents.flatMap(({ spec, blueprints }) =>
       Object.entries(spec.services).flatMap(([name, service]) => {
@@ -138,7 +138,7 @@ export class Services {
 
   /** After a rollback, they are those of the revision that runs. */
   async #withAddresses(view: ServiceView, all: readonly NodeView[]): Promise<ServiceView> {
-    const { manifests, rollouts } = this.#parts;
+    const { manifests, rollouts } = this.#deps;
     const revision = rollouts.newest?.undone ? rollouts.head.active : rollouts.head.latest;
     if (revision === 0) return view;
     const { spec, blueprints } = await manifests.content(revision);
@@ -156,13 +156,13 @@ export class Services {
 
   async #totals(
     since: number,
-    reach: Reach | undefined,
+    scope: ResolvedScope | undefined,
   ): Promise<Pick<KnownServices, 'totals' | 'trafficSince'>> {
-    const { traffic } = this.#parts;
+    const { traffic } = this.#deps;
     const { receivingSince = 0 } = traffic;
     const isNew = receivingSince > since;
     const query = (from: number) =>
-      traffic.query({ by: 'service', since: from, points: 6, limit: mostServices }, reach?.scope);
+      traffic.query({ by: 'service', since: from, points: 6, limit: mostServices }, scope?.scope);
     const whole = await query(since);
     // Without the former leader's part, the rate of the whole minute would be too low.
     const { groups } = isNew && whole.missing !== undefined ? await query(receivingSince) : whole;
@@ -170,27 +170,23 @@ export class Services {
     return isNew ? { totals, trafficSince: receivingSince } : { totals };
   }
 
-  async #all(reach: Reach | undefined): Promise<{
+  async #all(scope: ResolvedScope | undefined): Promise<{
     readonly services: readonly (readonly [name: string, service: ServiceSpec])[];
     readonly known: KnownServices;
   }> {
-    const { manifests, rollouts, membership, traffic: storage, now } = this.#parts;
-    const {
-      nodes: all,
-      stats,
-      alerts,
-    } = reach === undefined ? this.#parts : scopedSources(this.#parts, reach);
+    const { manifests, rollouts, membership, traffic: storage, now } = this.#deps;
+    const { nodes: all, stats, alerts } = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
     const { latest } = rollouts.head;
     const none = { spec: { services: {} } as Pick<Spec, 'services'>, blueprints: noBlueprints };
     const { spec, blueprints } = latest === 0 ? none : await manifests.content(latest);
     const since = now() - minuteMs;
-    const totals = await this.#totals(since, reach);
+    const totals = await this.#totals(since, scope);
     const nodes = all.views().sort((a, b) => natural.compare(a.name, b.name));
     const recent = (ms: number) =>
-      storage.recent(ms).filter(({ node, service }) => reach?.has(node, service) ?? true);
+      storage.recent(ms).filter(({ node, service }) => scope?.has(node, service) ?? true);
     const traffic = recent(minuteMs);
     const metrics = stats.latest().filter(({ at }) => at >= since);
-    const cut = new CutTags(spec, blueprints, nodes);
+    const cut = new TruncatedTags(spec, blueprints, nodes);
     const known = {
       whyUnlisted: (service: string, node: string) =>
         cut.reason(service, node, membership.member(node)?.tags),
@@ -206,8 +202,8 @@ export class Services {
   }
 }
 
-function isShown({ name, nodes }: ServiceView, reach: Reach | undefined): boolean {
-  const { sites, services } = reach?.scope ?? {};
+function isShown({ name, nodes }: ServiceView, scope: ResolvedScope | undefined): boolean {
+  const { sites, services } = scope?.scope ?? {};
   return scopeListHas(services, name) && (sites === undefined || nodes.length > 0);
 }
 

@@ -1,4 +1,4 @@
-import type { Parts } from '@shoal/common';
+import type { ShutdownStack } from '@shoal/common';
 import type { EtcdHealth } from '../../base/etcd/index.js';
 import type { Roster } from '../../base/roster/roster.js';
 
@@ -8,7 +8,7 @@ const checkMs = 15_000;
 export function watchEtcd(
   check: () => Promise<EtcdHealth>,
   roster: Roster,
-  stops: Parts,
+  stops: ShutdownStack,
 ): () => EtcdHealth | undefined {
   let last: EtcdHealth | undefined;
   const update = async (): Promise<void> => {

@@ -9,11 +9,11 @@ import { logLine } from '../operations/fake-views.test.support.js';
 import { buildApi } from './api.js';
 import { encodeJson, readTyped, type TypedMethod, typedMethods } from './client.test.support.js';
 import { decode } from './decode.js';
-import { openTypedDoor } from './door.test.support.js';
+import { openTypedTransport } from './door.test.support.js';
 import { fieldNumbers } from './field-numbers.js';
 
 const api = await createFakeApi(t, {});
-const typed = await openTypedDoor(t, api.dispatcher);
+const typed = await openTypedTransport(t, api.dispatcher);
 const ask = (operation: string, input: unknown) => readTyped(typed(operation, input), () => true);
 const bytesOf = (operation: string, input: object) =>
   encodeJson((typedMethods.get(operation) as TypedMethod).request, input);

@@ -12,7 +12,7 @@ import {
   type TypedMethod,
   typedMethods,
 } from './client.test.support.js';
-import { openTypedDoor } from './door.test.support.js';
+import { openTypedTransport } from './door.test.support.js';
 import type { Schema } from './messages.js';
 
 const rounds = 6;
@@ -74,7 +74,7 @@ function generate(
 }
 
 const api = await createFakeApi(t, {});
-const typed = await openTypedDoor(t, api.dispatcher);
+const typed = await openTypedTransport(t, api.dispatcher);
 const cookie = await api.cookieOf('admin');
 /** The inputs that reached the dispatcher, and the output that replaces its own. */
 const seen: { inputs: unknown[]; output?: unknown } = { inputs: [] };

@@ -3,14 +3,14 @@ import type { Test } from 'tap';
 import { operations } from '../../features.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { startTyped } from './client.test.support.js';
-import { TypedDoor } from './typed-door.js';
+import { TypedTransport } from './typed-door.js';
 
 /** Serves the typed methods with this dispatcher, and returns the function that calls one as an administrator. */
-export async function openTypedDoor(
+export async function openTypedTransport(
   t: Test,
   dispatcher: Dispatcher,
 ): Promise<(operation: string, input: unknown, timeoutMs?: number) => ReturnType<typeof startTyped>> {
-  const door = new TypedDoor(operations);
+  const door = new TypedTransport(operations);
   const server = new Server({ interceptors: [door.interceptor()], 'grpc.max_receive_message_length': -1 });
   const identify = async () => ({ name: 'admin-user', role: 'admin', door: 'grpc' }) as const;
   const { definition, handlers } = door.service({ dispatcher, identify });

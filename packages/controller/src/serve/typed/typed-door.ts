@@ -9,7 +9,7 @@ import { ShoalError } from '@shoal/common';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import { isForwarded } from '../front/forwarded-client.js';
 import type { GrpcService } from '../link/grpc-server.js';
-import { createOperationsHandlers, type OperationsHandlersComponents } from '../operations/grpc-handlers.js';
+import { createOperationsHandlers, type OperationsHandlersDeps } from '../operations/grpc-handlers.js';
 import { defaultStreamLimits, StreamLimiter } from '../operations/stream-limiter.js';
 import { largestRequest } from '../operations/table.js';
 import { buildApi } from './api.js';
@@ -27,7 +27,7 @@ interface Request {
 }
 
 /** A typed method for each operation. Requests stay encoded until the leader knows the caller. */
-export class TypedDoor {
+export class TypedTransport {
   /** All methods of all services, by their operations. */
   readonly definition: ServiceDefinition;
   readonly #operations: readonly AnyOperation[];
@@ -45,8 +45,8 @@ export class TypedDoor {
   }
 
   /** The methods with a leader's handlers. */
-  service(components: OperationsHandlersComponents): GrpcService {
-    const { Call, Watch } = createOperationsHandlers(components, {
+  service(deps: OperationsHandlersDeps): GrpcService {
+    const { Call, Watch } = createOperationsHandlers(deps, {
       streams: new StreamLimiter(defaultStreamLimits),
       write: (operation, output) => encode(this.#method(operation).response, output),
       read: ({ operation, bytes }: Request) => {

@@ -12,7 +12,7 @@ import { eventOf, keyLeftOn } from './view.js';
 const most = { open: 5, stored: 20 };
 
 /** What an `AdditionStore` needs. */
-export interface AdditionStoreComponents {
+export interface AdditionStoreDeps {
   readonly store: Store;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly now: () => number;
@@ -20,17 +20,17 @@ export interface AdditionStoreComponents {
 
 /** The latest additions. A change is stored before anyone can read it. */
 export class AdditionStore {
-  readonly #parts: AdditionStoreComponents;
+  readonly #deps: AdditionStoreDeps;
   readonly #byId = new Map<number, Addition>();
   readonly #queue = new SerialQueue();
 
-  constructor(parts: AdditionStoreComponents) {
-    this.#parts = parts;
+  constructor(deps: AdditionStoreDeps) {
+    this.#deps = deps;
   }
 
   /** Additions from a backup are canceled, because that may have happened after the backup. */
   async load(): Promise<void> {
-    const { store } = this.#parts;
+    const { store } = this.#deps;
     for (const addition of await listJson<Addition>(store, keys.additions)) {
       const isStale = isOpen(addition) && (await isRestored(store, keys.addition(addition.id)));
       this.#byId.set(addition.id, isStale ? startClosing(addition, 'canceled') : addition);
@@ -73,14 +73,14 @@ export class AdditionStore {
       const before = this.get(id);
       const after = change(before);
       if (after === before) return;
-      await this.#put(after, isOpen(before) && !isOpen(after) ? [endRecord(after, this.#parts.now())] : []);
+      await this.#put(after, isOpen(before) && !isOpen(after) ? [endRecord(after, this.#deps.now())] : []);
       const event = eventOf(before, after);
-      if (event !== undefined) this.#parts.timeline.add(event);
+      if (event !== undefined) this.#deps.timeline.add(event);
     });
   }
 
   async #put(addition: Addition, alongside: readonly Write[]): Promise<void> {
-    await this.#parts.store.transact({
+    await this.#deps.store.transact({
       writes: [putJson(keys.addition(addition.id), addition), ...alongside],
     });
     this.#byId.set(addition.id, addition);

@@ -17,14 +17,14 @@ export interface AdditionHost extends Omit<AdditionHostView, 'hostKey' | 'progre
 }
 
 /** How an addition ends. */
-export type Ending = 'finished' | 'canceled' | 'expired';
+export type AdditionOutcome = 'finished' | 'canceled' | 'expired';
 
 /** A stored addition. Its `state` names the work to do, so any leader can continue it. */
 export interface Addition {
   readonly id: number;
   readonly state: AdditionState;
   /** The state after `closing`. */
-  readonly ending?: Ending;
+  readonly ending?: AdditionOutcome;
   readonly createdAt: number;
   readonly createdBy: string;
   readonly expiresAt: number;
@@ -120,7 +120,7 @@ export function startInstall(addition: Addition): Addition {
 }
 
 /** Asks for the key to be deleted. The first ending counts. */
-export function startClosing(addition: Addition, ending: Ending): Addition {
+export function startClosing(addition: Addition, ending: AdditionOutcome): Addition {
   if (addition.ending !== undefined) return addition;
   const stopped = {
     message: 'The installation was stopped',

@@ -4,7 +4,7 @@ import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { Additions, type AdditionsComponents } from './additions.js';
+import { Additions, type AdditionsDeps } from './additions.js';
 
 export const ann: Actor = { name: 'ann', role: 'admin', door: 'http' };
 
@@ -25,9 +25,9 @@ export interface Scene {
 }
 
 /** It stops at the end of the test. */
-export async function createScene(t: Test, createTools: AdditionsComponents['createTools']): Promise<Scene> {
+export async function createScene(t: Test, createTools: AdditionsDeps['createTools']): Promise<Scene> {
   const store = new MemoryStore();
-  const parts: AdditionsComponents = {
+  const parts: AdditionsDeps = {
     store,
     createTools,
     sealingKey: randomBytes(32),

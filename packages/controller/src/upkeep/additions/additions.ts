@@ -13,7 +13,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import { createKeyPair } from '../../base/outgoing/ssh-key-pair.js';
 import {
   type Addition,
-  type Ending,
+  type AdditionOutcome,
   hostOf,
   isOpen,
   newHost,
@@ -21,7 +21,7 @@ import {
   startClosing,
   startInstall,
 } from './addition.js';
-import { AdditionStore, type AdditionStoreComponents } from './addition-store.js';
+import { AdditionStore, type AdditionStoreDeps } from './addition-store.js';
 import { AdditionOutput } from './output.js';
 import type { HostAccess } from './ssh-tools.js';
 import { targetsOf } from './targets.js';
@@ -34,7 +34,7 @@ const tickMs = 1000;
 const retryMs = 30_000;
 
 /** What `Additions` needs. */
-export interface AdditionsComponents extends AdditionStoreComponents {
+export interface AdditionsDeps extends AdditionStoreDeps {
   /** The vault's key, or why it can't be used. */
   readonly sealingKey: Buffer | ShoalError;
   readonly createTools: (access: HostAccess) => HostTools;
@@ -51,7 +51,7 @@ interface Running {
 
 /** Adds hosts for the console. Requests only store what to do; the work runs in the background. */
 export class Additions {
-  readonly #parts: AdditionsComponents;
+  readonly #deps: AdditionsDeps;
   readonly #additions: AdditionStore;
   readonly #running = new Map<number, Running>();
   /** From a request until its work starts. */
@@ -59,14 +59,14 @@ export class Additions {
   #retryAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  private constructor(parts: AdditionsComponents) {
-    this.#parts = parts;
-    this.#additions = new AdditionStore(parts);
+  private constructor(deps: AdditionsDeps) {
+    this.#deps = deps;
+    this.#additions = new AdditionStore(deps);
   }
 
   /** Reads the stored additions. */
-  static async open(parts: AdditionsComponents): Promise<Additions> {
-    const additions = new Additions(parts);
+  static async open(deps: AdditionsDeps): Promise<Additions> {
+    const additions = new Additions(deps);
     await additions.#additions.load();
     return additions;
   }
@@ -97,13 +97,13 @@ export class Additions {
 
   async output(id: number, name: string): Promise<readonly AdditionLine[]> {
     const { target } = hostOf(this.#additions.get(id), name);
-    return (this.#running.get(id)?.output ?? new AdditionOutput(this.#parts.store, id)).read(target.name);
+    return (this.#running.get(id)?.output ?? new AdditionOutput(this.#deps.store, id)).read(target.name);
   }
 
   async create(hosts: readonly NewHost[], actor: Actor): Promise<AdditionView> {
     const targets = await targetsOf(hosts);
     const { publicKey, privateKey } = await createKeyPair();
-    const createdAt = this.#parts.now();
+    const createdAt = this.#deps.now();
     const id = await this.#additions.add({
       state: 'checking',
       createdAt,
@@ -142,7 +142,7 @@ export class Additions {
     return this.get(id);
   }
 
-  async #close(id: number, ending: Ending): Promise<void> {
+  async #close(id: number, ending: AdditionOutcome): Promise<void> {
     await this.#additions.change(id, (addition) => {
       if (addition.ending === undefined) this.#running.get(id)?.abort.abort();
       return startClosing(addition, ending);
@@ -151,7 +151,7 @@ export class Additions {
   }
 
   #mayWork(): boolean {
-    return this.#timer !== undefined && !this.#parts.isPaused() && performance.now() >= this.#retryAt;
+    return this.#timer !== undefined && !this.#deps.isPaused() && performance.now() >= this.#retryAt;
   }
 
   #tick(): void {
@@ -159,7 +159,7 @@ export class Additions {
     for (const { id, expiresAt, ending } of this.#additions.all().filter(isOpen)) {
       const onError = (error: unknown) => this.#failed(id, error);
       this.#running.get(id)?.output.save().catch(onError);
-      if (ending === undefined && this.#parts.now() >= expiresAt) this.#close(id, 'expired').catch(onError);
+      if (ending === undefined && this.#deps.now() >= expiresAt) this.#close(id, 'expired').catch(onError);
       else this.#continue(id);
     }
   }
@@ -169,7 +169,7 @@ export class Additions {
     const addition = this.#additions.all().find((one) => one.id === id && isOpen(one));
     if (addition === undefined || addition.state === 'waiting' || this.#running.has(id) || !this.#mayWork())
       return;
-    const { store, createTools, now } = this.#parts;
+    const { store, createTools, now } = this.#deps;
     const abort = new AbortController();
     const { signal } = abort;
     const output = new AdditionOutput(store, id);
@@ -196,7 +196,7 @@ export class Additions {
 
   #failed(id: number, error: unknown): void {
     this.#retryAt = performance.now() + retryMs;
-    this.#parts.logger.error({ err: error, addition: id }, 'addition not stored; trying again');
+    this.#deps.logger.error({ err: error, addition: id }, 'addition not stored; trying again');
   }
 
   #privateKey({ sealedKey, publicKey }: Addition): string {
@@ -205,7 +205,7 @@ export class Additions {
   }
 
   #sealingKey(): Buffer {
-    if (ShoalError.is(this.#parts.sealingKey)) throw this.#parts.sealingKey;
-    return this.#parts.sealingKey;
+    if (ShoalError.is(this.#deps.sealingKey)) throw this.#deps.sealingKey;
+    return this.#deps.sealingKey;
   }
 }

@@ -1,16 +1,16 @@
 import type { AdditionOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { Additions, type AdditionsComponents } from './additions.js';
+import { Additions, type AdditionsDeps } from './additions.js';
 import { type Operations, sshTools } from './ssh-tools.js';
 import { readHostList, withoutPassword } from './targets.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly additions: Omit<Additions, 'start' | 'stop'>;
 }
 
 /** Only for admins: they make the controller connect to any address, and admit new nodes. */
-const operations: Rows<AdditionOperations, Used> = {
+const operations: Rows<AdditionOperations, OperationDeps> = {
   'addition.read-list': {
     summary: 'Read a list of hosts, without contacting them',
     role: 'admin',
@@ -68,10 +68,10 @@ const operations: Rows<AdditionOperations, Used> = {
 export const additions = feature({
   name: 'additions',
   operations,
-  async open(needs: Omit<AdditionsComponents, 'createTools'> & { readonly operations: () => Operations }) {
+  async open(deps: Omit<AdditionsDeps, 'createTools'> & { readonly operations: () => Operations }) {
     const additions = await Additions.open({
-      ...needs,
-      createTools: (access) => sshTools(access, needs.operations()),
+      ...deps,
+      createTools: (access) => sshTools(access, deps.operations()),
     });
     return { parts: { additions }, serving: additions };
   },

@@ -28,7 +28,7 @@ export interface HostTools {
 }
 
 /** What the work on one addition needs. */
-export interface Work {
+export interface WorkDeps {
   readonly id: number;
   readonly additions: AdditionStore;
   readonly output: AdditionOutput;
@@ -41,7 +41,7 @@ const hostsAtOnce = 10;
 const isConfirmed = ({ hostKey }: AdditionHost): boolean => hostKey?.confirmed === true;
 
 /** Does the work that the addition's state names, and stores the next state. Can be repeated after an interruption. */
-export async function work(job: Work): Promise<void> {
+export async function work(job: WorkDeps): Promise<void> {
   const { id, additions, signal } = job;
   const { state, ending } = additions.get(id);
   if (state === 'checking') await check(job);
@@ -54,7 +54,7 @@ export async function work(job: Work): Promise<void> {
 }
 
 function changeHosts(
-  { id, additions, signal }: Work,
+  { id, additions, signal }: WorkDeps,
   change: (host: AdditionHost) => AdditionHost,
 ): Promise<void> {
   return additions.change(id, (addition) => {
@@ -65,7 +65,7 @@ function changeHosts(
 
 /** Replaces each selected host by the result of `visit`, or of `onError` if that fails. */
 async function eachHost(
-  { id, additions, signal }: Work,
+  { id, additions, signal }: WorkDeps,
   select: (host: AdditionHost) => boolean,
   visit: (host: AdditionHost) => Promise<AdditionHost>,
   onError: (host: AdditionHost, error: ShoalError) => AdditionHost,
@@ -82,14 +82,14 @@ async function eachHost(
   }
 }
 
-function storeChecks(job: Work, checks: readonly HostCheckView[]): Promise<void> {
+function storeChecks(job: WorkDeps, checks: readonly HostCheckView[]): Promise<void> {
   return changeHosts(job, (host) => {
     const own = checks.find(({ name }) => name === host.target.name);
     return own === undefined ? host : checked(host, own);
   });
 }
 
-function storeResults(job: Work, results: readonly AddHostResult[]): Promise<void> {
+function storeResults(job: WorkDeps, results: readonly AddHostResult[]): Promise<void> {
   return changeHosts(job, (host) => {
     const own = results.find((result) => result.host === host.target.name);
     return own === undefined ? host : installed(host, own);
@@ -98,7 +98,7 @@ function storeResults(job: Work, results: readonly AddHostResult[]): Promise<voi
 
 /** If `task` fails as a whole, its hosts show the error. */
 async function withHosts(
-  job: Work,
+  job: WorkDeps,
   select: (host: AdditionHost) => boolean,
   task: (hosts: readonly AdditionHost[]) => Promise<void>,
 ): Promise<void> {
@@ -109,7 +109,7 @@ async function withHosts(
   );
 }
 
-async function check(job: Work): Promise<void> {
+async function check(job: WorkDeps): Promise<void> {
   await eachHost(
     job,
     (host) => !isConfirmed(host),
@@ -124,7 +124,7 @@ async function check(job: Work): Promise<void> {
 }
 
 /** The join is stored first, so that a later leader doesn't try to log in without the key. */
-async function afterJoin(job: Work, name: string): Promise<void> {
+async function afterJoin(job: WorkDeps, name: string): Promise<void> {
   const { id, additions, tools } = job;
   const set = (fields: Partial<AdditionHost>) => (host: AdditionHost) =>
     host.target.name === name ? { ...host, ...fields } : host;
@@ -139,7 +139,7 @@ async function afterJoin(job: Work, name: string): Promise<void> {
   }));
 }
 
-async function install(job: Work): Promise<void> {
+async function install(job: WorkDeps): Promise<void> {
   const { output, tools, now } = job;
   // What fails here is repeated at the end, and reported there.
   const begun: Promise<void>[] = [];
@@ -164,7 +164,7 @@ async function install(job: Work): Promise<void> {
 }
 
 /** `everywhere`: also on hosts that haven't joined, and on those where it failed before. */
-function deleteKeys(job: Work, everywhere: boolean): Promise<void> {
+function deleteKeys(job: WorkDeps, everywhere: boolean): Promise<void> {
   const left = (host: AdditionHost, why: string): AdditionHost => ({
     ...host,
     access: 'left',

@@ -18,7 +18,7 @@ import type { Secrets } from '../../records/vault/secrets.js';
 import type { Vault } from '../../records/vault/vault.js';
 import { type Proposal, propose } from './propose.js';
 
-export interface AdoptionsComponents {
+export interface AdoptionsDeps {
   readonly clusterName: string;
   readonly nodes: Pick<Nodes, 'view' | 'ask'>;
   readonly revisions: Pick<Revisions, 'head' | 'record'>;
@@ -34,10 +34,10 @@ const file = 'cluster.yaml';
 
 /** Proposes and commits specs for programs that already run on a node. It keeps no state of its own. */
 export class Adoptions {
-  readonly #parts: AdoptionsComponents;
+  readonly #deps: AdoptionsDeps;
 
-  constructor(parts: AdoptionsComponents) {
-    this.#parts = parts;
+  constructor(deps: AdoptionsDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -64,7 +64,7 @@ export class Adoptions {
         },
       );
     }
-    for (const [name, value] of Object.entries(secrets)) await this.#parts.secrets.set(name, value, actor);
+    for (const [name, value] of Object.entries(secrets)) await this.#deps.secrets.set(name, value, actor);
     if (request.secretsOnly || programs.length === 0) return { revision: basedOn, changed: false };
     const reason =
       request.reason ||
@@ -72,14 +72,14 @@ export class Adoptions {
         programs.map(({ program }) => program),
         5,
       )} on ${node}`;
-    return this.#parts.specChanges.apply({ spec, file, reason, basedOn, confirmed: true }, actor);
+    return this.#deps.specChanges.apply({ spec, file, reason, basedOn, confirmed: true }, actor);
   }
 
   async #prepare(
     request: Request,
     actor: Actor,
   ): Promise<{ plan: AdoptionPlan; secrets: Proposal['secrets'] }> {
-    const { nodes, revisions, vault, clusterName } = this.#parts;
+    const { nodes, revisions, vault, clusterName } = this.#deps;
     const node = nodes.view(request.node);
     const { adoptable, warnings } = select(await nodes.ask(node.name).findPrograms(), request);
     const basedOn = (await revisions.head()).value.latest;
@@ -106,7 +106,7 @@ export class Adoptions {
     name: string,
     actor: Actor,
   ): Promise<Pick<AdoptionPlan, 'differences' | 'warnings'>> {
-    const { nodes } = await this.#parts.planner.plan({ spec, file, onNodes: true, nodes: [name] }, actor);
+    const { nodes } = await this.#deps.planner.plan({ spec, file, onNodes: true, nodes: [name] }, actor);
     const { differences = [], note = '' } = nodes.find(({ node }) => node === name) ?? {};
     const problems = [
       note,

@@ -1,14 +1,14 @@
 import type { AdoptionOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { Adoptions, type AdoptionsComponents } from './adoptions.js';
+import { Adoptions, type AdoptionsDeps } from './adoptions.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly adoptions: Pick<Adoptions, 'plan' | 'apply'>;
 }
 
 /** Adopting programs that already run on a node. A plan is audited too, because it reads the host's files. */
-const operations: Rows<AdoptionOperations, Used> = {
+const operations: Rows<AdoptionOperations, OperationDeps> = {
   'adoption.plan': {
     summary: 'Propose a spec for the nginx, HAProxy or KrakenD that runs on a node',
     role: 'operator',
@@ -28,9 +28,7 @@ const operations: Rows<AdoptionOperations, Used> = {
 export const adoptions = feature({
   name: 'adoptions',
   operations,
-  open: (
-    needs: Omit<AdoptionsComponents, 'clusterName'> & { readonly cluster: { readonly name: string } },
-  ) => ({
-    parts: { adoptions: new Adoptions({ ...needs, clusterName: needs.cluster.name }) },
+  open: (deps: Omit<AdoptionsDeps, 'clusterName'> & { readonly cluster: { readonly name: string } }) => ({
+    parts: { adoptions: new Adoptions({ ...deps, clusterName: deps.cluster.name }) },
   }),
 });

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   type AdoptedProgram,
-  editYamlInTurns,
+  editYamlAsync,
   type FoundProgram,
   type NodePlace,
-  parseSpecInTurns,
+  parseSpecAsync,
   replaceReferences,
   runsOn,
   type ServiceSpec,
@@ -13,7 +13,7 @@ import {
 import type { Vault } from '../../records/vault/vault.js';
 
 /** What a proposal depends on besides the spec. */
-export interface Surroundings {
+export interface ProposalContext {
   readonly node: NodePlace;
   readonly vault: Pick<Vault, 'holds'>;
 }
@@ -41,10 +41,10 @@ function adopts({ blueprint, params }: ServiceSpec, { program, unit }: FoundProg
 export async function propose(
   spec: string,
   found: readonly FoundProgram[],
-  surroundings: Surroundings,
+  context: ProposalContext,
 ): Promise<Proposal> {
   let proposal: Proposal = { spec, trial: spec, programs: [], secrets: {} };
-  for (const program of found) proposal = await add(proposal, program, surroundings);
+  for (const program of found) proposal = await add(proposal, program, context);
   return proposal;
 }
 
@@ -54,14 +54,18 @@ async function edit(
   changes: Record<string, unknown>,
   trialChanges: Record<string, unknown>,
 ) {
-  const spec = await editYamlInTurns(before.spec, changes);
+  const spec = await editYamlAsync(before.spec, changes);
   const isEqual = before.trial === before.spec && isDeepStrictEqual(changes, trialChanges);
-  return { spec, trial: isEqual ? spec : await editYamlInTurns(before.trial, trialChanges) };
+  return { spec, trial: isEqual ? spec : await editYamlAsync(before.trial, trialChanges) };
 }
 
-async function add(before: Proposal, found: FoundProgram, { node, vault }: Surroundings): Promise<Proposal> {
+async function add(
+  before: Proposal,
+  found: FoundProgram,
+  { node, vault }: ProposalContext,
+): Promise<Proposal> {
   const { program, unit, files } = found;
-  const { services } = await parseSpecInTurns(before.spec, 'cluster.yaml');
+  const { services } = await parseSpecAsync(before.spec, 'cluster.yaml');
   const adoptions = Object.entries(services).filter(([, service]) => adopts(service, found));
   // The spec already has this node if an earlier adoption was refused.
   const [earlier, refused] = adoptions.find(([, service]) => runsOn(service, node)) ?? [];
@@ -125,7 +129,7 @@ function nodesOf(service: ServiceSpec | undefined): readonly string[] | undefine
   return Array.isArray(service?.nodes) ? service.nodes : undefined;
 }
 
-function isSame(service: ServiceSpec, found: FoundProgram, vault: Surroundings['vault']): boolean {
+function isSame(service: ServiceSpec, found: FoundProgram, vault: ProposalContext['vault']): boolean {
   if (nodesOf(service) === undefined || service.perSite !== undefined) return false;
   const { files, secrets = {} } = replaceReferences(
     service.params ?? {},

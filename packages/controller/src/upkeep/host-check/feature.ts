@@ -2,14 +2,14 @@ import type { HostCheckOperations } from '@shoal/common';
 import type { CommandAddresses } from '../../people/cli-login/command-addresses.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { HostChecks, type HostChecksComponents } from './host-checks.js';
+import { HostChecks, type HostChecksDeps } from './host-checks.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly hostChecks: Pick<HostChecks, 'requirements' | 'probe'>;
 }
 
 /** The check of new hosts. */
-const operations: Rows<HostCheckOperations, Used> = {
+const operations: Rows<HostCheckOperations, OperationDeps> = {
   'host.requirements': {
     summary: 'Show what new hosts need to join: ports, addresses, packages and license',
     role: 'admin',
@@ -28,9 +28,7 @@ const operations: Rows<HostCheckOperations, Used> = {
 export const hostChecks = feature({
   name: 'checks of hosts',
   operations,
-  open: (
-    needs: Omit<HostChecksComponents, 'addresses'> & { readonly commandAddresses: CommandAddresses },
-  ) => ({
-    parts: { hostChecks: new HostChecks({ ...needs, addresses: needs.commandAddresses }) },
+  open: (deps: Omit<HostChecksDeps, 'addresses'> & { readonly commandAddresses: CommandAddresses }) => ({
+    parts: { hostChecks: new HostChecks({ ...deps, addresses: deps.commandAddresses }) },
   }),
 });

@@ -30,7 +30,7 @@ const platforms = (['deb', 'rpm'] as const).flatMap((format) =>
   ['amd64', 'arm64'].map((architecture) => ({ format, architecture })),
 );
 
-export interface HostChecksComponents {
+export interface HostChecksDeps {
   readonly cluster: { readonly id: string };
   readonly config: { readonly grpc: { readonly advertise: readonly string[] } };
   readonly addresses: Pick<CommandAddresses, 'all' | 'others'>;
@@ -45,15 +45,15 @@ export interface HostChecksComponents {
 
 /** The cluster's part in the check of new hosts. It stores nothing. */
 export class HostChecks {
-  readonly #parts: HostChecksComponents;
+  readonly #deps: HostChecksDeps;
 
-  constructor(parts: HostChecksComponents) {
-    this.#parts = parts;
+  constructor(deps: HostChecksDeps) {
+    this.#deps = deps;
   }
 
   /** What these hosts need to join and to run the active revision. Throws `site-name-invalid`. */
   async requirements(input: OperationInput<'host.requirements'>): Promise<HostRequirementsView> {
-    const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#parts;
+    const { cluster, addresses, nodes, revisions, manifests, growth, now } = this.#deps;
     const { active, latest } = (await revisions.head()).value;
     const servicesOn = plannedServices(active === 0 ? undefined : await manifests.content(active));
     const places = input.hosts.map((host) => ({ site: 'default', ...host }));
@@ -87,7 +87,7 @@ export class HostChecks {
   /** Runs all probes at once. The result of a node that can't be asked is `unknown`. */
   async probe({ probes }: OperationInput<'host.probe'>): Promise<OperationOutput<'host.probe'>> {
     const run = async (from: string, to: string): Promise<ProbeView> =>
-      from === controllerName ? probeHost(to) : this.#parts.nodes.ask(from).probe(to);
+      from === controllerName ? probeHost(to) : this.#deps.nodes.ask(from).probe(to);
     return { results: await Promise.all(probes.map(({ from, to }) => run(from, to).catch(() => notProbed))) };
   }
 
@@ -95,7 +95,7 @@ export class HostChecks {
     revisions: readonly number[],
     hosts: readonly NodeWithAddress[],
   ): Promise<(host: NodeWithAddress) => Promise<InboundPort[]>> {
-    const { nodes, manifests } = this.#parts;
+    const { nodes, manifests } = this.#deps;
     const all = new Map(hosts.map((host) => [host.name, host]));
     for (const { name, site, address } of nodes.views())
       if (address !== '') all.set(name, { name, site, address: parseAddress(address, 0).host });
@@ -108,7 +108,7 @@ export class HostChecks {
 
   /** The advertised addresses, then the one in the nodes' network, then the others. Loopback only if it is all. */
   #ownAddresses(): readonly string[] {
-    const { addresses, config, membership } = this.#parts;
+    const { addresses, config, membership } = this.#deps;
     const hostOf = (address: string) => parseAddress(address, 0).host;
     const preferred = [...config.grpc.advertise, membership.address].map(hostOf);
     const rank = (address: string) => (preferred.includes(hostOf(address)) ? 0 : 1);
@@ -120,7 +120,7 @@ export class HostChecks {
     return Promise.all(
       platforms.map(async (platform) => {
         try {
-          await this.#parts.packages.forHost(platform);
+          await this.#deps.packages.forHost(platform);
           return platform;
         } catch (thrown) {
           const { message, hint = 'See: shoal package ls' } = ShoalError.from(thrown);
@@ -131,7 +131,7 @@ export class HostChecks {
   }
 
   #partners(): CheckPartnerView[] {
-    const { nodes, membership } = this.#parts;
+    const { nodes, membership } = this.#deps;
     const counts = new Map<string, number>();
     const chosen = nodes.views().filter(({ site, connected, member }) => {
       const count = counts.get(site) ?? 0;

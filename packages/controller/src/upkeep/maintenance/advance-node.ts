@@ -1,25 +1,38 @@
 import { formatDuration } from '@shoal/common';
 import { exclusion, gateProblem, hostObstacle } from './conditions.js';
 import { controllerObstacle } from './controller-hosts.js';
-import { isChanging, type Run, type RunNode, reportOf, type SeenNode, type Sight, stageOf } from './run.js';
+import {
+  isChanging,
+  type MaintenanceSnapshot,
+  type Run,
+  type RunNode,
+  reportOf,
+  type SeenNode,
+  stageOf,
+} from './run.js';
 
 /** One node of a run at one moment. */
 interface Turn {
   readonly run: Run;
   readonly node: RunNode;
   readonly seen: SeenNode;
-  readonly sight: Sight;
+  readonly snapshot: MaintenanceSnapshot;
 }
 
 /** The node's next state; the same object if nothing changes. `mayStart`: the batch has room for it. */
-export function advanceNode(run: Run, node: RunNode, sight: Sight, mayStart: boolean): RunNode {
+export function advanceNode(
+  run: Run,
+  node: RunNode,
+  snapshot: MaintenanceSnapshot,
+  mayStart: boolean,
+): RunNode {
   const isInProgress = stageOf(node) !== undefined;
-  const seen = sight.nodes.get(node.node);
+  const seen = snapshot.nodes.get(node.node);
   if (seen === undefined) {
     const isOpen = isInProgress || node.status === 'pending' || node.deadline !== null;
-    return isOpen ? end({ node, sight }, 'skipped', 'it was removed from the cluster') : node;
+    return isOpen ? end({ node, snapshot }, 'skipped', 'it was removed from the cluster') : node;
   }
-  const turn = { run, node, seen, sight };
+  const turn = { run, node, seen, snapshot };
   if (run.status === 'stopping' && (node.status === 'pending' || node.status === 'preparing')) {
     return end(turn, 'skipped', notReached);
   }
@@ -33,16 +46,16 @@ export function advanceNode(run: Run, node: RunNode, sight: Sight, mayStart: boo
 export const notReached = 'the run was stopped before its turn';
 
 function end(
-  { node, sight }: Pick<Turn, 'node' | 'sight'>,
+  { node, snapshot }: Pick<Turn, 'node' | 'snapshot'>,
   status: RunNode['status'],
   message: string,
 ): RunNode {
-  return { ...node, status, message, endedAt: sight.at, deadline: null };
+  return { ...node, status, message, endedAt: snapshot.at, deadline: null };
 }
 
-function enter({ run, node, sight }: Turn, status: RunNode['status'], message = ''): RunNode {
-  const startedAt = node.startedAt ?? sight.at;
-  return { ...node, status, message, startedAt, deadline: sight.elapsed + run.timeoutMs };
+function enter({ run, node, snapshot }: Turn, status: RunNode['status'], message = ''): RunNode {
+  const startedAt = node.startedAt ?? snapshot.at;
+  return { ...node, status, message, startedAt, deadline: snapshot.elapsed + run.timeoutMs };
 }
 
 /** `isSafe`: it can get requests. */
@@ -57,46 +70,47 @@ function fail(turn: Turn, message: string, isSafe: boolean): RunNode {
 
 /** Waits until the node's deadline, then fails it. */
 function wait(turn: Turn, why: string): RunNode {
-  const { run, node, sight } = turn;
-  if (node.deadline === null) return { ...node, deadline: sight.elapsed + run.timeoutMs };
-  if (sight.elapsed < node.deadline) return node;
+  const { run, node, snapshot } = turn;
+  if (node.deadline === null) return { ...node, deadline: snapshot.elapsed + run.timeoutMs };
+  if (snapshot.elapsed < node.deadline) return node;
   return fail(turn, `timed out after ${formatDuration(run.timeoutMs)}: ${why}`, false);
 }
 
 /** Renews the deadline while its services may still be stopping or starting, so that time is left for a reboot. */
 function withExtraTime(turn: Turn): Turn {
-  const { run, node, sight } = turn;
+  const { run, node, snapshot } = turn;
   const { status, deadline, startedAt } = node;
-  if (status !== 'working' || deadline === null || deadline - sight.elapsed > run.timeoutMs / 2) return turn;
-  const extraMs = sight.extraTimeMs?.(node.node) ?? 0;
-  if (extraMs === 0 || sight.at > (startedAt ?? 0) + run.timeoutMs + extraMs) return turn;
-  return { ...turn, node: { ...node, deadline: sight.elapsed + run.timeoutMs } };
+  if (status !== 'working' || deadline === null || deadline - snapshot.elapsed > run.timeoutMs / 2)
+    return turn;
+  const extraMs = snapshot.extraTimeMs?.(node.node) ?? 0;
+  if (extraMs === 0 || snapshot.at > (startedAt ?? 0) + run.timeoutMs + extraMs) return turn;
+  return { ...turn, node: { ...node, deadline: snapshot.elapsed + run.timeoutMs } };
 }
 
 function start(turn: Turn): RunNode {
-  const { run, seen, sight } = turn;
-  const excluded = exclusion(run, seen, sight);
+  const { run, seen, snapshot } = turn;
+  const excluded = exclusion(run, seen, snapshot);
   if (excluded !== undefined) return end(turn, excluded.status, excluded.message);
   if (seen.presence === 'away') return turn.node;
   return seen.view.status === 'converging' ? wait(turn, 'it is applying a change') : enter(turn, 'preparing');
 }
 
 function startUndo(turn: Turn): RunNode {
-  const { node, seen, sight } = turn;
+  const { node, seen, snapshot } = turn;
   if (seen.presence !== 'connected') return wait(turn, 'it is offline');
-  const isBack = sight.kind.isCurrent?.(seen.view, node.undo ?? {}) === true;
+  const isBack = snapshot.kind.isCurrent?.(seen.view, node.undo ?? {}) === true;
   return isBack ? end(turn, 'undone', node.message) : enter(turn, 'preparing');
 }
 
 function proceed(turn: Turn): RunNode {
-  const { run, node, seen, sight } = turn;
+  const { run, node, seen, snapshot } = turn;
   const report = reportOf(run, node, seen.tasks);
   const { state = 'running', message = "its agent doesn't answer" } = report ?? {};
   if (seen.presence !== 'connected') {
     const last = report === undefined || message === '' ? '' : ` (last step: ${message})`;
     return wait(turn, `it didn't come back${last}`);
   }
-  const problem = gateProblem(run, node, seen, sight);
+  const problem = gateProblem(run, node, seen, snapshot);
   const isUndoing = node.undo !== undefined;
   if (state === 'failed') return fail(turn, message, node.status === 'working' && problem === undefined);
   if (state === 'skipped') return { ...end(turn, 'skipped', message), touched: false };
@@ -105,7 +119,7 @@ function proceed(turn: Turn): RunNode {
   if (node.status === 'preparing') return startWork(turn);
   if (problem !== undefined) return wait(withExtraTime(turn), problem);
   if (node.status === 'working') return enter(turn, 'checking', message);
-  const traffic = sight.trafficProblem(run, node);
+  const traffic = snapshot.trafficProblem(run, node);
   if (traffic === null) return wait(turn, "its load balancers don't answer");
   if (traffic !== '') return fail(turn, traffic, false);
   return end(turn, isUndoing ? 'undone' : 'done', [node.message, message].filter(Boolean).join('; '));
@@ -113,25 +127,25 @@ function proceed(turn: Turn): RunNode {
 
 /** Preparing can take long, so the other nodes are checked only now. */
 function startWork(turn: Turn): RunNode {
-  const { run, node, seen, sight } = turn;
+  const { run, node, seen, snapshot } = turn;
   // Its own time limit rests while it waits for others.
   const waiting = node.deadline === null ? node : { ...node, deadline: null };
   if (hasRelapse(run)) return waiting;
   const waitFor = (message: string) => (node.message === message ? waiting : { ...waiting, message });
-  const obstacle = controllerObstacle(run, seen, sight);
+  const obstacle = controllerObstacle(run, seen, snapshot);
   if (obstacle !== undefined)
     return obstacle.passes ? waitFor(obstacle.message) : end(turn, 'skipped', obstacle.message);
-  const disruption = hostObstacle(run, seen, sight);
+  const disruption = hostObstacle(run, seen, snapshot);
   if (disruption === undefined) return { ...enter(turn, 'working'), touched: true };
   const mayReturn =
-    run.nodes.some(isChanging) || [...sight.nodes.values()].some(({ presence }) => presence === 'away');
+    run.nodes.some(isChanging) || [...snapshot.nodes.values()].some(({ presence }) => presence === 'away');
   return mayReturn ? waitFor(`waiting, because ${disruption.text}`) : end(turn, 'skipped', disruption.text);
 }
 
 /** A fault that only shows after the gate must not reach all other hosts. */
 function watchDone(turn: Turn): RunNode {
-  const { run, node, seen, sight } = turn;
-  const problem = gateProblem(run, node, seen, sight);
+  const { run, node, seen, snapshot } = turn;
+  const problem = gateProblem(run, node, seen, snapshot);
   if (problem !== undefined) return wait(turn, `it passed the gate, but now ${problem}`);
   return node.deadline === null ? node : { ...node, deadline: null };
 }

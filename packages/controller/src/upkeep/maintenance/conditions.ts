@@ -1,7 +1,7 @@
 import { disruptionObstacle, type Instance, type NodeView, type Obstacle, quorumOf } from '@shoal/common';
 import { isHealthy } from '../../fleet/nodes/report.js';
 import { controllerOn } from './controller-hosts.js';
-import { isChanging, type Run, type RunNode, type SeenNode, type Sight } from './run.js';
+import { isChanging, type MaintenanceSnapshot, type Run, type RunNode, type SeenNode } from './run.js';
 
 /** A sentence about the first of these services that is unhealthy; undefined if none is. */
 export function unhealthyService({ services }: Pick<NodeView, 'services'>): string | undefined {
@@ -10,16 +10,28 @@ export function unhealthyService({ services }: Pick<NodeView, 'services'>): stri
 }
 
 /** Why the node isn't in order; undefined if it is. Drains only reach load balancers through the gossip. */
-function troubleOf({ drains }: Run, { view, presence }: SeenNode, { kind }: Sight): string | undefined {
+function troubleOf(
+  { drains }: Run,
+  { view, presence }: SeenNode,
+  { kind }: MaintenanceSnapshot,
+): string | undefined {
   if (presence !== 'connected') return 'it is offline';
   if (drains && (view.member === 'dead' || view.member === 'left')) return "it isn't in the gossip";
   return kind.ignoresHealth ? undefined : unhealthyService(view);
 }
 
 /** Why a changed node doesn't pass the gate now; undefined if it does. */
-export function gateProblem(run: Run, node: RunNode, seen: SeenNode, sight: Sight): string | undefined {
-  const offline = controllerOn(run, seen, sight)?.alive === false ? 'its controller is offline' : undefined;
-  return troubleOf(run, seen, sight) ?? offline ?? sight.kind.verify?.(seen.view, node.undo ?? run.params);
+export function gateProblem(
+  run: Run,
+  node: RunNode,
+  seen: SeenNode,
+  snapshot: MaintenanceSnapshot,
+): string | undefined {
+  const offline =
+    controllerOn(run, seen, snapshot)?.alive === false ? 'its controller is offline' : undefined;
+  return (
+    troubleOf(run, seen, snapshot) ?? offline ?? snapshot.kind.verify?.(seen.view, node.undo ?? run.params)
+  );
 }
 
 /** The node's services that nobody has drained or stopped. */
@@ -29,15 +41,19 @@ export function servedBy({ services, drainAsked }: NodeView): string[] {
 }
 
 /** Why the disruption policy doesn't let the node's host be drained and rebooted now; undefined if it does. */
-export function hostObstacle(run: Run, { view }: SeenNode, sight: Sight): Obstacle | undefined {
+export function hostObstacle(
+  run: Run,
+  { view }: SeenNode,
+  snapshot: MaintenanceSnapshot,
+): Obstacle | undefined {
   if (!run.drains) return undefined;
   const changing = new Set(run.nodes.filter(isChanging).map(({ node }) => node));
-  const definitions = sight.definitions(view.name);
+  const definitions = snapshot.definitions(view.name);
   for (const { service } of view.services) {
     const definition = definitions.find(({ name }) => name === service);
-    const names = definition?.peers ?? nodesOf(service, sight);
+    const names = definition?.peers ?? nodesOf(service, snapshot);
     const instanceOn = (node: string): Instance =>
-      changing.has(node) ? { node, state: 'changing' } : instanceOf(service, node, sight.nodes.get(node));
+      changing.has(node) ? { node, state: 'changing' } : instanceOf(service, node, snapshot.nodes.get(node));
     const obstacle = disruptionObstacle({
       service,
       own: instanceOn(view.name),
@@ -54,11 +70,11 @@ export function hostObstacle(run: Run, { view }: SeenNode, sight: Sight): Obstac
 const runs = ({ view }: SeenNode, name: string): boolean =>
   view.services.some(({ service }) => service === name);
 
-function nodesOf(service: string, { nodes }: Sight): string[] {
+function nodesOf(service: string, { nodes }: MaintenanceSnapshot): string[] {
   return [...nodes].flatMap(([name, seen]) => (runs(seen, service) ? name : []));
 }
 
-function hasOtherNode(service: string, seen: SeenNode, { nodes }: Sight): boolean {
+function hasOtherNode(service: string, seen: SeenNode, { nodes }: MaintenanceSnapshot): boolean {
   for (const other of nodes.values()) if (other !== seen && runs(other, service)) return true;
   return false;
 }
@@ -82,23 +98,23 @@ export function instanceOf(
 export function exclusion(
   run: Run,
   seen: SeenNode,
-  sight: Sight,
+  snapshot: MaintenanceSnapshot,
 ): Pick<RunNode, 'status' | 'message'> | undefined {
-  if (sight.kind.isCurrent?.(seen.view, run.params)) return { status: 'unchanged', message: 'up to date' };
+  if (snapshot.kind.isCurrent?.(seen.view, run.params)) return { status: 'unchanged', message: 'up to date' };
   if (seen.presence === 'away') return undefined;
-  const message = troubleOf(run, seen, sight) ?? unsuitable(run, seen, sight);
+  const message = troubleOf(run, seen, snapshot) ?? unsuitable(run, seen, snapshot);
   return message === undefined ? undefined : { status: 'skipped', message };
 }
 
-function unsuitable(run: Run, seen: SeenNode, sight: Sight): string | undefined {
+function unsuitable(run: Run, seen: SeenNode, snapshot: MaintenanceSnapshot): string | undefined {
   if (seen.tasks === undefined) return 'its agent is too old for this; upgrade it on the host';
-  const skipped = sight.kind.skip?.(seen.view, run.params);
+  const skipped = snapshot.kind.skip?.(seen.view, run.params);
   if (skipped !== undefined) return skipped;
   if (!seen.tasks.kinds.includes(run.kind))
     return run.kind === 'service'
       ? 'its agent is too old for this; upgrade it first: shoal upgrade'
       : "its agent wasn't installed from Shoal's packages";
   if (!run.drains || run.allowDowntime) return undefined;
-  const only = servedBy(seen.view).find((service) => !hasOtherNode(service, seen, sight));
+  const only = servedBy(seen.view).find((service) => !hasOtherNode(service, seen, snapshot));
   return only && `it is the only node of ${only}; allow downtime to include it`;
 }

@@ -1,19 +1,19 @@
 import type { MaintenanceOperations } from '@shoal/common';
 import { listed, type MaintenanceRunView } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { scopedRun } from '../../changes/scopes/scoped-views.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Maintenance } from './maintenance.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly maintenance: Pick<Maintenance, 'get' | 'abort'>;
 }
 
 /** Work that is done on one host after another. */
-const operations: Rows<MaintenanceOperations, Used> = {
+const operations: Rows<MaintenanceOperations, OperationDeps> = {
   'maintenance.get': {
     summary: 'Show the progress of a system update, an upgrade of the agents, or a restart of a service',
     role: 'viewer',
@@ -31,10 +31,10 @@ const operations: Rows<MaintenanceOperations, Used> = {
   },
 };
 
-function checkRun(run: MaintenanceRunView, reach: Reach): void {
-  if (run.kind === 'upgrade') throw outsideScope(reach.caller, 'the upgrade of the cluster');
-  const outside = run.nodes.map(({ node }) => node).filter((node) => !reach.has(node, run.params['service']));
-  if (outside.length > 0) throw outsideScope(reach.caller, `the maintenance of ${listed(outside, 5)}`);
+function checkRun(run: MaintenanceRunView, scope: ResolvedScope): void {
+  if (run.kind === 'upgrade') throw outsideScope(scope.caller, 'the upgrade of the cluster');
+  const outside = run.nodes.map(({ node }) => node).filter((node) => !scope.has(node, run.params['service']));
+  if (outside.length > 0) throw outsideScope(scope.caller, `the maintenance of ${listed(outside, 5)}`);
 }
 
 export const maintenance = feature({

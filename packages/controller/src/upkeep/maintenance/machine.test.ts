@@ -3,7 +3,7 @@ import { t } from 'tap';
 import { unhealthyService } from './conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
-import { type Run, type SeenNode, type Sight, stageOf, taskId } from './run.js';
+import { type MaintenanceSnapshot, type Run, type SeenNode, stageOf, taskId } from './run.js';
 
 const timeoutMs = 60_000;
 const update: MaintenanceKind = { name: 'system-update', drains: true, command: '' };
@@ -25,7 +25,7 @@ class Scene {
   run: Run;
   readonly nodes = new Map<string, SeenNode>();
   extraTimeMs = 0;
-  #sight: Sight;
+  #snapshot: MaintenanceSnapshot;
 
   constructor(names: string, kind = update, request: Partial<MaintenanceRequest> = {}) {
     for (const name of names) {
@@ -39,7 +39,7 @@ class Scene {
       };
       this.nodes.set(name, { view: view as NodeView, presence: 'connected', tasks: idle });
     }
-    this.#sight = {
+    this.#snapshot = {
       at: 0,
       elapsed: 0,
       nodes: this.nodes,
@@ -49,7 +49,7 @@ class Scene {
       extraTimeMs: () => this.extraTimeMs,
     };
     const basis = { id: 1, by: 'ann', kind: kind.name, title: 'Test', params: { version: '2' }, timeoutMs };
-    this.run = beginRun({ ...basis, ...request }, this.#sight, () => 0);
+    this.run = beginRun({ ...basis, ...request }, this.#snapshot, () => 0);
     this.wait(0);
   }
 
@@ -58,8 +58,8 @@ class Scene {
   }
 
   wait(ms: number): this {
-    this.#sight = { ...this.#sight, at: this.#sight.at + ms, elapsed: this.#sight.elapsed + ms };
-    for (let before: Run | undefined; before !== this.run; this.run = advance(before, this.#sight))
+    this.#snapshot = { ...this.#snapshot, at: this.#snapshot.at + ms, elapsed: this.#snapshot.elapsed + ms };
+    for (let before: Run | undefined; before !== this.run; this.run = advance(before, this.#snapshot))
       before = this.run;
     return this;
   }
@@ -73,7 +73,7 @@ class Scene {
   /** Puts a controller on each of these nodes' hosts. */
   controllers(names: string, offline = ''): this {
     const controllers = [...names].map((name) => ({ name, host: name, alive: name !== offline }));
-    this.#sight = { ...this.#sight, controllers };
+    this.#snapshot = { ...this.#snapshot, controllers };
     return this.wait(0);
   }
 
@@ -218,10 +218,10 @@ t.test('a restart begins with the unhealthy nodes', async (t) => {
     ignoresHealth: true,
     verify: unhealthyService,
   };
-  const sight = { at: 0, elapsed: 0, nodes, kind, definitions: () => [], trafficProblem: () => '' };
+  const snapshot = { at: 0, elapsed: 0, nodes, kind, definitions: () => [], trafficProblem: () => '' };
   const run = beginRun(
     { id: 1, by: 'ann', kind: kind.name, title: 'Test', params: {}, timeoutMs },
-    sight,
+    snapshot,
     () => 0,
   );
   t.match(run.nodes, [{ node: 'b' }, { node: 'a' }]);

@@ -3,20 +3,27 @@ import { countOf } from '../../fleet/rollout/policy.js';
 import { advanceNode, hasRelapse, notReached } from './advance-node.js';
 import { exclusion } from './conditions.js';
 import type { MaintenanceRequest } from './kind.js';
-import { isChanging, type Run, type RunNode, type SeenNode, type Sight, stageOf } from './run.js';
+import {
+  isChanging,
+  type MaintenanceSnapshot,
+  type Run,
+  type RunNode,
+  type SeenNode,
+  stageOf,
+} from './run.js';
 
 /** A new run. `rank`: nodes with a lower one come first. */
 export function beginRun(
   request: MaintenanceRequest & { readonly id: number; readonly by: string },
-  sight: Sight,
+  snapshot: MaintenanceSnapshot,
   rank: (node: string) => number,
 ): Run {
   const { id, by, kind, title, params, timeoutMs, batch = 1, allowDowntime = false } = request;
   const isBroken = ({ view }: SeenNode): boolean =>
-    sight.kind.ignoresHealth === true && sight.kind.verify?.(view, params) !== undefined;
-  const chosen = [...new Set(request.nodes ?? sight.nodes.keys())]
+    snapshot.kind.ignoresHealth === true && snapshot.kind.verify?.(view, params) !== undefined;
+  const chosen = [...new Set(request.nodes ?? snapshot.nodes.keys())]
     .sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : 1))
-    .flatMap((name) => sight.nodes.get(name) ?? [])
+    .flatMap((name) => snapshot.nodes.get(name) ?? [])
     // The last healthy node can only restart once others are back.
     .sort((a, b) => Number(isBroken(b)) - Number(isBroken(a)));
   const run: Run = {
@@ -30,9 +37,9 @@ export function beginRun(
     status: 'running',
     cause: '',
     batch: countOf(batch as NodeCount, chosen.length),
-    startedAt: sight.at,
+    startedAt: snapshot.at,
     endedAt: null,
-    drains: sight.kind.drains,
+    drains: snapshot.kind.drains,
     isAborted: false,
     nodes: [],
   };
@@ -44,14 +51,14 @@ export function beginRun(
       startedAt: null,
       endedAt: null,
       deadline: null,
-      ...(exclusion(run, seen, sight) ?? { status: 'pending', message: '' }),
+      ...(exclusion(run, seen, snapshot) ?? { status: 'pending', message: '' }),
     }),
   );
   return { ...run, nodes };
 }
 
 /** The run's next state; the same object if nothing changes. */
-export function advance(before: Run, sight: Sight): Run {
+export function advance(before: Run, snapshot: MaintenanceSnapshot): Run {
   if (before.endedAt !== null) return before;
   let run = before;
   let mayStart = hasRoom(run);
@@ -59,7 +66,7 @@ export function advance(before: Run, sight: Sight): Run {
   const isWaiting = ({ status }: RunNode): number => Number(status === 'pending' || status === 'preparing');
   const inOrder = [...before.nodes.entries()].sort(([, a], [, b]) => isWaiting(a) - isWaiting(b));
   for (const [index, node] of inOrder) {
-    const next = advanceNode(run, node, sight, mayStart);
+    const next = advanceNode(run, node, snapshot, mayStart);
     if (next === node) continue;
     run = { ...run, nodes: run.nodes.with(index, next) };
     if (next.status === 'failed' && run.status === 'running') {
@@ -67,7 +74,7 @@ export function advance(before: Run, sight: Sight): Run {
     }
     mayStart = hasRoom(run);
   }
-  return run.nodes.some(isOpen) || hasRelapse(run) ? run : finish(run, sight);
+  return run.nodes.some(isOpen) || hasRelapse(run) ? run : finish(run, snapshot);
 }
 
 function isOpen(node: RunNode): boolean {
@@ -81,7 +88,7 @@ function hasRoom(run: Run): boolean {
   return inProgress < (isProven ? run.batch : 1) && !hasRelapse(run);
 }
 
-function finish(run: Run, { at, kind }: Sight): Run {
+function finish(run: Run, { at, kind }: MaintenanceSnapshot): Run {
   if (run.status === 'running') return { ...run, status: 'succeeded', endedAt: at };
   if (run.isAborted) return { ...run, status: 'aborted', endedAt: at };
   const nodes = run.nodes.map((node): RunNode => {

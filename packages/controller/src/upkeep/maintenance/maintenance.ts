@@ -19,23 +19,23 @@ import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { WakeUp } from '../../fleet/rollout/wake-up.js';
+import { WorkScheduler } from '../../fleet/rollout/wake-up.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { type AskBalancers, BalancerGate } from './balancer-gate.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
-import { type Run, reportOf, runView, type SeenNode, type Sight } from './run.js';
+import { type MaintenanceSnapshot, type Run, reportOf, runView, type SeenNode } from './run.js';
 import { readNewestRun, readRun, storeRun } from './runs.js';
-import { TaskSender, type TaskSenderComponents } from './task-sender.js';
+import { TaskSender, type TaskSenderDeps } from './task-sender.js';
 
 /** How often a run is checked if nothing happens, ms. */
 const idleCheckMs = 1000;
 /** A run that was interrupted for longer isn't continued, ms: nobody expects hosts to reboot any more. */
 const staleMs = 3_600_000;
 
-export interface MaintenanceComponents extends TaskSenderComponents {
+export interface MaintenanceDeps extends TaskSenderDeps {
   readonly store: Store;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
@@ -56,25 +56,25 @@ export interface MaintenanceComponents extends TaskSenderComponents {
  * only then drains nodes and sends tasks. After a restart it continues from the store.
  */
 export class Maintenance {
-  readonly #parts: MaintenanceComponents;
+  readonly #deps: MaintenanceDeps;
   readonly #kinds = new Map<string, MaintenanceKind>();
   readonly #sender: TaskSender;
   readonly #balancers: BalancerGate;
-  readonly #wakeUp: WakeUp;
+  readonly #wakeUp: WorkScheduler;
   readonly #listeners: ((event: RunEvent) => void)[] = [];
   #run: Run | undefined;
   #staleId: number | undefined;
 
-  constructor(parts: MaintenanceComponents) {
-    this.#parts = parts;
-    this.#sender = new TaskSender(parts, (batch) => this.#gate(batch));
-    this.#balancers = new BalancerGate(parts.askBalancers, parts.now);
-    this.#wakeUp = new WakeUp(() => parts.queue.run(() => this.#turn()));
+  constructor(deps: MaintenanceDeps) {
+    this.#deps = deps;
+    this.#sender = new TaskSender(deps, (batch) => this.#gate(batch));
+    this.#balancers = new BalancerGate(deps.askBalancers, deps.now);
+    this.#wakeUp = new WorkScheduler(() => deps.queue.run(() => this.#turn()));
   }
 
   /** Continues the stored run. Call this before agents can connect, so that its nodes stay drained. */
   async open(): Promise<void> {
-    const { store, nodes, now } = this.#parts;
+    const { store, nodes, now } = this.#deps;
     nodes.onChange((name) => {
       if (this.#run?.endedAt === null) this.#wakeUp.now();
       else this.#send(name);
@@ -97,7 +97,7 @@ export class Maintenance {
 
   async stop(): Promise<void> {
     this.#wakeUp.stop();
-    await this.#parts.queue.idle();
+    await this.#deps.queue.idle();
   }
 
   /** Adds a kind of maintenance. A stored run waits for its kind. */
@@ -121,12 +121,12 @@ export class Maintenance {
    */
   async get(id?: number): Promise<MaintenanceRunView | null> {
     if (id === undefined || id === this.#run?.id) return this.view();
-    return this.#view(await readRun(this.#parts.store, id));
+    return this.#view(await readRun(this.#deps.store, id));
   }
 
   notices(): Notice[] {
     const run = this.#run;
-    return run === undefined ? [] : runNotices(run, this.#kinds.get(run.kind)?.command, this.#parts.now());
+    return run === undefined ? [] : runNotices(run, this.#kinds.get(run.kind)?.command, this.#deps.now());
   }
 
   /** @throws ShoalError `conflict` while a run is in progress */
@@ -145,7 +145,7 @@ export class Maintenance {
   /** @throws ShoalError `conflict` during a run or rollout, `failed_precondition` during a hold */
   checkIdle(): void {
     this.checkNoRun();
-    const { rollouts, nodes } = this.#parts;
+    const { rollouts, nodes } = this.#deps;
     nodes.holds.check('maintenance.start');
     if (rollouts.newest === undefined || isRolloutEnded(rollouts.newest.status)) return;
     const message = `Maintenance can't start while revision ${rollouts.newest.revision} is being rolled out`;
@@ -162,7 +162,7 @@ export class Maintenance {
 
   /** @throws ShoalError like `plan` and `checkIdle` */
   start(request: MaintenanceRequest, actor: AuditRecord['actor']): Promise<MaintenanceRunView> {
-    return this.#parts.queue.run(async () => {
+    return this.#deps.queue.run(async () => {
       this.checkIdle();
       const run = this.#begin(request, actor.name);
       await this.#put(run);
@@ -178,12 +178,12 @@ export class Maintenance {
     { now = false, by = 'the controller' }: { now?: boolean; by?: string },
     check?: (run: MaintenanceRunView) => void,
   ): Promise<MaintenanceRunView> {
-    return this.#parts.queue.run(async () => {
+    return this.#deps.queue.run(async () => {
       if (this.#run?.endedAt !== null)
         throw new ShoalError('maintenance-none', 'No maintenance is in progress');
       check?.(this.#view(this.#run));
       const cause = `Aborted by ${by}`;
-      const run = now ? abortNow(this.#run, cause, this.#parts.now()) : abort(this.#run, cause);
+      const run = now ? abortNow(this.#run, cause, this.#deps.now()) : abort(this.#run, cause);
       await this.#put(run);
       return this.#view(run);
     });
@@ -196,35 +196,35 @@ export class Maintenance {
   }
 
   get #spec(): Spec | undefined {
-    return this.#parts.manifests.spec(this.#parts.rollouts.head.active);
+    return this.#deps.manifests.spec(this.#deps.rollouts.head.active);
   }
 
   #gate(batch: number): GatePolicy {
-    return gateOf(this.#spec?.rollout ?? {}, this.#parts.strictness, batch);
+    return gateOf(this.#spec?.rollout ?? {}, this.#deps.strictness, batch);
   }
 
   #view(run: Run): MaintenanceRunView {
-    return runView(run, (name) => this.#parts.nodes.measured(name)?.tasks);
+    return runView(run, (name) => this.#deps.nodes.measured(name)?.tasks);
   }
 
   /** Nodes come in the order of a rollout, and the controller's own host comes last. */
   #begin(request: MaintenanceRequest, by: string): Run {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const kind = this.#kinds.get(request.kind);
     if (kind === undefined) throw new ShoalError('internal', `Unknown kind of maintenance: ${request.kind}`);
     for (const name of request.nodes ?? []) nodes.view(name);
-    const sight = this.#look(kind);
+    const snapshot = this.#look(kind);
     const ranks = nodeRanks(this.#spec ?? { services: {} }, nodes.places());
     const own = hostname();
     const rank = (name: string): number =>
-      (ranks.get(name) ?? 0) + (sight.nodes.get(name)?.view.facts['hostname'] === own ? ranks.size : 0);
+      (ranks.get(name) ?? 0) + (snapshot.nodes.get(name)?.view.facts['hostname'] === own ? ranks.size : 0);
     const timeoutMs = Math.max(request.timeoutMs, 2 * this.requiredGateMs);
-    return beginRun({ ...request, timeoutMs, id: (this.#run?.id ?? 0) + 1, by }, sight, rank);
+    return beginRun({ ...request, timeoutMs, id: (this.#run?.id ?? 0) + 1, by }, snapshot, rank);
   }
 
-  #look(kind: MaintenanceKind): Sight {
-    const { nodes, now } = this.#parts;
-    const controllers = this.#parts.roster?.members() ?? [];
+  #look(kind: MaintenanceKind): MaintenanceSnapshot {
+    const { nodes, now } = this.#deps;
+    const controllers = this.#deps.roster?.members() ?? [];
     const seen = new Map<string, SeenNode>();
     for (const view of nodes.views()) {
       const { name } = view;
@@ -256,16 +256,16 @@ export class Maintenance {
       const next = this.#next(run);
       const lookedMs = performance.now() - begunAt;
       if (next !== run) await this.#put(next);
-      for (const { node } of this.#parts.nodes.sessions()) this.#send(node);
+      for (const { node } of this.#deps.nodes.sessions()) this.#send(node);
       return lookedMs;
     } catch (error) {
-      this.#parts.logger.error({ err: error }, 'maintenance not advanced; trying again');
+      this.#deps.logger.error({ err: error }, 'maintenance not advanced; trying again');
       return 0;
     }
   }
 
   #next(run: Run): Run {
-    const { nodes, now } = this.#parts;
+    const { nodes, now } = this.#deps;
     if (run.endedAt !== null || nodes.holds.isPaused) return run;
     if (run.id === this.#staleId) return abortNow(run, 'The controller was down for over an hour', now());
     // The run may be an outdated one from a copy of the data directory.
@@ -282,11 +282,11 @@ export class Maintenance {
   }
 
   #send(node: string): void {
-    if (!this.#parts.nodes.holds.isHeld) this.#sender.send(node, this.#run);
+    if (!this.#deps.nodes.holds.isHeld) this.#sender.send(node, this.#run);
   }
 
   async #put(run: Run): Promise<void> {
-    const { store, drains, nodes, logger, now } = this.#parts;
+    const { store, drains, nodes, logger, now } = this.#deps;
     const before = this.#run?.id === run.id ? this.#run : undefined;
     for (const [index, { node, staysDrained }] of run.nodes.entries()) {
       if (!staysDrained || before?.nodes[index]?.staysDrained || !nodes.has(node)) continue;
@@ -304,7 +304,7 @@ export class Maintenance {
   }
 
   #use(run: Run): void {
-    const { drains, nodes } = this.#parts;
+    const { drains, nodes } = this.#deps;
     this.#run = run;
     const drained = run.nodes.filter(({ status }) => run.drains && status === 'working');
     for (const name of drains.forMaintenance(drained.map(({ node }) => node))) nodes.drainChanged(name);

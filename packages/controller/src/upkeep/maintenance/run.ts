@@ -12,7 +12,7 @@ import type { MaintenanceKind, Params } from './kind.js';
 
 /** A node in a stored run. */
 export interface RunNode extends MaintenanceNodeView {
-  /** When waiting for it ends, by `Sight.elapsed`; null: it isn't waited for. */
+  /** When waiting for it ends, by `MaintenanceSnapshot.elapsed`; null: it isn't waited for. */
   readonly deadline: number | null;
   /** Its host may have been changed. */
   readonly touched?: boolean;
@@ -39,7 +39,7 @@ export interface SeenNode {
 }
 
 /** Everything that decisions about a run depend on. */
-export interface Sight {
+export interface MaintenanceSnapshot {
   /** Wall clock, ms since the epoch. */
   readonly at: number;
   /** A clock in ms that is never set, and only valid in this process. */

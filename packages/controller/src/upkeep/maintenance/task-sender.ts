@@ -4,27 +4,27 @@ import type { Session } from '../../fleet/nodes/session.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import { type Run, type RunNode, stageOf, taskId } from './run.js';
 
-export interface TaskSenderComponents {
+export interface TaskSenderDeps {
   readonly cluster: Pick<ClusterIdentity, 'id' | 'signingKey'>;
   readonly nodes: Pick<Nodes, 'presence' | 'session' | 'measured'>;
 }
 
 /** Sends agents their tasks, once for each stage and connection. */
 export class TaskSender {
-  readonly #parts: TaskSenderComponents;
+  readonly #deps: TaskSenderDeps;
   readonly #gate: (batch: number) => GatePolicy;
   readonly #sent = new WeakMap<Session, string>();
   #index: { readonly run: Run; readonly nodes: ReadonlyMap<string, RunNode> } | undefined;
 
   /** `gate`: the limits for traffic in a batch. */
-  constructor(parts: TaskSenderComponents, gate: (batch: number) => GatePolicy) {
-    this.#parts = parts;
+  constructor(deps: TaskSenderDeps, gate: (batch: number) => GatePolicy) {
+    this.#deps = deps;
     this.#gate = gate;
   }
 
   /** Sends the node its task in this run, or withdraws the one that it has. */
   send(name: string, run: Run | undefined): void {
-    const { nodes, cluster } = this.#parts;
+    const { nodes, cluster } = this.#deps;
     if (nodes.presence(name) !== 'connected') return;
     const session = nodes.session(name);
     const task = run?.endedAt === null ? this.#taskOf(name, run) : undefined;
@@ -45,7 +45,7 @@ export class TaskSender {
     const silence = run.allowDowntime ? 'preferred' : 'required';
     return {
       kind: 'task',
-      clusterId: this.#parts.cluster.id,
+      clusterId: this.#deps.cluster.id,
       node: name,
       id: taskId(run, node),
       handler: run.kind,

@@ -4,10 +4,10 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { gateOf } from '../../fleet/nodes/gate.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
-import { PeerTurns } from '../../fleet/rollout/peer-turns.js';
+import { PeerLocks } from '../../fleet/rollout/peer-turns.js';
 import { BalancerGate } from './balancer-gate.js';
 import { exclusion, hostObstacle } from './conditions.js';
-import type { Run, RunNode, SeenNode, Sight } from './run.js';
+import type { MaintenanceSnapshot, Run, RunNode, SeenNode } from './run.js';
 
 const changing = ({ states }: DisruptionCase): string[] =>
   [...states.keys()].filter((node) => states.get(node) === 'changing');
@@ -35,7 +35,7 @@ const update = (allowDowntime: boolean) => (one: DisruptionCase) => {
     }),
   );
   const kind = { name: 'system-update', drains: true } as const;
-  const sight: Sight = {
+  const snapshot: MaintenanceSnapshot = {
     at: 0,
     elapsed: 0,
     nodes,
@@ -50,12 +50,12 @@ const update = (allowDowntime: boolean) => (one: DisruptionCase) => {
     nodes: changing(one).map((node) => ({ node, status: 'working' })),
   } as unknown as Run;
   const own = nodes.get('a') as SeenNode;
-  return !exclusion(run, own, sight) && !hostObstacle(run, own, sight);
+  return !exclusion(run, own, snapshot) && !hostObstacle(run, own, snapshot);
 };
 
 function offer(one: DisruptionCase): boolean {
   const seen = { peerServices: one.definition.peers && ['web'] } as unknown as ObservedNode;
-  return new PeerTurns(new Map([...one.states.keys()].map((name) => [name, seen])), changing(one)).take('a');
+  return new PeerLocks(new Map([...one.states.keys()].map((name) => [name, seen])), changing(one)).take('a');
 }
 
 for (const [trigger, goesAhead] of Object.entries({

@@ -12,7 +12,7 @@ import type { Revisions } from '../../records/manifests/revisions.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 
 /** What changing the names and addresses of nodes needs. */
-export interface NamesComponents {
+export interface NamesDeps {
   readonly store: Store;
   readonly nodes: Nodes;
   readonly targets: Pick<Targets, 'load'>;

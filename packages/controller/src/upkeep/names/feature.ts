@@ -2,17 +2,17 @@ import type { NameOperations } from '@shoal/common';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { NamesComponents } from './components.js';
+import type { NamesDeps } from './components.js';
 import { HostNamesSender } from './host-names-sender.js';
 import { NodeListSender } from './node-list-sender.js';
 import { NodeNames } from './node-names.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly nodeNames: Pick<NodeNames, 'rename' | 'readdress'>;
 }
 
 /** Names and addresses of nodes. */
-const operations: Rows<NameOperations, Used> = {
+const operations: Rows<NameOperations, OperationDeps> = {
   'node.rename': {
     summary: 'Rename a node, also in the spec; its services keep running',
     role: 'admin',
@@ -32,8 +32,8 @@ const operations: Rows<NameOperations, Used> = {
 export const names = feature({
   name: 'names of nodes',
   operations,
-  open(needs: Omit<NamesComponents, 'privateKeyPem'> & { readonly cluster: ClusterIdentity }) {
-    const components = { ...needs, privateKeyPem: needs.cluster.signingKey.privateKeyPem };
+  open(deps: Omit<NamesDeps, 'privateKeyPem'> & { readonly cluster: ClusterIdentity }) {
+    const components = { ...deps, privateKeyPem: deps.cluster.signingKey.privateKeyPem };
     const hostNames = new HostNamesSender(components);
     const nodeList = new NodeListSender(components);
     const nodeNames = new NodeNames(components);

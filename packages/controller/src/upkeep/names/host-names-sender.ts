@@ -9,7 +9,7 @@ import {
   wordsInParams,
 } from '@shoal/common';
 import type { Session } from '../../fleet/nodes/session.js';
-import type { NamesComponents } from './components.js';
+import type { NamesDeps } from './components.js';
 import { HostList } from './host-list.js';
 
 /** Changes within this time are sent together, ms. */
@@ -17,7 +17,7 @@ const intervalMs = 1000;
 
 /** Sends the nodes for /etc/hosts to all agents, if the spec has `hostsFile: true`. */
 export class HostNamesSender {
-  readonly #parts: NamesComponents;
+  readonly #deps: NamesDeps;
   readonly #queue = new SerialQueue();
   /** The last digest that was sent on each connection. */
   readonly #sent = new WeakMap<Session, string>();
@@ -26,18 +26,18 @@ export class HostNamesSender {
   /** The revisions of the last round; undefined: nodes have changed since. */
   #upToDateWith: string | undefined;
 
-  constructor(parts: NamesComponents) {
-    this.#parts = parts;
+  constructor(deps: NamesDeps) {
+    this.#deps = deps;
     const update = () =>
       void this.#queue
         .run(() => this.#update())
-        .catch((err: unknown) => parts.logger.warn({ err }, 'names for /etc/hosts not sent'));
+        .catch((err: unknown) => deps.logger.warn({ err }, 'names for /etc/hosts not sent'));
     const outdate = (): void => {
       this.#upToDateWith = undefined;
     };
-    parts.nodes.onChange(outdate, ['presence', 'names']);
+    deps.nodes.onChange(outdate, ['presence', 'names']);
     // Services in the same revision may need the names.
-    parts.rollouts.onCommit(update);
+    deps.rollouts.onCommit(update);
     this.#timer = setInterval(update, intervalMs).unref();
   }
 
@@ -47,7 +47,7 @@ export class HostNamesSender {
   }
 
   async #update(): Promise<void> {
-    const { nodes, rollouts, manifests } = this.#parts;
+    const { nodes, rollouts, manifests } = this.#deps;
     const { head, newest } = rollouts;
     const isRolling = newest !== undefined && !isRolloutEnded(newest.status);
     const revisions = [head.active, isRolling ? head.latest : 0].filter(Boolean);
@@ -67,7 +67,7 @@ export class HostNamesSender {
   }
 
   #addresses(specs: readonly Spec[]): Map<string, string> {
-    const { nodes, membership } = this.#parts;
+    const { nodes, membership } = this.#deps;
     const places = nodes.addressedPlaces();
     const addresses = new Map<string, string>();
     for (const { name, address } of places) {

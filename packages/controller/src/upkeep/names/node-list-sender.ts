@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ListedNode, normalHost, parseAddress, presentNames, SerialQueue } from '@shoal/common';
 import { gatherTime } from '../../fleet/nodes/gather-time.js';
 import type { Session } from '../../fleet/nodes/session.js';
-import type { NamesComponents } from './components.js';
+import type { NamesDeps } from './components.js';
 import { isSameListing, SignedList } from './signed-list.js';
 
 /** Changes within this time are sent together, ms; longer in a large cluster. */
@@ -11,7 +11,7 @@ const gatherMs = 50;
 
 /** Keeps all agents' lists of the enrolled nodes current. Their pools hold no other gossip members. */
 export class NodeListSender {
-  readonly #parts: NamesComponents;
+  readonly #deps: NamesDeps;
   readonly #queue = new SerialQueue();
   /** The last digest that was sent on each connection. */
   readonly #sent = new WeakMap<Session, string>();
@@ -19,9 +19,9 @@ export class NodeListSender {
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
-  constructor(parts: NamesComponents) {
-    this.#parts = parts;
-    const { nodes } = parts;
+  constructor(deps: NamesDeps) {
+    this.#deps = deps;
+    const { nodes } = deps;
     const look = (name: string): void => {
       if (this.#timer === undefined && this.#isDue(name)) this.#schedule();
     };
@@ -38,19 +38,19 @@ export class NodeListSender {
   /** Called for each change, so it looks at one node only. */
   #isDue(name: string): boolean {
     if (!isSameListing(this.#listing(name), this.#list?.nodes.get(name))) return true;
-    const session = this.#parts.nodes.connection(name);
+    const session = this.#deps.nodes.connection(name);
     const digest = session === null ? undefined : this.#digestAt(session);
     return digest !== undefined && digest !== this.#list?.digest;
   }
 
   /** Undefined if the agent is too old. */
   #digestAt(session: Session): string | undefined {
-    return this.#sent.get(session) ?? this.#parts.nodes.hosts.nodeList(session.node);
+    return this.#sent.get(session) ?? this.#deps.nodes.hosts.nodeList(session.node);
   }
 
   #schedule(): void {
     if (this.#isStopped) return;
-    const { nodes, logger } = this.#parts;
+    const { nodes, logger } = this.#deps;
     const send = (): void => {
       this.#timer = undefined;
       this.#queue.run(() => this.#send()).catch((err: unknown) => logger.warn({ err }, 'node list not sent'));
@@ -59,7 +59,7 @@ export class NodeListSender {
   }
 
   async #send(): Promise<void> {
-    const { nodes, privateKeyPem } = this.#parts;
+    const { nodes, privateKeyPem } = this.#deps;
     // A restored controller may lack nodes that serve requests.
     if (nodes.holds.isHeld) return;
     const places = nodes.places();
@@ -85,7 +85,7 @@ export class NodeListSender {
 
   /** The address comes from the node's own link, because any member can claim one in the gossip. */
   #listing(name: string): ListedNode | undefined {
-    const { nodes, membership } = this.#parts;
+    const { nodes, membership } = this.#deps;
     const site = nodes.place(name)?.site;
     if (site === undefined) return undefined;
     const reported = hostOf(nodes.reportedAddress(name));

@@ -9,7 +9,7 @@ import {
   nameTaken,
   renamedError,
 } from '../../records/cluster/node-record.js';
-import type { NamesComponents } from './components.js';
+import type { NamesDeps } from './components.js';
 import { readdress } from './readdress.js';
 import { type Rename, storeRename } from './store-rename.js';
 import { waitUntil } from './wait-until.js';
@@ -24,12 +24,12 @@ const retryMs = 1000;
 
 /** Renames and readdresses nodes, one at a time. */
 export class NodeNames {
-  readonly #parts: NamesComponents;
+  readonly #deps: NamesDeps;
   readonly #stopping = new AbortController();
   #changing: string | undefined;
 
-  constructor(parts: NamesComponents) {
-    this.#parts = parts;
+  constructor(deps: NamesDeps) {
+    this.#deps = deps;
   }
 
   /** Ends all waits. Agents finish a rename, and undo a new address, by themselves. */
@@ -42,7 +42,7 @@ export class NodeNames {
    * @throws ShoalError `invalid_input`, `not_found`, `already_exists`, `unavailable`, `conflict`, `failed_precondition`
    */
   rename(from: string, to: string, actor: Actor): Promise<OperationOutput<'node.rename'>> {
-    const { nodes, queue } = this.#parts;
+    const { nodes, queue } = this.#deps;
     const rename = async () => {
       validateNodeName(to);
       this.#check(from);
@@ -50,7 +50,7 @@ export class NodeNames {
         const reason = to === controllerName ? 'node-name-reserved' : 'node-name-taken';
         throw new ShoalError(reason, nameTaken(to).message, { hint: 'Choose another name.' });
       }
-      const { revision, warnings } = await storeRename(this.#parts, { from, to }, actor).finally(() =>
+      const { revision, warnings } = await storeRename(this.#deps, { from, to }, actor).finally(() =>
         this.#followStore({ from, to }, actor),
       );
       // Still in the queue: the rollout must not name a load balancer before its backends know that name.
@@ -65,7 +65,7 @@ export class NodeNames {
   readdress(name: string, address: string, actor: Actor): Promise<OperationOutput<'node.readdress'>> {
     return this.#alone(name, async () => {
       this.#check(name);
-      const result = await readdress(this.#parts, { name, address, signal: this.#stopping.signal });
+      const result = await readdress(this.#deps, { name, address, signal: this.#stopping.signal });
       if (result.address !== result.previous)
         this.#addEvent(
           name,
@@ -93,7 +93,7 @@ export class NodeNames {
   }
 
   #check(name: string): void {
-    const { nodes, maintenance, rollouts } = this.#parts;
+    const { nodes, maintenance, rollouts } = this.#deps;
     nodes.session(name);
     if (nodes.hosts.naming(name) === undefined) {
       throw new ShoalError('node-agent-outdated', `The agent of node "${name}" is too old for this`, {
@@ -122,7 +122,7 @@ export class NodeNames {
   async #followStore({ from, to }: Rename, actor: Actor): Promise<void> {
     const record = await this.#readBack(to);
     if (record?.formerNames?.at(-1)?.name !== from) return;
-    const session = this.#parts.nodes.renamed(from, record);
+    const session = this.#deps.nodes.renamed(from, record);
     this.#addEvent(to, actor, `renamed ${from} to ${to}`);
     await pause(acknowledgeMs);
     session?.close(renamedError(from, to));
@@ -130,7 +130,7 @@ export class NodeNames {
 
   /** Doesn't give up: the rollout would remove the services from a node that still has its old name in memory. */
   async #readBack(name: string): Promise<NodeRecord | undefined> {
-    const { store, targets, drains, logger } = this.#parts;
+    const { store, targets, drains, logger } = this.#deps;
     for (;;) {
       try {
         const stored = await getJson<NodeRecord>(store, keys.node(name));
@@ -144,14 +144,14 @@ export class NodeNames {
   }
 
   async #returns(name: string): Promise<boolean> {
-    const { nodes, membership } = this.#parts;
+    const { nodes, membership } = this.#deps;
     const { signal } = this.#stopping;
     const isBack = () => nodes.presence(name) === 'connected' && membership.member(name)?.state === 'alive';
     return waitUntil(isBack, { withinMs: returnMs, forMs: spreadMs, signal });
   }
 
   #addEvent(node: string, { name: by }: Actor, action: string): void {
-    this.#parts.timeline.add({
+    this.#deps.timeline.add({
       kind: 'node-changed',
       node,
       by,

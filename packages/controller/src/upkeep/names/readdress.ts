@@ -12,7 +12,7 @@ type Agent = Pick<Questions, 'address'>;
 type Seen = Pick<NodeView, 'address' | 'connected' | 'services' | 'status'>;
 
 /** What `readdress` needs. */
-export interface ReaddressComponents {
+export interface ReaddressDeps {
   readonly nodes: {
     view(name: string): Seen;
     ask(name: string): Agent;
@@ -31,24 +31,24 @@ export interface ReaddressComponents {
  * @throws ShoalError `invalid_input`, `failed_precondition` if nothing was changed, `step_failed` if it was undone
  */
 export async function readdress(
-  parts: ReaddressComponents,
+  deps: ReaddressDeps,
   request: { readonly name: string; readonly address: string; readonly signal: AbortSignal },
   times: { readonly withinMs: number; readonly forMs: number } = trial,
 ): Promise<OperationOutput<'node.readdress'>> {
   const { name, signal } = request;
   const chosen = parseChoice(request.address);
-  const before = parts.nodes.view(name);
-  const ask = async (step: string) => parts.nodes.ask(name).address({ step, address: chosen });
+  const before = deps.nodes.view(name);
+  const ask = async (step: string) => deps.nodes.ask(name).address({ step, address: chosen });
   const { address, error } = await ask('check');
   if (error !== '') {
     const message = `${name} can't use ${request.address}: ${plainText(error, 500)}`;
     throw new ShoalError('node-address-refused', message);
   }
   const isMoving = address !== before.address;
-  if (isMoving) await probe(parts, name, address);
+  if (isMoving) await probe(deps, name, address);
   // The agent reconnects when its address changes, so the answer may be lost.
   await ask('try').catch(() => undefined);
-  const problem = () => trialProblem(parts, name, address, before);
+  const problem = () => trialProblem(deps, name, address, before);
   const works = !isMoving || (await waitUntil(() => problem() === undefined, { ...times, signal }));
   const failure = works ? plainText((await ask('keep')).error, 500) : (problem() ?? "it wasn't stable there");
   if (failure === '') return { name, address, previous: before.address };
@@ -67,7 +67,7 @@ function parseChoice(address: string): string {
   throw new ShoalError('address-invalid', message);
 }
 
-async function probe({ nodes }: ReaddressComponents, name: string, address: string): Promise<void> {
+async function probe({ nodes }: ReaddressDeps, name: string, address: string): Promise<void> {
   const others = nodes
     .sessions()
     .filter(({ node }) => node !== name && nodes.hosts.naming(node) !== undefined);
@@ -83,7 +83,7 @@ async function probe({ nodes }: ReaddressComponents, name: string, address: stri
 }
 
 function trialProblem(
-  { nodes, membership }: ReaddressComponents,
+  { nodes, membership }: ReaddressDeps,
   name: string,
   address: string,
   before: Seen,

@@ -4,7 +4,7 @@ import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Transaction, Write } from '../../base/store/store.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
-import type { NamesComponents } from './components.js';
+import type { NamesDeps } from './components.js';
 
 /** A node's present name and its new one. */
 export interface Rename {
@@ -19,11 +19,11 @@ export interface Rename {
  * @throws ShoalError `failed_precondition` if the spec is in the way, `conflict` if either name has just changed
  */
 export async function storeRename(
-  parts: NamesComponents,
+  deps: NamesDeps,
   { from, to }: Rename,
   actor: Actor,
 ): Promise<{ readonly revision: number | null; readonly warnings: string[] }> {
-  const { store, rollouts, revisions, manifests, specChanges } = parts;
+  const { store, rollouts, revisions, manifests, specChanges } = deps;
   const { latest, active } = rollouts.head;
   const inUse = await Promise.all([latest, active].filter(Boolean).map((one) => manifests.content(one)));
   const isNamed = (name: string) =>
@@ -36,7 +36,7 @@ export async function storeRename(
   const warnings = inUse.some(({ spec }) => wordsInParams(spec).has(from))
     ? [`Parameters in the spec contain "${from}". They weren't changed: check whether they mean this node`]
     : [];
-  const together = await moveKeys(parts, { from, to });
+  const together = await moveKeys(deps, { from, to });
   if (!isNamed(from)) {
     if (!(await store.transact(together)).committed) throw busy(from);
     return { revision: null, warnings };
@@ -60,10 +60,7 @@ export async function storeRename(
   };
 }
 
-async function moveKeys(
-  { store, rollouts, nodes }: NamesComponents,
-  { from, to }: Rename,
-): Promise<Transaction> {
+async function moveKeys({ store, rollouts, nodes }: NamesDeps, { from, to }: Rename): Promise<Transaction> {
   const record = await getJson<NodeRecord>(store, keys.node(from));
   if (record === undefined) throw busy(from);
   const formerNames = [...(record.value.formerNames ?? []), { name: from, until: rollouts.head.latest }];

@@ -4,12 +4,12 @@ import type { Rows } from '../../records/feature/rows.js';
 import type { PackageDirectories } from './catalog.js';
 import { Packages } from './packages.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly packages: Pick<Packages, 'list' | 'forHost' | 'read'>;
 }
 
 /** The packages that the controller serves. */
-const operations: Rows<PackageOperations, Used> = {
+const operations: Rows<PackageOperations, OperationDeps> = {
   'package.list': {
     summary: 'List the packages that the controller serves',
     role: 'viewer',

@@ -2,15 +2,15 @@ import type { ServiceControlOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { stoppedNotices } from './notices.js';
-import { ServiceControl, type ServiceControlComponents } from './service-control.js';
-import { ServicePurge, type ServicePurgeComponents } from './service-purge.js';
+import { ServiceControl, type ServiceControlDeps } from './service-control.js';
+import { ServicePurge, type ServicePurgeDeps } from './service-purge.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly serviceControl: Pick<ServiceControl, 'control' | 'run' | 'files'>;
   readonly servicePurge: Pick<ServicePurge, 'list' | 'purge'>;
 }
 
-const operations: Rows<ServiceControlOperations, Used> = {
+const operations: Rows<ServiceControlOperations, OperationDeps> = {
   'service.control': {
     summary: 'Restart, reload, stop or start a service, one node after another',
     role: 'operator',
@@ -57,8 +57,8 @@ const operations: Rows<ServiceControlOperations, Used> = {
 export const serviceControl = feature({
   name: 'service control',
   operations,
-  open: (needs: ServiceControlComponents & ServicePurgeComponents) => ({
-    parts: { serviceControl: new ServiceControl(needs), servicePurge: new ServicePurge(needs) },
+  open: (deps: ServiceControlDeps & ServicePurgeDeps) => ({
+    parts: { serviceControl: new ServiceControl(deps), servicePurge: new ServicePurge(deps) },
     notices: stoppedNotices,
     scopedNotices: stoppedNotices,
   }),

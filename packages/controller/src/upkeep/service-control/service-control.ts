@@ -14,7 +14,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
@@ -51,7 +51,7 @@ export function controlRequest(
   return { kind: kind.name, title, params: { service, command }, nodes, timeoutMs: stageMs };
 }
 
-export interface ServiceControlComponents {
+export interface ServiceControlDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'head'>;
@@ -60,32 +60,36 @@ export interface ServiceControlComponents {
 
 /** Restarts services, runs their actions, and shows their files. `reach`: the caller's scope. */
 export class ServiceControl {
-  readonly #parts: ServiceControlComponents;
+  readonly #deps: ServiceControlDeps;
 
-  constructor(parts: ServiceControlComponents) {
-    this.#parts = parts;
-    parts.maintenance.register(kind);
+  constructor(deps: ServiceControlDeps) {
+    this.#deps = deps;
+    deps.maintenance.register(kind);
   }
 
   /** @throws ShoalError `not_found`, `permission_denied`, and like `Maintenance.start` */
   async control(
     input: OperationInput<'service.control'>,
     actor: Actor,
-    reach?: Reach,
+    scope?: ResolvedScope,
   ): Promise<MaintenanceRunView> {
     const { name, command } = input;
-    const { nodes } = await this.#find(name, input.nodes ?? [], reach);
+    const { nodes } = await this.#find(name, input.nodes ?? [], scope);
     const chosen = input.nodes ?? nodes.map((node) => node.name);
-    for (const node of chosen) reach?.checkChange(node, name);
-    return this.#parts.maintenance.start(controlRequest(name, command, chosen), actor);
+    for (const node of chosen) scope?.checkChange(node, name);
+    return this.#deps.maintenance.start(controlRequest(name, command, chosen), actor);
   }
 
   /** @throws ShoalError `action-...`, `not_found`, `permission_denied` */
-  async run(input: OperationInput<'service.run'>, actor: Actor, reach?: Reach): Promise<ActionRunView> {
+  async run(
+    input: OperationInput<'service.run'>,
+    actor: Actor,
+    scope?: ResolvedScope,
+  ): Promise<ActionRunView> {
     const { name: service, parameters: values = {}, confirmed = false } = input;
-    const { nodes, actions } = await this.#find(service, [input.node ?? []].flat(), reach);
+    const { nodes, actions } = await this.#find(service, [input.node ?? []].flat(), scope);
     // A switchover on one node changes them all.
-    for (const node of nodes) reach?.checkChange(node.name, service);
+    for (const node of nodes) scope?.checkChange(node.name, service);
     const action = permitted(actions, input, actor);
     actionArguments(action, {
       values,
@@ -95,7 +99,7 @@ export class ServiceControl {
     const node = input.node ?? chooseNode(nodes, service, action.node);
     const file = input.file === undefined ? {} : { file: Buffer.from(input.file, 'base64') };
     const what = `Action ${action.name} of ${service} on ${node}`;
-    const { output, durationMs, error, isBusy } = await this.#parts.nodes
+    const { output, durationMs, error, isBusy } = await this.#deps.nodes
       .ask(node)
       .action(
         { service, action: action.name, values, confirmed, ...file },
@@ -123,27 +127,27 @@ export class ServiceControl {
   /** @throws ShoalError `not_found`, `permission_denied`, `failed_precondition` */
   async files(
     { name, node: given }: OperationInput<'service.files'>,
-    reach?: Reach,
+    scope?: ResolvedScope,
   ): Promise<OperationOutput<'service.files'>> {
-    const { nodes } = await this.#find(name, [given ?? []].flat(), reach);
+    const { nodes } = await this.#find(name, [given ?? []].flat(), scope);
     const node =
       given ??
       chooseNode(
-        nodes.filter((one) => reach?.has(one.name, name) ?? true),
+        nodes.filter((one) => scope?.has(one.name, name) ?? true),
         name,
       );
-    return { node, files: await this.#parts.nodes.ask(node).serviceFiles(name) };
+    return { node, files: await this.#deps.nodes.ask(node).serviceFiles(name) };
   }
 
   /** A service of the newest revision. It must run on the `named` nodes. */
   async #find(
     name: string,
     named: readonly string[],
-    reach: Reach | undefined,
+    scope: ResolvedScope | undefined,
   ): Promise<{ readonly nodes: readonly NodeView[]; readonly actions: readonly ActionDefinition[] }> {
-    const { manifests, rollouts } = this.#parts;
-    reach?.check({ service: name });
-    for (const node of named) reach?.checkChange(node, name);
+    const { manifests, rollouts } = this.#deps;
+    scope?.check({ service: name });
+    for (const node of named) scope?.checkChange(node, name);
     const content = rollouts.head.latest === 0 ? undefined : await manifests.content(rollouts.head.latest);
     const services = content?.spec.services ?? {};
     const service = Object.hasOwn(services, name) ? services[name] : undefined;
@@ -154,10 +158,10 @@ export class ServiceControl {
     // After a rollback, it still runs where the newest revision doesn't have it.
     const runs = (node: NodeView) =>
       runsOn(service, node) || (node.connected && node.services.some((one) => one.service === name));
-    const stranger = named.find((node) => !runs(this.#parts.nodes.view(node)));
+    const stranger = named.find((node) => !runs(this.#deps.nodes.view(node)));
     if (stranger !== undefined)
       throw new ShoalError('node-service-unknown', `Node "${stranger}" doesn't run the service "${name}"`);
-    const nodes = this.#parts.nodes.views().filter(runs);
+    const nodes = this.#deps.nodes.views().filter(runs);
     return { nodes, actions: content?.blueprints.get(service.blueprint)?.actions ?? [] };
   }
 }

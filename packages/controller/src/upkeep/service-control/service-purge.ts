@@ -11,7 +11,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 
-export interface ServicePurgeComponents {
+export interface ServicePurgeDeps {
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content'>;
@@ -19,17 +19,17 @@ export interface ServicePurgeComponents {
 
 /** Asks nodes what a removed service left, and has them delete it. Both throw ShoalError `service-purge-blocked`. */
 export class ServicePurge {
-  readonly #parts: ServicePurgeComponents;
+  readonly #deps: ServicePurgeDeps;
 
-  constructor(parts: ServicePurgeComponents) {
-    this.#parts = parts;
+  constructor(deps: ServicePurgeDeps) {
+    this.#deps = deps;
   }
 
   async list({
     name,
     nodes: given,
   }: OperationInput<'service.leftovers'>): Promise<OperationOutput<'service.leftovers'>> {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const chosen = [...new Set(given ?? nodes.views().map((node) => node.name))];
     await this.#checkRemoved(name, chosen);
     const ask = async (node: string) => {
@@ -49,12 +49,12 @@ export class ServicePurge {
     leftovers,
   }: OperationInput<'service.purge'>): Promise<OperationOutput<'service.purge'>> {
     await this.#checkRemoved(name, [node]);
-    await this.#parts.nodes.ask(node).purge(name, leftovers);
+    await this.#deps.nodes.ask(node).purge(name, leftovers);
     return { deleted: leftovers };
   }
 
   async #checkRemoved(name: string, chosen: readonly string[]): Promise<void> {
-    const { nodes, rollouts, manifests } = this.#parts;
+    const { nodes, rollouts, manifests } = this.#deps;
     const views = chosen.map((node) => nodes.view(node));
     const { latest } = rollouts.head;
     const services = latest === 0 ? {} : ((await manifests.content(latest))?.spec.services ?? {});

@@ -5,14 +5,14 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { updateNotices } from './notices.js';
-import { SystemUpdates, type SystemUpdatesComponents } from './system-updates.js';
+import { SystemUpdates, type SystemUpdatesDeps } from './system-updates.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly systemUpdates: Pick<SystemUpdates, 'check' | 'plan' | 'start'>;
 }
 
 /** Updates of the hosts' own packages. */
-const operations: Rows<SystemUpdateOperations, Used> = {
+const operations: Rows<SystemUpdateOperations, OperationDeps> = {
   'system-update.check': {
     summary: 'Let hosts download their package lists and look for updates',
     role: 'operator',
@@ -41,8 +41,8 @@ const operations: Rows<SystemUpdateOperations, Used> = {
 export const systemUpdates = feature({
   name: 'system updates',
   operations,
-  open: (needs: SystemUpdatesComponents & { readonly nodes: Nodes }) => ({
-    parts: { systemUpdates: new SystemUpdates(needs) },
+  open: (deps: SystemUpdatesDeps & { readonly nodes: Nodes }) => ({
+    parts: { systemUpdates: new SystemUpdates(deps) },
     notices: updateNotices,
     scopedNotices: updateNotices,
     metrics(registry) {
@@ -52,7 +52,7 @@ export const systemUpdates = feature({
         'Hosts that need security updates or a reboot.',
         ['needs'],
         () => {
-          const found = needs.nodes.views().flatMap(({ updates }) => updates ?? []);
+          const found = deps.nodes.views().flatMap(({ updates }) => updates ?? []);
           return [
             [{ needs: 'security-updates' }, found.filter(({ security }) => security > 0).length],
             [{ needs: 'reboot' }, found.filter(({ reboot }) => reboot !== '').length],

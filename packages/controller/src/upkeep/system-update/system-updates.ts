@@ -32,7 +32,7 @@ const kind: MaintenanceKind = {
   },
 };
 
-export interface SystemUpdatesComponents {
+export interface SystemUpdatesDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'plan' | 'start' | 'checkNoRun'>;
   readonly nodes: Pick<Nodes, 'sessions' | 'measured' | 'view' | 'presence'>;
   readonly rollouts: Pick<Rollouts, 'head'>;
@@ -42,11 +42,11 @@ export interface SystemUpdatesComponents {
 
 /** Updates of the hosts' own packages. */
 export class SystemUpdates {
-  readonly #parts: SystemUpdatesComponents;
+  readonly #deps: SystemUpdatesDeps;
 
-  constructor(parts: SystemUpdatesComponents) {
-    this.#parts = parts;
-    parts.maintenance.register(kind);
+  constructor(deps: SystemUpdatesDeps) {
+    this.#deps = deps;
+    deps.maintenance.register(kind);
   }
 
   /**
@@ -54,7 +54,7 @@ export class SystemUpdates {
    * @throws ShoalError `not_found`, `conflict` during maintenance, which needs apt for itself
    */
   async check(names: readonly string[] | undefined): Promise<string[]> {
-    const { nodes, maintenance, now } = this.#parts;
+    const { nodes, maintenance, now } = this.#deps;
     maintenance.checkNoRun();
     for (const name of names ?? []) nodes.view(name);
     const asked = nodes
@@ -77,12 +77,12 @@ export class SystemUpdates {
 
   /** See `Maintenance.plan`. */
   async plan(input: Input): Promise<MaintenanceRunView> {
-    return this.#parts.maintenance.plan(await this.#request(input));
+    return this.#deps.maintenance.plan(await this.#request(input));
   }
 
   /** See `Maintenance.start`. */
   async start(input: Input, actor: Actor): Promise<MaintenanceRunView> {
-    return this.#parts.maintenance.start(await this.#request(input), actor);
+    return this.#deps.maintenance.start(await this.#request(input), actor);
   }
 
   async #request(input: Input): Promise<MaintenanceRequest> {
@@ -108,7 +108,7 @@ export class SystemUpdates {
 
   /** Services that pass on requests and have no other service in front of them, so a drain has no effect. */
   async #exposedBalancers(): Promise<string[]> {
-    const { manifests, rollouts } = this.#parts;
+    const { manifests, rollouts } = this.#deps;
     if (rollouts.head.active === 0) return [];
     const { spec, blueprints } = await manifests.content(rollouts.head.active);
     const routes = Object.entries(spec.services).flatMap(([from, service]) =>

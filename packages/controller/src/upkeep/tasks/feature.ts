@@ -1,14 +1,14 @@
 import type { TaskOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { ScheduleWatch, type ScheduleWatchComponents } from './schedule-watch.js';
-import { Tasks, type TasksComponents } from './tasks.js';
+import { ScheduleWatch, type ScheduleWatchDeps } from './schedule-watch.js';
+import { Tasks, type TasksDeps } from './tasks.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly tasks: Pick<Tasks, 'list' | 'runs' | 'get' | 'run' | 'resolve'>;
 }
 
-const operations: Rows<TaskOperations, Used> = {
+const operations: Rows<TaskOperations, OperationDeps> = {
   'task.list': {
     summary: 'List the tasks of services, with their last and next runs',
     role: 'viewer',
@@ -51,9 +51,9 @@ const operations: Rows<TaskOperations, Used> = {
 export const tasks = feature({
   name: 'tasks',
   operations,
-  open(needs: TasksComponents & ScheduleWatchComponents) {
-    const tasks = new Tasks(needs);
-    return { parts: { tasks }, running: new ScheduleWatch(needs), conditions: () => tasks.conditions() };
+  open(deps: TasksDeps & ScheduleWatchDeps) {
+    const tasks = new Tasks(deps);
+    return { parts: { tasks }, running: new ScheduleWatch(deps), conditions: () => tasks.conditions() };
   },
   scoped: ({ tasks }, reach) => ({
     tasks: {

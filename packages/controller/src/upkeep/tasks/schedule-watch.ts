@@ -9,7 +9,7 @@ import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { missedRuns, obsoleteRuns, punctualMs, scheduledTimes } from './missed-runs.js';
 
-export interface ScheduleWatchComponents {
+export interface ScheduleWatchDeps {
   readonly store: Store;
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
@@ -41,16 +41,16 @@ const definitionKey = ({ service, name, schedule, timeZone, nodes }: ServiceTask
 
 /** Records the runs that schedules have missed, also while the controller was away, and deletes old runs. */
 export class ScheduleWatch {
-  readonly #parts: ScheduleWatchComponents;
+  readonly #deps: ScheduleWatchDeps;
   #checked = new Map<string, Checked>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: ScheduleWatchComponents) {
-    this.#parts = parts;
+  constructor(deps: ScheduleWatchDeps) {
+    this.#deps = deps;
   }
 
   async start(): Promise<void> {
-    const { store, taskRuns, logger } = this.#parts;
+    const { store, taskRuns, logger } = this.#deps;
     this.#checked = new Map(
       (await listJson<Checked>(store, keys.taskSchedules)).map((one) => [one.key, one]),
     );
@@ -63,11 +63,11 @@ export class ScheduleWatch {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
-    await this.#parts.taskRuns.queue.idle();
+    await this.#deps.taskRuns.queue.idle();
   }
 
   async #check(): Promise<void> {
-    const { store, taskRuns, nodes, revisionsInUse, isPaused, now } = this.#parts;
+    const { store, taskRuns, nodes, revisionsInUse, isPaused, now } = this.#deps;
     if (isPaused()) return;
     const contents = await revisionsInUse();
     const [active = [], ...others] = contents.map(tasksIn);
@@ -92,7 +92,7 @@ export class ScheduleWatch {
   }
 
   async #checkSchedule(key: string, task: ServiceTask, present: readonly string[]): Promise<void> {
-    const { store, taskRuns, startedAt, now } = this.#parts;
+    const { store, taskRuns, startedAt, now } = this.#deps;
     const [known, definition, at] = [this.#checked.get(key), definitionKey(task), now()];
     const until = at - punctualMs;
     let next: Checked = { key, definition, until: at, nodes: present };
@@ -120,7 +120,7 @@ export class ScheduleWatch {
 
   /** The nodes that should run a service, had it at their last report, and haven't stopped it. */
   #expected(service: string, contents: readonly RevisionContent[]): string[] {
-    const { nodes } = this.#parts;
+    const { nodes } = this.#deps;
     const placed = nodes
       .places()
       .filter((place) =>

@@ -15,7 +15,7 @@ import {
   utcTime,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { Reach } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/reach.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
@@ -27,7 +27,7 @@ import { chooseNode } from '../service-control/choose-node.js';
 import { doubledRuns, scheduledTimes } from './missed-runs.js';
 import { openProblems, taskConditions } from './task-conditions.js';
 
-export interface TasksComponents {
+export interface TasksDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'views' | 'ask' | 'connection' | 'has' | 'place'>;
   readonly rollouts: Pick<Rollouts, 'newest'>;
@@ -44,19 +44,19 @@ const mostArgumentBytes = 8192;
 
 /** Shows tasks and their runs, and runs them for operators. `reach`: the caller's scope. */
 export class Tasks {
-  readonly #parts: TasksComponents;
+  readonly #deps: TasksDeps;
 
-  constructor(parts: TasksComponents) {
-    this.#parts = parts;
+  constructor(deps: TasksDeps) {
+    this.#deps = deps;
   }
 
-  async list({ service }: OperationInput<'task.list'>, reach?: Reach): Promise<TaskView[]> {
-    const at = this.#parts.now();
-    const { tasks } = await this.#find(service, reach);
+  async list({ service }: OperationInput<'task.list'>, scope?: ResolvedScope): Promise<TaskView[]> {
+    const at = this.#deps.now();
+    const { tasks } = await this.#find(service, scope);
     return tasks.map((task) => {
       const { service, name, version, schedule = null, timeZone, nodes } = task;
       const [nextAt = null] = scheduledTimes(task, at, at + longestPauseMs);
-      const [lastRun = null] = this.#views(this.#parts.taskRuns.of(service, name), task, reach);
+      const [lastRun = null] = this.#views(this.#deps.taskRuns.of(service, name), task, scope);
       return {
         service,
         name,
@@ -74,10 +74,10 @@ export class Tasks {
   /** Includes the runs of a removed task. @throws ShoalError `not_found` */
   async runs(
     { service, task: name, limit = 100 }: OperationInput<'task.runs'>,
-    reach?: Reach,
+    scope?: ResolvedScope,
   ): Promise<TaskRunView[]> {
-    const { tasks } = await this.#find(service, reach);
-    const groups = this.#parts.taskRuns
+    const { tasks } = await this.#find(service, scope);
+    const groups = this.#deps.taskRuns
       .all()
       .filter(([run]) => run?.service === service && run.task === (name ?? run.task));
     if (groups.length === 0 && name !== undefined) named(tasks, service, name);
@@ -85,17 +85,17 @@ export class Tasks {
       this.#views(
         runs,
         tasks.find((task) => task.name === runs[0]?.task),
-        reach,
+        scope,
       ),
     );
     return views.sort((a, b) => b.startedAt - a.startedAt).slice(0, limit);
   }
 
   /** @throws ShoalError `not_found` */
-  async get(input: OperationInput<'task.get'>, reach?: Reach): Promise<OperationOutput<'task.get'>> {
+  async get(input: OperationInput<'task.get'>, scope?: ResolvedScope): Promise<OperationOutput<'task.get'>> {
     const { id, offset } = input;
-    const run = this.#view(this.#record(input, reach));
-    const output = await this.#parts.taskRuns.output(id);
+    const run = this.#view(this.#record(input, scope));
+    const output = await this.#deps.taskRuns.output(id);
     if (offset === undefined && run.result !== 'running') return { run, output };
     const part = await this.#liveOutput(run, offset).catch(() => undefined);
     return offset === undefined
@@ -109,7 +109,7 @@ export class Tasks {
     offset?: number,
   ): Promise<TaskOutputPart | undefined> {
     const taskOutput = { run: id, ...(offset !== undefined && { offset }) };
-    const { output: text, nextOffset: next } = await this.#parts.nodes
+    const { output: text, nextOffset: next } = await this.#deps.nodes
       .ask(node)
       .action({ service, action: task, taskOutput }, outputTimeoutMs);
     return next === undefined ? undefined : { text, next };
@@ -118,11 +118,11 @@ export class Tasks {
   /** @throws ShoalError `invalid_input`, `not_found`, `conflict`, `failed_precondition` */
   async run(
     { service, task: name, node, arguments: args = [] }: OperationInput<'task.run'>,
-    reach?: Reach,
+    scope?: ResolvedScope,
   ): Promise<TaskRunView[]> {
-    const { taskRuns, rollouts, now } = this.#parts;
-    const { tasks, content } = await this.#find(service, reach);
-    const placed = this.#placed(service, content, reach);
+    const { taskRuns, rollouts, now } = this.#deps;
+    const { tasks, content } = await this.#find(service, scope);
+    const placed = this.#placed(service, content, scope);
     const task = named(tasks, service, name);
     checkArguments(task, args);
     if (node !== undefined && !placed.some((one) => one.name === node))
@@ -172,7 +172,7 @@ export class Tasks {
 
   /** Without an answer the node may have started it, so the run stays open. */
   async #start(run: RunRecord): Promise<RunRecord> {
-    const { taskRuns, nodes } = this.#parts;
+    const { taskRuns, nodes } = this.#deps;
     let refusal: string;
     try {
       const asked = nodes.ask(run.node).action(
@@ -195,11 +195,15 @@ export class Tasks {
   }
 
   /** @throws ShoalError `not_found`, `failed_precondition` */
-  async resolve(input: OperationInput<'task.resolve'>, actor: Actor, reach?: Reach): Promise<TaskRunView> {
-    const { taskRuns, now } = this.#parts;
-    this.#placed(input.service, (await this.#find(input.service, reach)).content, reach);
+  async resolve(
+    input: OperationInput<'task.resolve'>,
+    actor: Actor,
+    scope?: ResolvedScope,
+  ): Promise<TaskRunView> {
+    const { taskRuns, now } = this.#deps;
+    this.#placed(input.service, (await this.#find(input.service, scope)).content, scope);
     return taskRuns.queue.run(async () => {
-      const run = this.#record(input, reach);
+      const run = this.#record(input, scope);
       if (mayBeRunning(run, now()))
         throw new ShoalError('task-not-unknown', `Run ${run.id} may still be in progress on ${run.node}`, {
           hint: `Wait until the node reports its end, or until ${utcTime(run.deadlineAt + 60_000)}, when its timeout has ended it.`,
@@ -218,7 +222,7 @@ export class Tasks {
   }
 
   async conditions(): Promise<Condition[]> {
-    const { taskRuns, nodes, now } = this.#parts;
+    const { taskRuns, nodes, now } = this.#deps;
     const { tasks, content } = await this.#find(undefined, undefined);
     return taskConditions(
       tasks.flatMap(({ service, name, nodes: on }) => {
@@ -235,39 +239,43 @@ export class Tasks {
   /** The tasks of the newest revision in use. */
   async #find(
     service: string | undefined,
-    reach: Reach | undefined,
+    scope: ResolvedScope | undefined,
   ): Promise<{ readonly tasks: ServiceTask[]; readonly content: RevisionContent | undefined }> {
-    reach?.check({ service });
-    const content = (await this.#parts.revisionsInUse()).at(-1);
-    const hasRuns = () => this.#parts.taskRuns.all().some(([run]) => run?.service === service);
+    scope?.check({ service });
+    const content = (await this.#deps.revisionsInUse()).at(-1);
+    const hasRuns = () => this.#deps.taskRuns.all().some(([run]) => run?.service === service);
     if (service !== undefined && !Object.hasOwn(content?.spec.services ?? {}, service) && !hasRuns())
       throw new ShoalError('service-unknown', `There is no service "${service}"`, {
         hint: 'List them: shoal service ls',
       });
     const isWanted = (task: ServiceTask) =>
-      task.service === (service ?? task.service) && scopeListHas(reach?.scope.services, task.service);
+      task.service === (service ?? task.service) && scopeListHas(scope?.scope.services, task.service);
     return { tasks: content === undefined ? [] : tasksIn(content).filter(isWanted), content };
   }
 
   /** The nodes of a service. A task can change what they share, so all must be in the caller's scope. */
-  #placed(service: string, content: RevisionContent | undefined, reach: Reach | undefined): NodeView[] {
+  #placed(
+    service: string,
+    content: RevisionContent | undefined,
+    scope: ResolvedScope | undefined,
+  ): NodeView[] {
     const spec = content?.spec.services[service];
-    const nodes = this.#parts.nodes.views().filter((node) => spec !== undefined && runsOn(spec, node));
-    for (const { name } of nodes) reach?.checkChange(name, service);
+    const nodes = this.#deps.nodes.views().filter((node) => spec !== undefined && runsOn(spec, node));
+    for (const { name } of nodes) scope?.checkChange(name, service);
     return nodes;
   }
 
-  #record({ service, id }: OperationInput<'task.get'>, reach: Reach | undefined): RunRecord {
-    reach?.check({ service });
-    const run = this.#parts.taskRuns.get(id);
-    if (run?.service === service && isVisible(run, reach)) return run;
+  #record({ service, id }: OperationInput<'task.get'>, scope: ResolvedScope | undefined): RunRecord {
+    scope?.check({ service });
+    const run = this.#deps.taskRuns.get(id);
+    if (run?.service === service && isVisible(run, scope)) return run;
     throw new ShoalError('task-run-unknown', `Service "${service}" has no run "${id}"`, {
       hint: `List them: shoal task runs ${service}`,
     });
   }
 
   #view(run: RunRecord): TaskRunView {
-    const { nodes, now } = this.#parts;
+    const { nodes, now } = this.#deps;
     return runView(
       run,
       now(),
@@ -275,10 +283,14 @@ export class Tasks {
     );
   }
 
-  #views(runs: readonly RunRecord[], task: ServiceTask | undefined, reach: Reach | undefined): TaskRunView[] {
+  #views(
+    runs: readonly RunRecord[],
+    task: ServiceTask | undefined,
+    scope: ResolvedScope | undefined,
+  ): TaskRunView[] {
     const doubled = doubledRuns(task?.nodes === 'one' ? runs : []);
     return runs
-      .filter((run) => isVisible(run, reach))
+      .filter((run) => isVisible(run, scope))
       .map((run) => ({ ...this.#view(run), ...(doubled.has(run.id) && { doubled: true }) }));
   }
 }
@@ -297,8 +309,8 @@ function checkArguments(task: ServiceTask, args: readonly string[]): void {
   if (bytes.includes(0)) throw refused("can't take an argument with a NUL character", 'Remove it.');
 }
 
-function isVisible({ node, service }: RunRecord, reach: Reach | undefined): boolean {
-  return node === '' || (reach?.has(node, service) ?? true);
+function isVisible({ node, service }: RunRecord, scope: ResolvedScope | undefined): boolean {
+  return node === '' || (scope?.has(node, service) ?? true);
 }
 
 function named(tasks: readonly ServiceTask[], service: string, name: string): ServiceTask {

@@ -3,14 +3,14 @@ import { type NodeView, packageKeysFile, stagedDirectory, version } from '@shoal
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { controllerHost } from './controller-host.js';
-import { Upgrades, type UpgradesComponents } from './upgrades.js';
+import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
-export interface Used {
+export interface OperationDeps {
   readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
 }
 
 /** Upgrades of Shoal itself. */
-const operations: Rows<UpgradeOperations, Used> = {
+const operations: Rows<UpgradeOperations, OperationDeps> = {
   'upgrade.get': {
     summary: 'Show the versions of Shoal in the cluster, and the newest upgrade',
     role: 'viewer',
@@ -37,14 +37,14 @@ const operations: Rows<UpgradeOperations, Used> = {
 export const upgrades = feature({
   name: 'upgrades',
   operations,
-  async open(needs: Omit<UpgradesComponents, 'host' | 'directory' | 'keysFile' | 'version'>) {
+  async open(deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version'>) {
     const installed = {
       host: controllerHost(),
       directory: stagedDirectory,
       keysFile: packageKeysFile,
       version,
     };
-    const upgrades = new Upgrades({ ...needs, ...installed });
+    const upgrades = new Upgrades({ ...deps, ...installed });
     await upgrades.open();
     const notices = (nodes: readonly NodeView[]) => upgrades.notices(nodes);
     return { parts: { upgrades }, running: { stop: () => upgrades.stop() }, notices, scopedNotices: notices };

@@ -17,7 +17,7 @@ import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { packagesOf } from './upgrade.test.support.js';
-import { Upgrades, type UpgradesComponents } from './upgrades.js';
+import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
 const ann = { name: 'ann', door: 'grpc' } as const;
 
@@ -46,7 +46,7 @@ function createHost(t: Test) {
     } as unknown as MaintenanceRunView;
     return world.run;
   };
-  const open = async (version: string, own: Partial<UpgradesComponents> = {}): Promise<Upgrades> => {
+  const open = async (version: string, own: Partial<UpgradesDeps> = {}): Promise<Upgrades> => {
     const upgrades = new Upgrades({
       store,
       directory,

@@ -26,7 +26,7 @@ import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import { storeFormat } from '../../base/store/store-version.js';
-import { WakeUp } from '../../fleet/rollout/wake-up.js';
+import { WorkScheduler } from '../../fleet/rollout/wake-up.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { RunEvent } from '../maintenance/messages.js';
 import { checkControllers } from './check-controllers.js';
@@ -35,7 +35,7 @@ import { nextStep, type StoredUpgrade, type UpgradeFacts } from './next-step.js'
 import { agentsRequest, upgradeKind } from './upgrade-kind.js';
 import { upgradeNotices } from './upgrade-notices.js';
 
-export interface UpgradesComponents {
+export interface UpgradesDeps {
   readonly store: Store;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members' | 'self'> | undefined;
@@ -63,21 +63,21 @@ const turnMs = 1000;
 
 /** Upgrades the controller's host, then the agents. Whichever controller runs continues from the store. */
 export class Upgrades {
-  readonly #parts: UpgradesComponents;
+  readonly #deps: UpgradesDeps;
   readonly #queue = new SerialQueue();
-  readonly #wakeUp = new WakeUp(() => this.#queue.run(() => this.#turn()).then(() => 0));
+  readonly #wakeUp = new WorkScheduler(() => this.#queue.run(() => this.#turn()).then(() => 0));
   #upgrade: StoredUpgrade | undefined;
   #waitingSince = performance.now();
 
-  constructor(parts: UpgradesComponents) {
-    this.#parts = parts;
-    parts.maintenance.register(upgradeKind);
+  constructor(deps: UpgradesDeps) {
+    this.#deps = deps;
+    deps.maintenance.register(upgradeKind);
   }
 
   /** Continues the stored upgrade. */
   async open(): Promise<void> {
-    this.#upgrade = (await getJson<StoredUpgrade>(this.#parts.store, keys.upgrade))?.value;
-    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#parts.store, keys.upgrade))) {
+    this.#upgrade = (await getJson<StoredUpgrade>(this.#deps.store, keys.upgrade))?.value;
+    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#deps.store, keys.upgrade))) {
       await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
     }
     await this.#stopWithoutPackages();
@@ -86,7 +86,7 @@ export class Upgrades {
 
   /** Packages are staged on one host. With another leader, downloads would fail and roll back all agents. */
   async #stopWithoutPackages(): Promise<void> {
-    const { roster, directory, maintenance } = this.#parts;
+    const { roster, directory, maintenance } = this.#deps;
     const upgrade = this.#upgrade;
     if (roster === undefined || upgrade?.view.endedAt !== null) return;
     const staged = await readStagedPackages(directory).catch(() => []);
@@ -104,7 +104,7 @@ export class Upgrades {
   }
 
   async versions(): Promise<VersionsView> {
-    const { nodes, directory, version } = this.#parts;
+    const { nodes, directory, version } = this.#deps;
     const agents = new Map<string, number>();
     for (const { agentVersion } of nodes.views()) {
       if (agentVersion !== '') agents.set(agentVersion, (agents.get(agentVersion) ?? 0) + 1);
@@ -125,13 +125,13 @@ export class Upgrades {
   }
 
   notices(nodes: readonly Pick<NodeView, 'name' | 'agentVersion'>[]): Notice[] {
-    return upgradeNotices(this.#upgrade?.view, nodes, this.#parts.version, this.#parts.now());
+    return upgradeNotices(this.#upgrade?.view, nodes, this.#deps.version, this.#deps.now());
   }
 
   /** @throws ShoalError like `start` */
   async plan(): Promise<UpgradePlanView> {
     const upgrade = await this.#draft({}, { name: '', door: 'grpc' });
-    const { nodes } = await this.#parts.maintenance.plan(agentsRequest(upgrade));
+    const { nodes } = await this.#deps.maintenance.plan(agentsRequest(upgrade));
     const { from, to } = upgrade.view;
     return { from, to, nodes, ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }) };
   }
@@ -149,7 +149,7 @@ export class Upgrades {
       }
       await this.#put(upgrade);
       try {
-        if (status === 'controller') await this.#parts.host?.install(id, to, upgrade.seconds);
+        if (status === 'controller') await this.#deps.host?.install(id, to, upgrade.seconds);
       } catch (error) {
         await this.#change(upgrade, { status: 'failed', message: messageOf(error) });
         throw error;
@@ -162,7 +162,7 @@ export class Upgrades {
     { batch = '25%', timeoutSeconds = 120 }: Omit<OperationInput<'upgrade.start'>, 'version'>,
     { name, door }: Requester,
   ): Promise<StoredUpgrade> {
-    const { maintenance, host, directory, version, now } = this.#parts;
+    const { maintenance, host, directory, version, now } = this.#deps;
     if (this.#upgrade?.view.endedAt === null) {
       throw new ShoalError('upgrade-in-progress', upgradeSummary(this.#upgrade.view), {
         hint: 'Wait for it: shoal upgrade show --follow',
@@ -170,9 +170,9 @@ export class Upgrades {
     }
     maintenance.checkIdle();
     const packages = await readStagedPackages(directory);
-    if (packages[0] !== undefined) checkControllers(this.#parts.roster?.members() ?? [], packages[0].version);
+    if (packages[0] !== undefined) checkControllers(this.#deps.roster?.members() ?? [], packages[0].version);
     const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });
-    const trusted = await readPackageKeys(this.#parts.keysFile);
+    const trusted = await readPackageKeys(this.#deps.keysFile);
     checkSignatures(packages, trusted);
     const view: UpgradeView = {
       id: randomBytes(8).toString('hex'),
@@ -198,11 +198,11 @@ export class Upgrades {
   }
 
   #connected(): number {
-    return this.#parts.nodes.views().filter(({ connected }) => connected).length;
+    return this.#deps.nodes.views().filter(({ connected }) => connected).length;
   }
 
   async #look({ id, startedAt }: UpgradeView): Promise<UpgradeFacts> {
-    const { host, maintenance, version, now } = this.#parts;
+    const { host, maintenance, version, now } = this.#deps;
     const [state, run] = [await host?.state(), maintenance.view()];
     return {
       version,
@@ -216,7 +216,7 @@ export class Upgrades {
   }
 
   async #turn(): Promise<void> {
-    const { host, logger } = this.#parts;
+    const { host, logger } = this.#deps;
     const upgrade = this.#upgrade;
     if (upgrade?.view.endedAt !== null) return;
     this.#wakeUp.in(turnMs);
@@ -232,7 +232,7 @@ export class Upgrades {
   }
 
   async #startAgents(upgrade: StoredUpgrade): Promise<void> {
-    const { maintenance } = this.#parts;
+    const { maintenance } = this.#deps;
     try {
       await maintenance.start(agentsRequest(upgrade, maintenance.requiredGateMs), {
         name: upgrade.view.by,
@@ -250,12 +250,12 @@ export class Upgrades {
       change.status === 'succeeded' || change.status === 'failed' || change.status === 'aborted';
     return this.#put({
       ...upgrade,
-      view: { ...upgrade.view, ...change, endedAt: hasEnded ? this.#parts.now() : null },
+      view: { ...upgrade.view, ...change, endedAt: hasEnded ? this.#deps.now() : null },
     });
   }
 
   async #put(upgrade: StoredUpgrade): Promise<void> {
-    const { store, timeline, logger } = this.#parts;
+    const { store, timeline, logger } = this.#deps;
     const { id, status, by } = upgrade.view;
     const before = this.#upgrade?.view.status;
     await updateJson(store, keys.upgrade, () => upgrade);

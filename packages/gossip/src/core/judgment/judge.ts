@@ -23,7 +23,7 @@ const RELAY_FAILURE_MS = 2000;
 const VERDICT_REACH = 4;
 
 /** What the judge works with. */
-export interface JudgeParts {
+export interface JudgeDeps {
   membership: Membership;
   prober: Prober;
   pinger: Pinger;
@@ -38,22 +38,22 @@ export interface JudgeParts {
  */
 export class Judge implements ProbeListener, MembershipListener {
   readonly #context: Context;
-  readonly #parts: () => JudgeParts;
+  readonly #deps: () => JudgeDeps;
   /** Nodes that this one has lately pinged for others in vain: its own evidence, once they are suspected. */
   readonly #relays: RecentNames;
   #token = 0;
 
   /** @param parts asked for later, because they in turn are made with the judge as their listener. */
-  constructor(context: Context, parts: () => JudgeParts) {
+  constructor(context: Context, deps: () => JudgeDeps) {
     this.#context = context;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#relays = new RecentNames(RELAY_FAILURE_MS, () => context.host.now());
   }
 
   /** A probe of this node's own has failed: accuse, count what the helpers found, and keep at it. */
   failed(report: ProbeReport): void {
     const { nodes, config } = this.#context;
-    const { membership, spreader } = this.#parts();
+    const { membership, spreader } = this.#deps();
     const node = nodes.get(report.target);
     if (!node || !isActive(node)) return;
     const wasAlive = node.status === 'alive';
@@ -88,7 +88,7 @@ export class Judge implements ProbeListener, MembershipListener {
   suspected(node: NodeRecord, from: string): void {
     if (!this.#weighsEvidence) return;
     const { nodes, host, config } = this.#context;
-    const { membership, prober } = this.#parts();
+    const { membership, prober } = this.#deps();
     if (this.#relays.has(node.name)) membership.suspect(this.#accusationOf(node), true);
     const chosen = host.random() * Math.max(1, nodes.active - 2) < config.verifiers;
     // What comes from this node itself was learned by an exchange of states, from which no others may hear.
@@ -97,20 +97,20 @@ export class Judge implements ProbeListener, MembershipListener {
 
   /** A node that came back at another address is taken in once it is known to be gone from the old one: look at once. */
   contested(node: NodeRecord): void {
-    if (this.#weighsEvidence) this.#parts().prober.begin(node);
+    if (this.#weighsEvidence) this.#deps().prober.begin(node);
   }
 
   /** What this node itself found out need not wait for the next round of gossip. */
   decided(message: PacketMessage, first: readonly string[]): void {
     if (!this.#weighsEvidence) return;
     const reach = message.type === 'dead' ? VERDICT_REACH : 1;
-    this.#parts().spreader.tellAtOnce(message, first, reach * this.#context.config.urgentNodes);
+    this.#deps().spreader.tellAtOnce(message, first, reach * this.#context.config.urgentNodes);
   }
 
   /** A suspicion has run out: the last word before the verdict. */
   suspicionTimer(timer: Extract<Timer, { kind: 'suspicion' }>): void {
     const { nodes, host, config, awareness } = this.#context;
-    const { membership, prober } = this.#parts();
+    const { membership, prober } = this.#deps();
     const node = nodes.get(timer.node);
     const suspicion = node?.suspicion;
     if (!node || !suspicion || suspicion.token !== timer.token) return;
@@ -136,7 +136,7 @@ export class Judge implements ProbeListener, MembershipListener {
     const node = this.#context.nodes.get(timer.node);
     const suspicion = node?.suspicion;
     if (!node || !suspicion || suspicion.chase !== timer.token || this.#context.leaving) return;
-    const { pinger, prober } = this.#parts();
+    const { pinger, prober } = this.#deps();
     suspicion.chased++;
     // Alone it might ping along a broken link for ever: every other time it asks others as well.
     if (suspicion.confirmed && suspicion.chased % 2 === 1) pinger.ping(node);
@@ -147,7 +147,7 @@ export class Judge implements ProbeListener, MembershipListener {
   /** The outcome of the last connection to a suspect whose host refused the ones before. */
   dialed(name: string, token: number, result: ExchangeResult): void {
     const { nodes } = this.#context;
-    const { membership } = this.#parts();
+    const { membership } = this.#deps();
     const node = nodes.get(name);
     const suspicion = node?.suspicion;
     if (!node || !suspicion || suspicion.token !== token) return;
@@ -162,7 +162,7 @@ export class Judge implements ProbeListener, MembershipListener {
   }
 
   #dialAgain(node: NodeRecord, suspicion: Suspicion, timeoutMs: number): void {
-    const { pinger } = this.#parts();
+    const { pinger } = this.#deps();
     const ping = pingOf(this.#context, node.name, pinger.nextSeqNo());
     const { token } = suspicion;
     this.#context.host.exchange(ping, node.address, { kind: 'dial', node: node.name, token }, timeoutMs);

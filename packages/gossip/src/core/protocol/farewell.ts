@@ -20,7 +20,7 @@ const LEAST_ROUNDS = 2;
 const INTENT_ROUNDS = 2;
 
 /** The graceful way out: Serf's leave intent, then "I'm dead" about oneself. */
-export class Farewell {
+export class GracefulLeave {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sender: PacketSender;

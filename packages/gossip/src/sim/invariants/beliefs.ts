@@ -22,14 +22,14 @@ interface Column {
 }
 
 /** What one observer last told about one subject. */
-export interface Told {
+export interface LastReport {
   belief: number;
   incarnation: number;
   /** When it last became active or gone, virtual ms (to within a second at the end of a long run). */
   since: number;
 }
 
-const NOTHING: Told = { belief: Belief.untold, incarnation: 0, since: 0 };
+const NOTHING: LastReport = { belief: Belief.untold, incarnation: 0, since: 0 };
 
 const isGone = (belief: number): boolean => belief === Belief.dead || belief === Belief.left;
 
@@ -41,7 +41,7 @@ export class Beliefs {
   readonly #columns: (Column | undefined)[] = [];
   #observers = 64;
 
-  get(observer: number, subject: number): Told {
+  get(observer: number, subject: number): LastReport {
     const column = this.#columns[subject];
     if (!column) return NOTHING;
     return {

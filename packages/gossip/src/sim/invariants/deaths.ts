@@ -1,6 +1,6 @@
 import type { World } from '../world.js';
 import type { Bounds } from './bounds.js';
-import type { Fate, Truth } from './truth.js';
+import type { Fate, GroundTruth } from './truth.js';
 import type { Violation } from './violation.js';
 
 /** How fast one crash was found: ms from the crash to the first and to the last node that told of it within the bound. */
@@ -23,7 +23,7 @@ const isActive = (status: string | undefined): boolean => status === 'alive' || 
 /** Follows each crash until all who could know of it must know. */
 export class Deaths {
   readonly #world: World;
-  readonly #truth: Truth;
+  readonly #truth: GroundTruth;
   readonly #bounds: () => Bounds;
   readonly #report: (violation: Violation) => void;
   readonly #undisturbedOnly: boolean;
@@ -33,7 +33,7 @@ export class Deaths {
 
   constructor(
     world: World,
-    truth: Truth,
+    truth: GroundTruth,
     bounds: () => Bounds,
     report: (violation: Violation) => void,
     undisturbedOnly: boolean,

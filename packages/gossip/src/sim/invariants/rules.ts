@@ -1,16 +1,16 @@
 import type { GossipEvent, MemberChange } from '../../core/index.js';
-import { Belief, type Told } from './beliefs.js';
+import { Belief, type LastReport } from './beliefs.js';
 import type { Bounds } from './bounds.js';
-import type { Fate, Truth } from './truth.js';
+import type { Fate, GroundTruth } from './truth.js';
 import type { InvariantName } from './violation.js';
 
 /** What a node told its host about another node. */
 export type MemberEvent = Extract<GossipEvent, { kind: 'member' }>;
 
 /** One thing told, and all that is needed to judge it. */
-export interface Telling {
+export interface ReportedEvent {
   readonly now: number;
-  readonly truth: Truth;
+  readonly truth: GroundTruth;
   readonly bounds: Bounds;
   /** How long the dead are remembered by the protocol, ms. */
   readonly retentionMs: number;
@@ -21,28 +21,29 @@ export interface Telling {
   /** Who brought it up, if that is a node of this world. */
   readonly source: Fate | undefined;
   /** What the observer had told about the subject before. */
-  readonly before: Told;
+  readonly before: LastReport;
 }
 
 /** An invariant that is judged by what nodes tell: says what is wrong, or nothing. */
 export interface Rule {
   readonly name: InvariantName;
-  check(telling: Telling): string | undefined;
+  check(telling: ReportedEvent): string | undefined;
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 
-const wasGone = (before: Told): boolean => before.belief === Belief.dead || before.belief === Belief.left;
+const wasGone = (before: LastReport): boolean =>
+  before.belief === Belief.dead || before.belief === Belief.left;
 
 /** Clocks of nodes run apart by some percent at most. */
 const CLOCK_TOLERANCE = 0.95;
 
 /** The dead are forgotten by the protocol after the retention, and then anything may be new. */
-function isForgotten({ before, now, retentionMs }: Telling): boolean {
+function isForgotten({ before, now, retentionMs }: ReportedEvent): boolean {
   return wasGone(before) && now - before.since >= CLOCK_TOLERANCE * retentionMs;
 }
 
-function falseDeath(telling: Telling): string | undefined {
+function falseDeath(telling: ReportedEvent): string | undefined {
   const { change, truth, subject, observer, source, now, bounds } = telling;
   if (change === 'leave' && subject.everLeavingAt === undefined)
     return 'told as left, but never said goodbye';
@@ -52,7 +53,7 @@ function falseDeath(telling: Telling): string | undefined {
   return `told as ${change === 'fail' ? 'dead' : 'left'} at incarnation ${telling.incarnation}${accuser}, but it runs, and no fault was at work on either for ${seconds(bounds.graceMs)}`;
 }
 
-function leftNotFailed(telling: Telling): string | undefined {
+function leftNotFailed(telling: ReportedEvent): string | undefined {
   const { change, before, subject, observer, truth, bounds } = telling;
   if (change !== 'fail') return undefined;
   if (before.belief === Belief.left)
@@ -62,7 +63,7 @@ function leftNotFailed(telling: Telling): string | undefined {
   return `told as failed, but it had said goodbye by ${seconds(leftAt)} in a calm network`;
 }
 
-function incarnationGrows(telling: Telling): string | undefined {
+function incarnationGrows(telling: ReportedEvent): string | undefined {
   const { change, before, incarnation } = telling;
   if (change === 'forget' || incarnation >= before.incarnation || isForgotten(telling)) return undefined;
   // Who left may come back at another address as somebody new.
@@ -70,13 +71,13 @@ function incarnationGrows(telling: Telling): string | undefined {
   return `now at incarnation ${incarnation}, but ${before.incarnation} was known before`;
 }
 
-function incarnationReal({ truth, subject, incarnation }: Telling): string | undefined {
+function incarnationReal({ truth, subject, incarnation }: ReportedEvent): string | undefined {
   const greatest = truth.incarnation(subject);
   if (incarnation <= greatest) return undefined;
   return `believed at incarnation ${incarnation}, but it never went beyond ${greatest}`;
 }
 
-function noResurrection(telling: Telling): string | undefined {
+function noResurrection(telling: ReportedEvent): string | undefined {
   const { change, before, incarnation, subject } = telling;
   if (change !== 'join' || !wasGone(before) || incarnation > before.incarnation) return undefined;
   if (subject.startedAt > before.since - telling.bounds.deathMs) return undefined;

@@ -46,7 +46,7 @@ export interface Fate {
 }
 
 /** What is true in a world, beside what its nodes believe of it. */
-export class Truth {
+export class GroundTruth {
   readonly #world: World;
   readonly #fates: Fate[] = [];
   readonly #byName = new Map<string, Fate>();

@@ -1,5 +1,5 @@
 import { type NodeRecord, sameBytes } from '../../core/index.js';
-import type { Fate, Truth } from './truth.js';
+import type { Fate, GroundTruth } from './truth.js';
 
 const isActive = (node: NodeRecord): boolean => node.status === 'alive' || node.status === 'suspect';
 
@@ -22,7 +22,7 @@ export interface Difference {
 }
 
 /** Beliefs that are not the truth, of each observer at most one. Looks at all of all views. */
-export function* differences(truth: Truth): Generator<Difference> {
+export function* differences(truth: GroundTruth): Generator<Difference> {
   const members = truth.fates.filter((fate) => truth.isMember(fate));
   const owns = members.map(
     ({ name, node: { core } }): Own => ({ name, incarnation: core.self.incarnation, meta: core.self.meta }),
@@ -34,7 +34,7 @@ export function* differences(truth: Truth): Generator<Difference> {
 }
 
 function firstDifference(
-  truth: Truth,
+  truth: GroundTruth,
   observer: Fate,
   members: readonly Own[],
 ): { subject: string; text: string } | undefined {

@@ -4,8 +4,8 @@ import type { ProcessChange, Watcher, World } from '../world.js';
 import { Beliefs } from './beliefs.js';
 import { type Bounds, boundsFor } from './bounds.js';
 import { Deaths, type Detection } from './deaths.js';
-import { type MemberEvent, RULES, type Telling } from './rules.js';
-import { Truth } from './truth.js';
+import { type MemberEvent, type ReportedEvent, RULES } from './rules.js';
+import { GroundTruth } from './truth.js';
 import { differences } from './views.js';
 import type { Violation } from './violation.js';
 
@@ -30,7 +30,7 @@ export interface WatchOptions {
  * each breach. What a fault may excuse is excused only while it works, and for a bounded time after.
  */
 export class Watch implements Watcher {
-  readonly truth: Truth;
+  readonly truth: GroundTruth;
   readonly violations: Violation[] = [];
   readonly #world: World;
   readonly #options: WatchOptions;
@@ -44,7 +44,7 @@ export class Watch implements Watcher {
   constructor(world: World, options: WatchOptions = {}) {
     this.#world = world;
     this.#options = options;
-    this.truth = new Truth(world);
+    this.truth = new GroundTruth(world);
     this.#bounds = this.bounds;
     this.#deaths = new Deaths(
       world,
@@ -149,7 +149,7 @@ export class Watch implements Watcher {
     const { incarnation } = event.node;
     if (change === 'fail' || change === 'leave') this.#deaths.told(subject, observer);
     const { now, config } = this.#world;
-    const telling: Telling = {
+    const telling: ReportedEvent = {
       now,
       truth: this.truth,
       bounds: this.bounds,

@@ -1,5 +1,5 @@
 import type { GossipEvent } from '../../core/index.js';
-import type { Truth } from '../invariants/truth.js';
+import type { GroundTruth } from '../invariants/truth.js';
 import type { SimNode } from '../sim-node.js';
 import type { Watcher } from '../world.js';
 import type { Partitions } from './partitions.js';
@@ -18,14 +18,14 @@ export interface MistakeCounts {
 
 /** Counts suspicions and deaths of nodes that ran. */
 export class Mistakes implements Watcher {
-  readonly #truth: Truth;
+  readonly #truth: GroundTruth;
   readonly #partitions: Partitions;
   readonly #dead = new Set<string>();
   readonly #cutOff = new Set<string>();
   readonly #carriedOver = new Set<string>();
   #suspected = 0;
 
-  constructor(truth: Truth, partitions: Partitions) {
+  constructor(truth: GroundTruth, partitions: Partitions) {
     this.#truth = truth;
     this.#partitions = partitions;
   }

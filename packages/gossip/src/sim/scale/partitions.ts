@@ -1,5 +1,5 @@
 import { pickSome } from '../../core/random.js';
-import type { Fate, Truth } from '../invariants/truth.js';
+import type { Fate, GroundTruth } from '../invariants/truth.js';
 import type { SimNode } from '../sim-node.js';
 import type { World } from '../world.js';
 
@@ -21,13 +21,13 @@ const AFTERMATH_MS = 60_000;
 /** Cuts groups of nodes off for a while, and measures how soon both sides are one cluster again. */
 export class Partitions {
   readonly #world: World;
-  readonly #truth: Truth;
+  readonly #truth: GroundTruth;
   readonly #random: () => number;
   #cutOff: ReadonlySet<string> = new Set();
   /** Those that have ended. */
   readonly ended: Partition[] = [];
 
-  constructor(world: World, truth: Truth, random: () => number) {
+  constructor(world: World, truth: GroundTruth, random: () => number) {
     this.#world = world;
     this.#truth = truth;
     this.#random = random;

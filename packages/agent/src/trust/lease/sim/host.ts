@@ -1,11 +1,11 @@
 import type { ClockReading } from '@shoal/common';
-import type { BookEntries } from '../lease-book.js';
-import type { Truth } from './truth.js';
+import type { LedgerEntries } from '../lease-book.js';
+import type { GroundTruth } from './truth.js';
 
 /** Contents of the disk: the agent's data, and the truth at the time when it was saved. */
 export interface Disk {
-  readonly entries: BookEntries;
-  readonly truth: Truth;
+  readonly entries: LedgerEntries;
+  readonly truth: GroundTruth;
 }
 
 /** True time at the start of every history, milliseconds since the epoch. */
@@ -54,7 +54,7 @@ export class SimHost {
     };
   }
 
-  keep(entries: BookEntries, truth: Truth): void {
+  keep(entries: LedgerEntries, truth: GroundTruth): void {
     if (!this.isFull) this.disk = { entries, truth };
   }
 

@@ -5,13 +5,13 @@ import {
   type TrustedClock,
   type TrustedClockState,
 } from '@shoal/common';
-import { openBook } from '../lease-book.js';
-import type { OpenBook, SimBook } from './sim-agent.js';
+import { openLedger } from '../lease-book.js';
+import type { OpenLedger, SimLedger } from './sim-agent.js';
 
 /** An agent with one fault in its lease or its time, and the violation that has to be found. */
 export interface PlantedFault {
   readonly fault: string;
-  readonly open: OpenBook;
+  readonly open: OpenLedger;
   readonly verdict: RegExp;
 }
 
@@ -19,7 +19,7 @@ export interface PlantedFault {
 export const plantedFaults: readonly PlantedFault[] = [
   {
     fault: 'a start forgets the lease',
-    open: (kept, reading) => openBook(kept === undefined ? kept : { ...kept, held: null }, reading),
+    open: (kept, reading) => openLedger(kept === undefined ? kept : { ...kept, held: null }, reading),
     verdict: /the lease was lost$/,
   },
   {
@@ -36,8 +36,8 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     fault: 'a lease that ended is not asked for',
     open: (kept, reading) => {
-      const { book, news } = openBook(kept, reading);
-      const tick: SimBook['tick'] = (reading) => book.tick(reading).filter(({ kind }) => kind !== 'renew');
+      const { book, news } = openLedger(kept, reading);
+      const tick: SimLedger['tick'] = (reading) => book.tick(reading).filter(({ kind }) => kind !== 'renew');
       return { book: changed(book, { tick }), news };
     },
     verdict: /degraded after .* ms of contact/,
@@ -45,8 +45,8 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     fault: 'serials of another cluster count',
     open: (kept, reading) => {
-      const { book, news } = openBook(kept, reading);
-      const take: SimBook['take'] = (lease, reading) => book.take({ ...lease, clusterId: 'a' }, reading);
+      const { book, news } = openLedger(kept, reading);
+      const take: SimLedger['take'] = (lease, reading) => book.take({ ...lease, clusterId: 'a' }, reading);
       return { book: changed(book, { take }), news };
     },
     verdict: /is not newer than lease/,
@@ -54,7 +54,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     fault: 'who leaves the cluster keeps its lease',
     open: (kept, reading) => {
-      const { book, news } = openBook(kept, reading);
+      const { book, news } = openLedger(kept, reading);
       return { book: changed(book, { forget: () => [] }), news };
     },
     verdict: /active without a lease/,
@@ -111,7 +111,10 @@ export const plantedFaults: readonly PlantedFault[] = [
 ];
 
 /** A copy of the book with other methods. */
-function changed(book: SimBook, otherwise: Partial<Pick<SimBook, 'tick' | 'take' | 'forget'>>): SimBook {
+function changed(
+  book: SimLedger,
+  otherwise: Partial<Pick<SimLedger, 'tick' | 'take' | 'forget'>>,
+): SimLedger {
   return {
     get machine() {
       return book.machine;
@@ -130,9 +133,9 @@ function changed(book: SimBook, otherwise: Partial<Pick<SimBook, 'tick' | 'take'
 }
 
 /** An agent that loads another clock state than it stored. */
-function withKept(other: (clock: TrustedClockState, reading: ClockReading) => TrustedClockState): OpenBook {
+function withKept(other: (clock: TrustedClockState, reading: ClockReading) => TrustedClockState): OpenLedger {
   return (kept, reading) =>
-    openBook(kept === undefined ? kept : { ...kept, clock: other(kept.clock, reading) }, reading);
+    openLedger(kept === undefined ? kept : { ...kept, clock: other(kept.clock, reading) }, reading);
 }
 
 type Tick = (reading: ClockReading) => readonly ClockEvent[];
@@ -140,20 +143,20 @@ type Tick = (reading: ClockReading) => readonly ClockEvent[];
 /** An agent whose clock handles readings with `faulty`. */
 function withTick(
   faulty: (clock: TrustedClock, reading: ClockReading, tick: Tick, termMs: number) => readonly ClockEvent[],
-): OpenBook {
+): OpenLedger {
   return (kept, reading) => {
     const clock = createTrustedClock(kept?.clock, reading);
     const right = clock.tick.bind(clock);
     clock.tick = (reading, termMs) => faulty(clock, reading, (reading) => right(reading, termMs), termMs);
-    return openBook(kept, reading, clock);
+    return openLedger(kept, reading, clock);
   };
 }
 
 /** An agent that uses other terms than the leases have. */
-function withTerm(length: (termMs: number) => number): OpenBook {
+function withTerm(length: (termMs: number) => number): OpenLedger {
   return (kept, reading) => {
-    const { book, news } = openBook(kept, reading);
-    const take: SimBook['take'] = (lease, reading) => {
+    const { book, news } = openLedger(kept, reading);
+    const take: SimLedger['take'] = (lease, reading) => {
       const { issuedAt, expiresAt } = lease;
       return book.take({ ...lease, expiresAt: issuedAt + length(expiresAt - issuedAt) }, reading);
     };

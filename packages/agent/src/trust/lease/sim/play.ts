@@ -3,7 +3,7 @@ import { type History, planHistory, type SimEvent } from './history.js';
 import { SimHost } from './host.js';
 import { type LeaseLeaders, LedController } from './led-controller.js';
 import { judge, restoredWithinMs } from './oracle.js';
-import { type OpenBook, SimAgent } from './sim-agent.js';
+import { type OpenLedger, SimAgent } from './sim-agent.js';
 import { SimController } from './sim-controller.js';
 
 /** Result of a history. */
@@ -25,7 +25,7 @@ export interface Played {
  */
 export function playHistory(
   seed: number,
-  options: { readonly trace?: boolean; readonly open?: OpenBook } = {},
+  options: { readonly trace?: boolean; readonly open?: OpenLedger } = {},
 ): Played {
   const history = planHistory(seed);
   const world = new World(history, new SimController(history), options.trace === true, options.open);
@@ -62,7 +62,7 @@ class World {
   readonly #random: () => number;
   readonly #host: SimHost;
   readonly #trace: string[] | undefined;
-  readonly #open: OpenBook | undefined;
+  readonly #open: OpenLedger | undefined;
   #agent: SimAgent | undefined;
   #wantsAgent = true;
   readonly #controller: SimController;
@@ -75,7 +75,7 @@ class World {
   #restored = 0;
   #looks = 0;
 
-  constructor(history: History, controller: SimController, isTraced: boolean, open: OpenBook | undefined) {
+  constructor(history: History, controller: SimController, isTraced: boolean, open: OpenLedger | undefined) {
     this.#history = history;
     this.#controller = controller;
     this.#host = new SimHost(history.drift);

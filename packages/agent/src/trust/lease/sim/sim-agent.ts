@@ -1,11 +1,18 @@
 import { Backoff, type ClockReading, type Lease } from '@shoal/common';
-import { type BookEntries, type LeaseBook, openBook } from '../lease-book.js';
+import { type LeaseLedger, type LedgerEntries, openLedger } from '../lease-book.js';
 import { longestWait } from '../lease-contact.js';
 import { untilChange } from '../lease-machine.js';
 import type { LeaseEffect } from '../lease-states.js';
 import type { History } from './history.js';
 import type { Disk, SimHost } from './host.js';
-import { afterGrant, afterLeave, afterReading, type Look, noTruth, type Truth } from './truth.js';
+import {
+  afterGrant,
+  afterLeave,
+  afterReading,
+  type ClockObservation,
+  type GroundTruth,
+  noTruth,
+} from './truth.js';
 
 /** Longest time to connect and get an answer, milliseconds. */
 const connectMs = 1000;
@@ -13,22 +20,22 @@ const connectMs = 1000;
 const grantMs = 5000;
 
 /** The lease book of a simulated agent. */
-export type SimBook = Pick<LeaseBook, 'machine' | 'now' | 'entries' | 'tick' | 'take' | 'forget'>;
+export type SimLedger = Pick<LeaseLedger, 'machine' | 'now' | 'entries' | 'tick' | 'take' | 'forget'>;
 
-/** Opens the book at the agent's start like `openBook`, or with a planted fault. */
-export type OpenBook = (
-  kept: BookEntries | undefined,
+/** Opens the book at the agent's start like `openLedger`, or with a planted fault. */
+export type OpenLedger = (
+  kept: LedgerEntries | undefined,
   reading: ClockReading,
-) => { readonly book: SimBook; readonly news: readonly LeaseEffect[] };
+) => { readonly book: SimLedger; readonly news: readonly LeaseEffect[] };
 
 /** The surroundings of a simulated agent. */
-export interface SimSurroundings {
+export interface SimDeps {
   readonly history: History;
   readonly host: SimHost;
   readonly random: () => number;
   /** The cluster that the node belongs to; null: none. */
   readonly cluster: string | null;
-  readonly open: OpenBook | undefined;
+  readonly open: OpenLedger | undefined;
 }
 
 /**
@@ -36,8 +43,8 @@ export interface SimSurroundings {
  * time.
  */
 export class SimAgent {
-  readonly book: SimBook;
-  truth: Truth;
+  readonly book: SimLedger;
+  truth: GroundTruth;
   /** What is wrong with its time; undefined if nothing so far. */
   wrong: string | undefined;
   /** Time of the next clock reading. */
@@ -52,7 +59,7 @@ export class SimAgent {
   #keptAt = 0;
   #isMember: boolean;
 
-  constructor({ history, host, random, cluster, open = openBook }: SimSurroundings, now: number) {
+  constructor({ history, host, random, cluster, open = openLedger }: SimDeps, now: number) {
     this.#history = history;
     this.#host = host;
     this.#random = random;
@@ -138,7 +145,12 @@ export class SimAgent {
     this.tickAt = now + Math.min(change, tickMs - lateMs) + this.#random() * lateMs;
   }
 
-  #look(now: number, reading: ClockReading, effects: readonly LeaseEffect[], isWatched: boolean): Look {
+  #look(
+    now: number,
+    reading: ClockReading,
+    effects: readonly LeaseEffect[],
+    isWatched: boolean,
+  ): ClockObservation {
     const hasAdopted = effects.some((effect) => effect.kind === 'log' && effect.event === 'adopted');
     return { now, reading, trusted: this.book.now, hasAdopted, isWatched };
   }
@@ -165,7 +177,7 @@ export class SimAgent {
 /** The usable contents of the disk, as parsed from files and without a lease of another cluster. */
 function found({ disk }: SimHost, cluster: string | null): Partial<Disk> {
   if (disk === undefined) return {};
-  const entries = JSON.parse(JSON.stringify(disk.entries)) as BookEntries;
+  const entries = JSON.parse(JSON.stringify(disk.entries)) as LedgerEntries;
   if (entries.held === null || entries.held.lease.clusterId === cluster)
     return { entries, truth: disk.truth };
   return { entries: { ...entries, held: null }, truth: afterLeave(disk.truth) };

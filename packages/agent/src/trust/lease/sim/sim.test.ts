@@ -1,7 +1,7 @@
 import t from 'tap';
 import { plantedFaults } from './planted-faults.js';
 import { playHistory } from './play.js';
-import type { OpenBook } from './sim-agent.js';
+import type { OpenLedger } from './sim-agent.js';
 
 t.test('no lease outlives its term, none ends early, every contact restores', (t) => {
   let restored = 0;
@@ -34,7 +34,7 @@ t.test('every planted fault is found', (t) => {
 });
 
 /** The first violation in a number of histories. */
-function firstViolation(seeds: number, open: OpenBook): string {
+function firstViolation(seeds: number, open: OpenLedger): string {
   for (let seed = 1; seed <= seeds; seed += 1) {
     const { violation } = playHistory(seed, { open });
     if (violation !== undefined) return violation;

@@ -5,7 +5,7 @@ import { beginning } from './host.js';
  * The truth about the agent's clock and lease, which the agent itself may get wrong. It is stored on the
  * simulated disk together with the agent's data, so that both are lost or restored together.
  */
-export interface Truth {
+export interface GroundTruth {
   readonly clock: ClockTruth;
   /** Null: it never had a lease. */
   readonly lease: LeaseTruth | null;
@@ -50,7 +50,7 @@ export interface LeaseTruth {
 }
 
 /** A clock reading by the agent, and its result. */
-export interface Look {
+export interface ClockObservation {
   /** True time. */
   readonly now: number;
   readonly reading: ClockReading;
@@ -69,15 +69,15 @@ export const slackMs: number = 5 * minuteMs;
 export const roundingMs = 1;
 
 /** The truth for an empty disk: trusted time starts with the wall clock. */
-export function noTruth(now: number, { wall, bootId }: ClockReading): Truth {
+export function noTruth(now: number, { wall, bootId }: ClockReading): GroundTruth {
   return { clock: { at: now, bootId, trusted: wall, onMs: 0, slackMs, looks: [] }, lease: null };
 }
 
 /** The truth after a clock reading, and what is wrong with the trusted time; undefined if nothing. */
 export function afterReading(
-  { clock, lease }: Truth,
-  look: Look,
-): { readonly truth: Truth; readonly wrong: string | undefined } {
+  { clock, lease }: GroundTruth,
+  look: ClockObservation,
+): { readonly truth: GroundTruth; readonly wrong: string | undefined } {
   const { now, reading, trusted, hasAdopted } = look;
   const ranMs = elapsed(clock, now, reading);
   const onMs = clock.onMs + ranMs;
@@ -105,7 +105,7 @@ export function afterReading(
   };
 }
 
-function timeProblem(gainedMs: number, mostMs: number, { hasAdopted }: Look): string | undefined {
+function timeProblem(gainedMs: number, mostMs: number, { hasAdopted }: ClockObservation): string | undefined {
   if (gainedMs < -roundingMs) return `the trusted time lost ${-gainedMs} ms on the host`;
   if (gainedMs <= mostMs + roundingMs) return undefined;
   const why = hasAdopted ? 'the clock was ahead throughout the hold' : 'is allowed without a log message';
@@ -114,7 +114,7 @@ function timeProblem(gainedMs: number, mostMs: number, { hasAdopted }: Look): st
 
 function leaseAfter(
   lease: LeaseTruth,
-  { now, reading, isWatched }: Look,
+  { now, reading, isWatched }: ClockObservation,
   ranMs: number,
   gainedMs: number,
 ): LeaseTruth {
@@ -134,10 +134,10 @@ function leaseAfter(
 
 /** The same after a reading with which a lease was accepted, which may correct the trusted time. */
 export function afterGrant(
-  { clock }: Truth,
+  { clock }: GroundTruth,
   lease: Lease,
-  { now, reading, trusted }: Look,
-): { readonly truth: Truth; readonly wrong: string | undefined } {
+  { now, reading, trusted }: ClockObservation,
+): { readonly truth: GroundTruth; readonly wrong: string | undefined } {
   const { wall, bootId } = reading;
   const ranMs = elapsed(clock, now, reading);
   const before = clock.trusted + ranMs;
@@ -183,7 +183,7 @@ function readingsAhead(looks: ClockTruth['looks'], gainedMs: number): ClockTruth
 }
 
 /** The truth after the node left the lease's cluster. */
-export function afterLeave(truth: Truth): Truth {
+export function afterLeave(truth: GroundTruth): GroundTruth {
   return { ...truth, lease: null };
 }
 

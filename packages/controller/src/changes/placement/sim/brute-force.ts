@@ -1,4 +1,4 @@
-import { fits, type Truth, takes } from './truth.js';
+import { fits, type GroundTruth, takes } from './truth.js';
 import type { SimNode, SimService } from './world.js';
 
 /** Larger worlds take too long. */
@@ -14,7 +14,7 @@ function subsets<T>(all: readonly T[], size: number): T[][] {
  * with fewer stops. It leaves alone the places that other services have before or after. A lower count may cost
  * any instance that doesn't serve.
  */
-export function withFewerMoves(truth: Truth): SimNode[] | undefined {
+export function withFewerMoves(truth: GroundTruth): SimNode[] | undefined {
   const { world, service, before, live, count } = truth;
   const starts = (nodes: readonly SimNode[]): number => nodes.filter((node) => !before.includes(node)).length;
   if (starts(live) === 0) return undefined;
@@ -28,9 +28,9 @@ export function withFewerMoves(truth: Truth): SimNode[] | undefined {
 }
 
 /** Whether other nodes for the new instances would give this service one more, and no service fewer. */
-export function hasRoomFor(short: Truth, all: readonly Truth[]): boolean {
+export function hasRoomFor(short: GroundTruth, all: readonly GroundTruth[]): boolean {
   const added = new Map<SimNode, SimService[]>(short.world.nodes.map((node) => [node, []]));
-  const search = ([truth, ...rest]: readonly Truth[]): boolean => {
+  const search = ([truth, ...rest]: readonly GroundTruth[]): boolean => {
     if (truth === undefined) return true;
     const kept = truth.after.filter((node) => truth.before.includes(node));
     const free = truth.free(kept, (node) => [...truth.always(node), ...(added.get(node) ?? [])]);

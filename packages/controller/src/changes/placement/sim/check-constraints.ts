@@ -1,10 +1,10 @@
-import { fits, type Truth, takes } from './truth.js';
+import { fits, type GroundTruth, takes } from './truth.js';
 
 /** A node replaces a lost one when it has been back for this many seconds, or for `moveAfter`. */
 export const replacesAfter = 40;
 
 /** The promises about nodes that an answer breaks. */
-export function* brokenConstraints(truth: Truth): Generator<string> {
+export function* brokenConstraints(truth: GroundTruth): Generator<string> {
   const { service, answer, count, before, after, live } = truth;
   if (answer.nodes.length !== after.length) yield 'a node is unknown or listed twice';
   if (after.length > count) yield 'too many instances';

@@ -1,11 +1,11 @@
 import { replacesAfter } from './check-constraints.js';
-import { allows, atSite, portOf, type Truth, unreserved } from './truth.js';
+import { allows, atSite, type GroundTruth, portOf, unreserved } from './truth.js';
 import type { SimNode, SimService } from './world.js';
 
 const spreadWords = 'its location has too many instances';
 
 /** The sentences of an answer that aren't true. An unknown sentence is false. */
-export function* falseReasons(truth: Truth): Generator<string> {
+export function* falseReasons(truth: GroundTruth): Generator<string> {
   const { world, answer, live, count } = truth;
   const nodeOf = (name: string): SimNode => world.nodes.find((node) => node.name === name) as SimNode;
   for (const { node, action, reason } of answer.changes) {
@@ -29,7 +29,12 @@ export function* falseReasons(truth: Truth): Generator<string> {
 }
 
 /** Reasons that hold for running and new instances alike. */
-function isConflict(truth: Truth, node: SimNode, reason: string, others: readonly SimService[]): boolean {
+function isConflict(
+  truth: GroundTruth,
+  node: SimNode,
+  reason: string,
+  others: readonly SimService[],
+): boolean {
   const { service } = truth;
   const port = portOf(service, node);
   if (reason === 'not among `nodes`') return !allows(service, node);
@@ -41,7 +46,7 @@ function isConflict(truth: Truth, node: SimNode, reason: string, others: readonl
   );
 }
 
-function isWhyNot(truth: Truth, node: SimNode, reason: string): boolean {
+function isWhyNot(truth: GroundTruth, node: SimNode, reason: string): boolean {
   if (reason === 'offline') return node.state === 'offline' || node.state === 'missing';
   if (reason === 'drained') return node.state === 'drained';
   if (reason === 'an instance failed to start') return truth.service.failed.includes(node.name);
@@ -49,7 +54,7 @@ function isWhyNot(truth: Truth, node: SimNode, reason: string): boolean {
   return isConflict(truth, node, reason, truth.finally(node));
 }
 
-function isWhyItStops(truth: Truth, node: SimNode, reason: string): boolean {
+function isWhyItStops(truth: GroundTruth, node: SimNode, reason: string): boolean {
   const { world, service, before, live, count } = truth;
   if (reason === 'the count is lower') return before.length > count;
   if (reason === spreadWords) {
@@ -65,7 +70,7 @@ function isWhyItStops(truth: Truth, node: SimNode, reason: string): boolean {
   return isConflict(truth, node, reason, holders);
 }
 
-function spreadFrom({ before, answer }: Truth): SimNode[] {
+function spreadFrom({ before, answer }: GroundTruth): SimNode[] {
   return before.filter(({ name }) =>
     answer.changes.some((one) => one.node === name && one.reason === spreadWords),
   );
@@ -75,7 +80,7 @@ function spreadFrom({ before, answer }: Truth): SimNode[] {
  * Compares the node with those that were certainly free when it was chosen. If other services change too, their
  * order is unknown, so the node gets the benefit of the doubt.
  */
-function isWhyItStarts(truth: Truth, node: SimNode, reason: string): boolean {
+function isWhyItStarts(truth: GroundTruth, node: SimNode, reason: string): boolean {
   const { service, answer, before, live, always, ever } = truth;
   const starts = answer.changes.filter(({ action }) => action === 'start').map((change) => change.node);
   const earlier = live.filter(({ name }) => !starts.slice(starts.indexOf(node.name)).includes(name));

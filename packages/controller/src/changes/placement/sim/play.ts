@@ -7,7 +7,7 @@ import { hasRoomFor, mostNodes, withFewerMoves } from './brute-force.js';
 import { brokenConstraints } from './check-constraints.js';
 import { falseReasons } from './check-reasons.js';
 import { History } from './history.js';
-import { allows, portOf, Truth } from './truth.js';
+import { allows, GroundTruth, portOf } from './truth.js';
 import type { Answers, SimNode, SimService, World } from './world.js';
 
 const steps = 12;
@@ -86,7 +86,7 @@ function namesOf(world: World, service: SimService): string[] {
 
 function* violationsOf(world: World, answers: Answers, figures: Figures): Generator<string> {
   const counted = world.services.filter(({ count }) => count !== undefined);
-  const truths = counted.map((service) => new Truth(world, service, answers));
+  const truths = counted.map((service) => new GroundTruth(world, service, answers));
   const isSmall = world.nodes.length <= mostNodes;
   figures.placements += 1;
   for (const truth of truths) {

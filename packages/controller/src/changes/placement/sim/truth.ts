@@ -30,7 +30,7 @@ export function takes(service: SimService, node: SimNode, others: readonly SimSe
 }
 
 /** The facts about one service before and after a placement. Nothing here uses the code that placed it. */
-export class Truth {
+export class GroundTruth {
   readonly world: World;
   readonly service: SimService;
   readonly answers: Answers;

@@ -2,14 +2,14 @@ import { createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { alertNamed } from '../facts.test.support.js';
-import { Courier } from './courier.js';
+import { Notifier } from './courier.js';
 
 const minute = 60_000;
 
 /** A courier whose receiver fails while `state.fails`, with a clock of its own. */
 function setUp(receiver: { readonly repeatMs?: number } = {}) {
   const state = { fails: true, tries: 0, told: 0, now: 100_000 };
-  const courier = new Courier({
+  const notifier = new Notifier({
     receiver: {
       ...receiver,
       name: 'webhook a.example',
@@ -32,24 +32,24 @@ function setUp(receiver: { readonly repeatMs?: number } = {}) {
   const pass = async (ms: number): Promise<number> => {
     const before = state.tries;
     for (const end = state.now + ms; state.now < end; state.now += 1000) {
-      courier.deliver([alertNamed('web', { isDue: true })]);
+      notifier.deliver([alertNamed('web', { isDue: true })]);
       await new Promise((resolve) => setImmediate(resolve));
     }
     return state.tries - before;
   };
-  return { state, courier, pass };
+  return { state, notifier, pass };
 }
 
 t.test('a receiver that fails is tried with growing pauses, then only with each repetition', async (t) => {
-  const { state, courier, pass } = setUp();
+  const { state, notifier, pass } = setUp();
   t.equal(await pass(minute), 4, 'after 0, 5, 15 and 35 s');
-  t.match(courier.problem, { since: 100_000, failures: 4, message: 'the server answered 503' });
+  t.match(notifier.problem, { since: 100_000, failures: 4, message: 'the server answered 503' });
   const first = await pass(60 * minute);
   t.ok(first > 10 && first < 20, `${first} tries in an hour`);
   t.ok((await pass(59 * minute)) <= 1);
   state.fails = false;
   await pass(61 * minute);
-  t.equal(courier.problem, undefined);
+  t.equal(notifier.problem, undefined);
 });
 
 t.test('a receiver that ends alerts without a repetition is tried at least that often', async (t) => {
@@ -68,7 +68,7 @@ t.test('once accepted, a message is not sent again', async (t) => {
 
 t.test('a slow receiver gets one message at a time, and stopping interrupts it', async (t) => {
   let tries = 0;
-  const courier = new Courier({
+  const notifier = new Notifier({
     receiver: {
       name: 'slow',
       send: (_message, signal) => {
@@ -84,9 +84,9 @@ t.test('a slow receiver gets one message at a time, and stopping interrupts it',
     logger: createLogger({ name: 'test', level: 'silent' }),
     now: () => 5000,
   });
-  for (let i = 0; i < 5; i += 1) courier.deliver([alertNamed('web', { isDue: true })]);
+  for (let i = 0; i < 5; i += 1) notifier.deliver([alertNamed('web', { isDue: true })]);
   await until('the receiver is asked', () => tries > 0);
-  await courier.stop();
+  await notifier.stop();
   t.equal(tries, 1);
-  t.equal(courier.problem, undefined);
+  t.equal(notifier.problem, undefined);
 });

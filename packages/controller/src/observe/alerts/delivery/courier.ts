@@ -1,6 +1,6 @@
 import { doubledWait, type Logger, messageOf, ShoalError } from '@shoal/common';
 import type { Alert } from '../track-alerts.js';
-import { type Message, nextMessage, type ToldAlerts, toldAfter } from './next-message.js';
+import { type Message, type NotifiedAlerts, nextMessage, notifiedAfter } from './next-message.js';
 import type { AlertMessage, Receiver } from './receiver.js';
 
 /** How long a receiver may take to accept a message, ms. */
@@ -18,10 +18,10 @@ export interface DeliveryProblem {
   readonly message: string;
 }
 
-export interface CourierComponents {
+export interface NotifierDeps {
   readonly receiver: Receiver;
   /** What the receiver was told before a restart. */
-  readonly told: ToldAlerts;
+  readonly told: NotifiedAlerts;
   readonly afterMs: number;
   readonly repeatMs: number;
   readonly compose: (message: Message) => AlertMessage;
@@ -33,24 +33,24 @@ export interface CourierComponents {
 }
 
 /** Sends alerts to one receiver, one message at a time. A failed message is composed anew for each try. */
-export class Courier {
-  readonly #parts: CourierComponents;
+export class Notifier {
+  readonly #deps: NotifierDeps;
   readonly #stopping = new AbortController();
-  #told: ToldAlerts;
+  #told: NotifiedAlerts;
   #problem: DeliveryProblem | undefined;
   #pausedUntil = 0;
   #sending: Promise<void> | undefined;
 
-  constructor(parts: CourierComponents) {
-    this.#parts = parts;
-    this.#told = parts.told;
+  constructor(deps: NotifierDeps) {
+    this.#deps = deps;
+    this.#told = deps.told;
   }
 
   get name(): string {
-    return this.#parts.receiver.name;
+    return this.#deps.receiver.name;
   }
 
-  get told(): ToldAlerts {
+  get told(): NotifiedAlerts {
     return this.#told;
   }
 
@@ -61,7 +61,7 @@ export class Courier {
 
   /** Sends what is due, in the background. */
   deliver(alerts: readonly Alert[]): void {
-    const { receiver, afterMs, repeatMs, now } = this.#parts;
+    const { receiver, afterMs, repeatMs, now } = this.#deps;
     if (this.#sending !== undefined || now() < this.#pausedUntil || this.#stopping.signal.aborted) return;
     const limits = {
       now: now(),
@@ -88,21 +88,21 @@ export class Courier {
   }
 
   async #send(message: Message, alerts: readonly Alert[]): Promise<void> {
-    const { compose, now, onTold } = this.#parts;
+    const { compose, now, onTold } = this.#deps;
     try {
       await this.#sendNow(compose(message));
       this.#succeeded();
     } catch (thrown) {
       if (this.#stopping.signal.aborted || !this.#failed(thrown)) return;
     }
-    this.#told = toldAfter(this.#told, message, alerts, now());
+    this.#told = notifiedAfter(this.#told, message, alerts, now());
     onTold();
   }
 
   async #sendNow(message: AlertMessage): Promise<void> {
     const timeout = AbortSignal.timeout(timeoutMs);
     try {
-      await this.#parts.receiver.send(message, AbortSignal.any([this.#stopping.signal, timeout]));
+      await this.#deps.receiver.send(message, AbortSignal.any([this.#stopping.signal, timeout]));
     } catch (thrown) {
       if (!timeout.aborted) throw thrown;
       throw new ShoalError('alert-not-sent', `no answer within ${timeoutMs / 1000} s`);
@@ -110,15 +110,14 @@ export class Courier {
   }
 
   #succeeded(): void {
-    if (this.#problem !== undefined)
-      this.#parts.logger.info({ receiver: this.name }, 'alerts are sent again');
+    if (this.#problem !== undefined) this.#deps.logger.info({ receiver: this.name }, 'alerts are sent again');
     this.#problem = undefined;
     this.#pausedUntil = 0;
   }
 
   /** Returns true if it has failed for so long that the message is given up. */
   #failed(thrown: unknown): boolean {
-    const { logger, now, receiver } = this.#parts;
+    const { logger, now, receiver } = this.#deps;
     const { since, failures } = this.#problem ?? { since: now(), failures: 0 };
     const message = messageOf(thrown);
     if (failures === 0) logger.warn({ receiver: this.name, reason: message }, 'alert not sent, will retry');

@@ -1,13 +1,13 @@
 import t from 'tap';
 import { alertNamed } from '../facts.test.support.js';
 import { type Alert, idOf } from '../track-alerts.js';
-import { nextMessage, type ToldAlerts, toldAfter } from './next-message.js';
+import { type NotifiedAlerts, nextMessage, notifiedAfter } from './next-message.js';
 
 const hour = 3_600_000;
 const due = { isDue: true };
 
 /** Names in the message: active, then resolved ones. */
-function sent(alerts: readonly Alert[], told: ToldAlerts = {}, now = 31_000): string | undefined {
+function sent(alerts: readonly Alert[], told: NotifiedAlerts = {}, now = 31_000): string | undefined {
   const message = nextMessage(alerts, told, { now, afterMs: 30_000, repeatMs: hour });
   if (message === undefined) return undefined;
   const names = (list: readonly Alert[]) => list.map(({ subject }) => subject.name).join(' ');
@@ -42,7 +42,7 @@ t.test('a receiver that was offline gets what it missed', async (t) => {
 t.test('alerts that no longer exist are forgotten', async (t) => {
   const [a, b] = [alertNamed('a'), alertNamed('b')];
   const before = { [idOf(a)]: { at: 1, isResolved: false }, gone: { at: 1, isResolved: true } };
-  t.strictSame(toldAfter(before, { active: [b], resolved: [] }, [a, b], 5), {
+  t.strictSame(notifiedAfter(before, { active: [b], resolved: [] }, [a, b], 5), {
     [idOf(a)]: { at: 1, isResolved: false },
     [idOf(b)]: { at: 5, isResolved: false },
   });

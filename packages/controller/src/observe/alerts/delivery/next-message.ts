@@ -2,7 +2,7 @@ import { alertNotice } from '../alert-notice.js';
 import { type Alert, idOf, isActive } from '../track-alerts.js';
 
 /** What a receiver was told about an alert. */
-export interface Told {
+export interface NotifiedState {
   /** When it was last sent, ms since the epoch. */
   readonly at: number;
   readonly isResolved: boolean;
@@ -11,7 +11,7 @@ export interface Told {
 }
 
 /** What a receiver was told, by the alerts' identities. */
-export type ToldAlerts = Readonly<Record<string, Told>>;
+export type NotifiedAlerts = Readonly<Record<string, NotifiedState>>;
 
 /** Alerts for one message. */
 export interface Message {
@@ -33,7 +33,7 @@ interface Limits {
 /** Undefined if there is nothing to send. */
 export function nextMessage(
   alerts: readonly Alert[],
-  told: ToldAlerts,
+  told: NotifiedAlerts,
   { now, afterMs, repeatMs, repeatsAll = false }: Limits,
 ): Message | undefined {
   const active = alerts.filter((alert) => isActive(alert) && !alert.isConsequence);
@@ -59,12 +59,12 @@ export function nextMessage(
 }
 
 /** What the receiver knows after a message. Alerts that no longer exist are forgotten. */
-export function toldAfter(
-  told: ToldAlerts,
+export function notifiedAfter(
+  told: NotifiedAlerts,
   { active, resolved }: Message,
   alerts: readonly Alert[],
   now: number,
-): ToldAlerts {
+): NotifiedAlerts {
   const known = new Set(alerts.map(idOf));
   return Object.fromEntries([
     ...Object.entries(told).filter(([id]) => known.has(id)),

@@ -3,7 +3,7 @@ import type { BlockHeader, Columns } from '../block.js';
 import type { LineBlock } from '../log-line.js';
 import { bloomOf } from './bloom.js';
 import { decodeColumns, mergeColumns } from './columns.js';
-import type { Trace } from './sieve.js';
+import type { RequiredMatch } from './sieve.js';
 import { type TextParts, textParts } from './text-parts.js';
 
 /** Consecutive blocks as compressed `Columns`. Their details begin with a `BlockTable` as JSON and a line end. */
@@ -89,7 +89,7 @@ export function decodeChunk(
   segment: number,
   compressed: Buffer,
   text: TextParts,
-  traces?: (hasFields: boolean) => readonly Trace[],
+  traces?: (hasFields: boolean) => readonly RequiredMatch[],
 ): LineBlock[] {
   const data = inflateSync(compressed);
   const lineEnd = data.indexOf(0x0a);

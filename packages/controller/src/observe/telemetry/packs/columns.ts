@@ -12,7 +12,7 @@ import type { Encode } from '../new-blocks.js';
 import { sizesOfLines, sourceKey, sumSizes } from '../source-sizes.js';
 import type { LineBytes } from '../storage.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
-import type { Trace } from './sieve.js';
+import type { RequiredMatch } from './sieve.js';
 import { lineReader, type TextParts } from './text-parts.js';
 
 type Kind = readonly [service: string, source: string, parser: string];
@@ -113,7 +113,7 @@ class Kinds {
 export function decodeColumns(
   details: Buffer,
   text: TextParts,
-  traces?: (hasFields: boolean) => readonly Trace[],
+  traces?: (hasFields: boolean) => readonly RequiredMatch[],
 ): Rows {
   return decodeDetails(details, ({ fields }) => lineReader(text, traces?.(fields !== undefined)));
 }

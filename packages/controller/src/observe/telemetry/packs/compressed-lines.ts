@@ -6,8 +6,8 @@ import type { ReceivedBlock } from '../storage.js';
 import { bloomOf } from './bloom.js';
 import type { Rows } from './columns.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
-import type { Wanted } from './pieces.js';
-import { Sieve, type Trace } from './sieve.js';
+import type { ReadFilter } from './pieces.js';
+import { Prefilter, type RequiredMatch } from './sieve.js';
 import { detached, textParts } from './text-parts.js';
 
 /**
@@ -102,7 +102,7 @@ export function compressedRecord(
 export function decodeCompressed(
   { details, text }: Columns,
   count: number,
-  { traces, needsText = true }: Wanted = {},
+  { traces, needsText = true }: ReadFilter = {},
 ): Rows {
   const lineEnd = details.indexOf(newline);
   const description = JSON.parse(details.toString('utf8', 0, lineEnd)) as Description;
@@ -129,16 +129,20 @@ export function decodeCompressed(
 }
 
 /** Lines that lack one of the traces can be left out. */
-function eachLine(text: Buffer, traces: readonly Trace[], use: (row: number, line: string) => void): void {
+function eachLine(
+  text: Buffer,
+  traces: readonly RequiredMatch[],
+  use: (row: number, line: string) => void,
+): void {
   let row = 0;
   for (const part of textParts(text)) {
-    const sieve = new Sieve(part, traces);
+    const prefilter = new Prefilter(part, traces);
     for (
       let start = 0, end = part.indexOf('\n');
       end !== -1;
       start = end + 1, end = part.indexOf('\n', start), row += 1
     ) {
-      if (!sieve.passes(start, end)) continue;
+      if (!prefilter.passes(start, end)) continue;
       const line = part.slice(start, Math.min(end, start + longestLine));
       use(row, traces.length === 0 ? line : detached(line));
     }

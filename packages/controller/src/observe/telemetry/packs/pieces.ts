@@ -10,7 +10,7 @@ import { type Chunk, decodeChunk, decodeText, encodeChunk } from './chunk.js';
 import { decodeColumns, encodeColumns } from './columns.js';
 import { decodeCompressed } from './compressed-lines.js';
 import { damaged, type NewChunk, type PackedChunk, readPack, type Span } from './pack-file.js';
-import type { Trace } from './sieve.js';
+import type { RequiredMatch } from './sieve.js';
 import { textParts } from './text-parts.js';
 
 /** A segment of log lines, which can be packed or deleted at any moment. */
@@ -24,11 +24,11 @@ export interface SegmentPlace {
 }
 
 /** What a reader needs. Lines can be left out or lack their text, if that is allowed here. */
-export interface Wanted {
+export interface ReadFilter {
   /** Hashes of words that must all occur. */
   readonly words?: readonly number[];
   /** What must all occur in a line. `hasFields`: whether some of these lines were stored with fields. */
-  readonly traces?: (hasFields: boolean) => readonly Trace[];
+  readonly traces?: (hasFields: boolean) => readonly RequiredMatch[];
   /** Default: true. */
   readonly needsText?: boolean;
   /** Blocks that arrived before this time aren't needed, ms since the epoch. */
@@ -38,7 +38,7 @@ export interface Wanted {
 /** Blocks that are read together, from a segment or from its pack. */
 export interface Piece extends Span {
   /** @throws ShoalError `log-file-damaged` */
-  read(wanted?: Wanted): Promise<readonly LineBlock[]>;
+  read(wanted?: ReadFilter): Promise<readonly LineBlock[]>;
 }
 
 /** A piece of a segment that isn't packed. */
@@ -146,7 +146,7 @@ function chunkOf(data: Buffer, group: readonly PlacedBlock[], from: number): Chu
 function linesOf(
   data: Buffer,
   block: PlacedBlock,
-  wanted: Wanted = {},
+  wanted: ReadFilter = {},
 ): Pick<LineBlock, 'lines' | 'indexes'> {
   const { details, inflated, count } = block.header;
   if (details === undefined) return { lines: recordsOf<StoredLine>(data, block) };

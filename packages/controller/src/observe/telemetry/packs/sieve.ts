@@ -2,7 +2,7 @@
  * Each wanted line has a match of one of these expressions. They have the flag `g`, can't backtrack much, and run on many
  * lines at once. A match must not contain another match of the same expression.
  */
-export type Trace = readonly RegExp[];
+export type RequiredMatch = readonly RegExp[];
 
 /** The next match of an expression. */
 interface Ahead {
@@ -15,13 +15,13 @@ interface Ahead {
  * Finds the lines of a text that can have all traces, without looking at each line: the search for one trace skips the
  * lines before its next match, and the search for the next trace continues from there.
  */
-export class Sieve {
+export class Prefilter {
   readonly #text: string;
   readonly #traces: readonly (readonly Ahead[])[];
   /** Lines that end before this position lack a trace. */
   #skipTo = 0;
 
-  constructor(text: string, traces: readonly Trace[]) {
+  constructor(text: string, traces: readonly RequiredMatch[]) {
     this.#text = text;
     this.#traces = traces.map((trace) => trace.map((expression) => ({ expression, end: 0 })));
   }

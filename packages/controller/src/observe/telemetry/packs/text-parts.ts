@@ -1,4 +1,4 @@
-import { Sieve, type Trace } from './sieve.js';
+import { Prefilter, type RequiredMatch } from './sieve.js';
 
 /** A long text in parts that end with a line. V8 gets new memory for each string over 128 KB, which is slow. */
 export type TextParts = readonly string[];
@@ -22,16 +22,16 @@ export function textParts(text: Buffer): TextParts {
  */
 export function lineReader(
   parts: TextParts,
-  traces: readonly Trace[] = [],
+  traces: readonly RequiredMatch[] = [],
 ): (length: number) => string | undefined {
   let [index, start] = [0, 0];
   let part = parts[0] ?? '';
-  let sieve = new Sieve(part, traces);
+  let prefilter = new Prefilter(part, traces);
   const nextPart = (): void => {
     index += 1;
     start = 0;
     part = parts[index] ?? '';
-    sieve = new Sieve(part, traces);
+    prefilter = new Prefilter(part, traces);
   };
   const acrossParts = (length: number): string => {
     let line = '';
@@ -49,7 +49,7 @@ export function lineReader(
     if (end >= part.length) return acrossParts(length);
     start = end + 1;
     if (traces.length === 0) return part.slice(from, end);
-    return sieve.passes(from, end) ? detached(part.slice(from, end)) : undefined;
+    return prefilter.passes(from, end) ? detached(part.slice(from, end)) : undefined;
   };
 }
 

@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import t from 'tap';
 import type { LineBlock, PlacedLine } from '../log-line.js';
-import { Gathered } from './gathered.js';
+import { BatchedSelection } from './gathered.js';
 
 function piece(offset: number, line?: string): LineBlock[] {
   const lines: LineBlock['lines'] = line === undefined ? [] : [[1, 1, 'web', 'access', line]];
@@ -12,7 +12,7 @@ const placed = (block: LineBlock): PlacedLine => ({ stored: [1, 1, '', '', ''], 
 const offsets = (lines: readonly PlacedLine[]): number[] => lines.map(({ block }) => block.offset);
 
 t.test('pieces with few lines wait for more, and each is selected once', async (t) => {
-  const gathered = new Gathered((blocks) => blocks.map(placed));
+  const gathered = new BatchedSelection((blocks) => blocks.map(placed));
   const pieces = [piece(1, ''), piece(2), piece(3, 'x'.repeat(200_000)), piece(4, 'x')];
   t.same([...pieces.map((blocks) => gathered.add(blocks)), gathered.take(), gathered.take()].map(offsets), [
     [],
@@ -25,7 +25,7 @@ t.test('pieces with few lines wait for more, and each is selected once', async (
 });
 
 t.test('a pattern is only refused if it is too slow for a single piece', async (t) => {
-  const gathered = new Gathered((blocks) => {
+  const gathered = new BatchedSelection((blocks) => {
     if (blocks.length > 1 || blocks[0]?.offset === 3) throw new ShoalError('pattern-too-slow', 'too slow');
     return blocks.map(placed);
   });

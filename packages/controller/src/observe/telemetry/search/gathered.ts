@@ -8,7 +8,7 @@ const enough = 128 * 1024;
  * Selects the lines of several pieces at once if few of them are left. The time limit of a pattern costs more than
  * matching a few lines.
  */
-export class Gathered {
+export class BatchedSelection {
   readonly #select: (blocks: readonly LineBlock[]) => PlacedLine[];
   #pieces: (readonly LineBlock[])[] = [];
   #size = 0;

@@ -1,7 +1,7 @@
 import type { HistogramQuery, LogHistogram, LogQuery } from '../storage.js';
 import { type Steps, stepCount, stepFor } from '../traffic/steps.js';
 import { createLineFilter } from './line-filter.js';
-import { ask, questionTo, type ScanComponents, scan, segmentsOf } from './scan.js';
+import { ask, questionTo, type ScanDeps, scan, segmentsOf } from './scan.js';
 
 /** A histogram's query without defaults, so that all controllers count in the same steps. */
 export interface CountQuery extends LogQuery {
@@ -25,27 +25,19 @@ export function countQuery({ points = 60, ...query }: HistogramQuery, now: numbe
 }
 
 /** Counts the matching lines, from the newest segment on. */
-export async function countLines(
-  components: ScanComponents,
-  { steps, ...query }: CountQuery,
-): Promise<LogHistogram> {
+export async function countLines(deps: ScanDeps, { steps, ...query }: CountQuery): Promise<LogHistogram> {
   // An invalid query is refused even if there are no lines.
   createLineFilter(query);
-  const segments = segmentsOf(components, query)
+  const segments = segmentsOf(deps, query)
     .filter(({ segment }) => segment.max >= query.since && segment.min <= query.until)
     .sort((a, b) => b.segment.max - a.segment.max);
   let sum = mergeHistograms(steps, []);
   const uncounted = await scan(
-    components,
+    deps,
     segments,
     () => true,
     async (segment) => {
-      const { counts } = await ask(
-        components,
-        'count',
-        { ...questionTo(segment, query), steps },
-        segments.length,
-      );
+      const { counts } = await ask(deps, 'count', { ...questionTo(segment, query), steps }, segments.length);
       sum = mergeHistograms(steps, [sum, { counts, truncated: false }]);
     },
   );

@@ -7,7 +7,7 @@ import {
 } from '@shoal/common/log-threads';
 import type { FoundLines, LogQuery } from '../storage.js';
 import type { Period } from './line-filter.js';
-import { Newest } from './newest.js';
+import { BoundedHeap } from './newest.js';
 
 type Order = Pick<LogQuery, 'since' | 'until' | 'before' | 'after' | 'oldest' | 'limit'>;
 
@@ -29,7 +29,7 @@ export class Hits {
   readonly #after: LogPosition | undefined;
   readonly #since: number;
   readonly #until: number;
-  readonly #best: Newest<LogLine>;
+  readonly #best: BoundedHeap<LogLine>;
 
   constructor({
     since = 0,
@@ -45,7 +45,7 @@ export class Hits {
     this.#after = after === undefined ? undefined : parseLogPosition(after);
     this.#since = Math.max(since, this.#after?.at ?? since);
     this.#until = Math.min(until, this.#before?.at ?? until);
-    this.#best = new Newest<LogLine>({
+    this.#best = new BoundedHeap<LogLine>({
       limit: limit + 1,
       size: longestAnswerBytes,
       compare: (a, b) => this.#compare(a, b),

@@ -1,11 +1,11 @@
 import { accessText } from '@shoal/common/log-threads';
 import { holds } from '../holdings.js';
 import { fieldsOf, type LineBlock, type PlacedLine } from '../log-line.js';
-import type { Wanted } from '../packs/pieces.js';
+import type { ReadFilter } from '../packs/pieces.js';
 import { hashesOf } from '../packs/words.js';
 import type { LogQuery } from '../storage.js';
 import { createMatcher, type LineMatcher, parsePattern } from './pattern.js';
-import { shortFormMatters, sieveTracesOf, tracesOf } from './pattern-traces.js';
+import { prefilterMatchesOf, requiredMatchesOf, shortFormMatters } from './pattern-traces.js';
 import { createTermMatcher } from './term-matcher.js';
 
 /** A query without functions, so that it can be sent to another thread. */
@@ -20,7 +20,7 @@ export interface Period {
 }
 
 /** Selects the lines that a query asks for, except by node and position. */
-export interface LineFilter extends Wanted {
+export interface LineFilter extends ReadFilter {
   /** Whether only the time decides. */
   readonly takesAll: boolean;
   hasSource(service: string, source: string): boolean;
@@ -51,7 +51,9 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const services = query.within?.services;
   const terms = search === undefined ? undefined : createTermMatcher(search);
   const expression = grep === undefined ? undefined : parsePattern(grep);
-  const [traces, forSieve] = expression ? [tracesOf(expression), sieveTracesOf(expression)] : [[], []];
+  const [traces, forSieve] = expression
+    ? [requiredMatchesOf(expression), prefilterMatchesOf(expression)]
+    : [[], []];
   const byPattern =
     expression && patternFilter(createMatcher(grep ?? '', budgetMs), shortFormMatters(expression));
   const hasTraces = (text: string): boolean => traces.every((trace) => trace.test(text));

@@ -2,24 +2,24 @@ import { type LogPosition, parseLogPosition } from '@shoal/common';
 import type { FoundLines, LogQuery } from '../storage.js';
 import { Hits } from './hits.js';
 import { createLineFilter } from './line-filter.js';
-import { ask, questionTo, type ScanComponents, scan, segmentsOf } from './scan.js';
+import { ask, questionTo, type ScanDeps, scan, segmentsOf } from './scan.js';
 
 /**
  * Returns the newest `limit` matching lines, or the oldest; fewer if they are long. Segments are searched from the most
  * promising one on, until no remaining line can be better than those found.
  */
-export async function searchLogs(components: ScanComponents, query: LogQuery): Promise<FoundLines> {
+export async function searchLogs(deps: ScanDeps, query: LogQuery): Promise<FoundLines> {
   // An invalid query is refused even if there are no lines.
   createLineFilter(query);
   const hits = new Hits(query);
-  const segments = hits.promising(segmentsOf(components, query), ({ segment }) => segment);
+  const segments = hits.promising(segmentsOf(deps, query), ({ segment }) => segment);
   const unsearched = await scan(
-    components,
+    deps,
     segments,
     (segment) => hits.mayBeAmong(segment),
     async (segment) => {
       const { lines } = await ask(
-        components,
+        deps,
         'search',
         questionTo(segment, { ...query, ...hits.period }),
         segments.length,

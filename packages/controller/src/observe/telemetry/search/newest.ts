@@ -1,4 +1,4 @@
-export interface NewestOptions<T> {
+export interface BoundedHeapOptions<T> {
   /** How many items to keep at most. */
   readonly limit: number;
   /** Their total size at most, in the unit of `sizeOf`. */
@@ -8,8 +8,8 @@ export interface NewestOptions<T> {
 }
 
 /** Keeps the greatest items within a count and a total size, as a binary heap with the least item on top. */
-export class Newest<T> {
-  readonly #options: NewestOptions<T>;
+export class BoundedHeap<T> {
+  readonly #options: BoundedHeapOptions<T>;
   readonly #compare: (a: T, b: T) => number;
   readonly #heap: T[] = [];
   #size = 0;
@@ -18,7 +18,7 @@ export class Newest<T> {
    */
   #floor: T | undefined;
 
-  constructor(options: NewestOptions<T>) {
+  constructor(options: BoundedHeapOptions<T>) {
     this.#options = options;
     this.#compare = options.compare;
   }

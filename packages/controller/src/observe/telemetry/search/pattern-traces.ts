@@ -1,6 +1,6 @@
 import { type AST, parseRegExpLiteral } from '@eslint-community/regexpp';
 import { escapeText } from '@shoal/common/log-threads';
-import type { Trace } from '../packs/sieve.js';
+import type { RequiredMatch } from '../packs/sieve.js';
 
 /** One of these texts occurs in each match. */
 type Choice = readonly string[];
@@ -20,12 +20,12 @@ const longestRun = 16;
 /**
  * Cheap patterns that a line must all match, if it or its short form matches the expression. They can't backtrack.
  */
-export function tracesOf(expression: RegExp): RegExp[] {
+export function requiredMatchesOf(expression: RegExp): RegExp[] {
   return bestChoices(expression).map((choice) => new RegExp(sourcesOf(choice).join('|'), expression.flags));
 }
 
 /** The same for a `Sieve`. It is faster with an expression for each alternative, and without frequent ones. */
-export function sieveTracesOf(expression: RegExp): Trace[] {
+export function prefilterMatchesOf(expression: RegExp): RequiredMatch[] {
   const choices = bestChoices(expression);
   const rare = choices.filter((choice) => shortest(choice) >= shortestRare);
   const cheap = rare.filter((choice) => !mayBeConverted(choice));

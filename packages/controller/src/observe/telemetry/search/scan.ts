@@ -6,13 +6,13 @@ import type { LogItem } from '../log-line.js';
 import type { SegmentPlace } from '../packs/pieces.js';
 import type { Segment } from '../segment.js';
 import type { LogQuery } from '../storage.js';
-import { Turns } from '../turns.js';
+import { TimeSlicer } from '../turns.js';
 import { fitsNode, type PlainQuery } from './line-filter.js';
-import { type SegmentQuestion, segmentTasks, type TaskInput, type TaskOutput } from './segment-tasks.js';
+import { type SegmentQuery, segmentTasks, type TaskInput, type TaskOutput } from './segment-tasks.js';
 import { inWorker, workerCount } from './workers.js';
 
 /** Where and how long to search. */
-export interface ScanComponents {
+export interface ScanDeps {
   readonly journals: JournalSet<LogItem>;
   readonly logger: Logger;
   /** Time limit, ms. */
@@ -34,7 +34,7 @@ export function isSmall({ bytes, inflated = 0 }: SegmentPlace): boolean {
 }
 
 /** The segments of the nodes that a query includes. */
-export function segmentsOf({ journals }: ScanComponents, query: LogQuery): NodeSegment[] {
+export function segmentsOf({ journals }: ScanDeps, query: LogQuery): NodeSegment[] {
   return journals.entries
     .filter(([node]) => fitsNode(node, query))
     .flatMap(([node, journal]) => journal.segments.map((segment) => ({ node, journal, segment })));
@@ -44,7 +44,7 @@ export function segmentsOf({ journals }: ScanComponents, query: LogQuery): NodeS
 export function questionTo(
   { node, journal, segment }: NodeSegment,
   { within, skip, ...rest }: LogQuery,
-): SegmentQuestion {
+): SegmentQuery {
   const own = journal.runs.map(([spool]) => spoolKey(node, spool)).filter((key) => skip?.[key] !== undefined);
   const query: PlainQuery = {
     ...rest,
@@ -59,7 +59,7 @@ export function questionTo(
  * logged.
  */
 export async function ask<Name extends 'search' | 'count'>(
-  { logger }: ScanComponents,
+  { logger }: ScanDeps,
   name: Name,
   input: TaskInput<Name>,
   among: number,
@@ -77,13 +77,13 @@ export async function ask<Name extends 'search' | 'count'>(
  * time.
  */
 export async function scan(
-  { searchMs }: ScanComponents,
+  { searchMs }: ScanDeps,
   segments: readonly NodeSegment[],
   isWanted: (segment: Readonly<Segment>) => boolean,
   visit: (segment: NodeSegment) => Promise<void>,
 ): Promise<NodeSegment | undefined> {
   const deadline = performance.now() + searchMs;
-  const turns = new Turns();
+  const turns = new TimeSlicer();
   let next = 0;
   let hasFailed = false;
   const lane = async (): Promise<void> => {

@@ -7,12 +7,12 @@ import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
 import { rewritePacks } from '../packs/rewrite-packs.js';
 import type { ReceivedBlock } from '../storage.js';
 import { type Steps, stepCount } from '../traffic/steps.js';
-import { Gathered } from './gathered.js';
+import { BatchedSelection } from './gathered.js';
 import { Hits } from './hits.js';
 import { createLineFilter, type PlainQuery } from './line-filter.js';
 
 /** A question to one segment of a node. */
-export interface SegmentQuestion {
+export interface SegmentQuery {
   readonly node: string;
   readonly place: SegmentPlace;
   readonly query: PlainQuery;
@@ -43,10 +43,10 @@ export type TaskInput<Name extends TaskName> = Parameters<(typeof segmentTasks)[
 export type TaskOutput<Name extends TaskName> = Awaited<ReturnType<(typeof segmentTasks)[Name]>>;
 
 /** The best lines of a segment, see `Hits.lines`. */
-async function search({ node, place, query }: SegmentQuestion): Promise<Read & { lines: LogLine[] }> {
+async function search({ node, place, query }: SegmentQuery): Promise<Read & { lines: LogLine[] }> {
   const filter = createLineFilter(query);
   const hits = new Hits(query);
-  const gathered = new Gathered((blocks) => filter.select(node, blocks, hits.period));
+  const gathered = new BatchedSelection((blocks) => filter.select(node, blocks, hits.period));
   const keep = (found: readonly PlacedLine[]): void => {
     // The best lines come first, so that few others have to be parsed.
     for (const placed of query.oldest ? found : found.toReversed()) {
@@ -71,7 +71,7 @@ async function count({
   place,
   query,
   steps,
-}: SegmentQuestion & { steps: Steps }): Promise<Read & { counts: number[] }> {
+}: SegmentQuery & { steps: Steps }): Promise<Read & { counts: number[] }> {
   const { since = steps.since, until = steps.until - 1 } = query;
   const filter = createLineFilter(query);
   const wanted = { ...filter, needsText: query.search !== undefined || query.grep !== undefined };
@@ -80,7 +80,7 @@ async function count({
   const add = (at: number, lines: number): void => {
     counts[stepOf(at)] = (counts[stepOf(at)] ?? 0) + lines;
   };
-  const gathered = new Gathered((blocks) => filter.select(node, blocks, { since, until }));
+  const gathered = new BatchedSelection((blocks) => filter.select(node, blocks, { since, until }));
   const damage = await eachPiece(
     place,
     (pieces) => pieces.filter(({ min, max }) => max >= since && min <= until),

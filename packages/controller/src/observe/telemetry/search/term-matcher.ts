@@ -1,6 +1,6 @@
 import { type SearchTerm, wordPattern } from '@shoal/common/log-threads';
 import { fieldsOf, hasOwnFields, type StoredLine } from '../log-line.js';
-import type { Trace } from '../packs/sieve.js';
+import type { RequiredMatch } from '../packs/sieve.js';
 import { hashesOf } from '../packs/words.js';
 import { numberOf, parseSearch } from './search-terms.js';
 
@@ -9,7 +9,7 @@ export interface TermMatcher {
   /** Hashes of words that each matching line has. */
   readonly words: readonly number[];
   /** See `Wanted`. */
-  traces(hasFields: boolean): readonly Trace[];
+  traces(hasFields: boolean): readonly RequiredMatch[];
   matches(line: StoredLine, node: string): boolean;
 }
 

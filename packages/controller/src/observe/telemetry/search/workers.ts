@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { isCheckout, ShoalError, type ShoalErrorJson } from '@shoal/common';
-import { Turns } from '../../../base/store/turns.js';
+import { Semaphore } from '../../../base/store/turns.js';
 import type { TaskInput, TaskName, TaskOutput } from './segment-tasks.js';
 
 export interface WorkerRequest {
@@ -17,7 +17,7 @@ export const workerCount: number = Math.min(Math.max(availableParallelism(), 2),
 /** A thread ends after this time without work, ms, and frees its memory. */
 const idleMs = 60_000;
 
-const turns = new Turns(workerCount);
+const turns = new Semaphore(workerCount);
 /** With the timers that end them; the most recently used one is the last. */
 const idle = new Map<Worker, NodeJS.Timeout>();
 

@@ -1,7 +1,7 @@
 import type { OperationInput } from '@shoal/common';
 import t from 'tap';
 import { withCurrentRates } from './current-rates.js';
-import { answerTraffic, trafficQuestion } from './traffic-question.js';
+import { answerTraffic, resolveTrafficQuery } from './traffic-question.js';
 
 const hourMs = 3_600_000;
 const now = 1000 * hourMs + 425_000;
@@ -12,7 +12,7 @@ async function ratesOf(
   rateOf: Readonly<Record<string, (ago: number) => number>>,
 ): Promise<Record<string, number | undefined>> {
   const { groups } = await withCurrentRates(input, (query) =>
-    answerTraffic(trafficQuestion(query, undefined, now), 10_000, now, async (found, steps) => {
+    answerTraffic(resolveTrafficQuery(query, undefined, now), 10_000, now, async (found, steps) => {
       for (const [name, rate] of Object.entries(rateOf)) {
         for (let at = Math.max(steps.since, now - 120_000); at < now; at += 1000) {
           const requests = rate((now - at) / 1000);

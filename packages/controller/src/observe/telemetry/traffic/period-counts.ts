@@ -2,12 +2,12 @@ import { type Counts, type ReadCounts, Tally } from './counts.js';
 import { mergedLatencies } from './latency-sum.js';
 
 /** What a service's requests are divided by. `all`: not divided; the name is empty. */
-export type Division = 'all' | 'backend' | 'client' | 'node' | 'route';
+export type Dimension = 'all' | 'backend' | 'client' | 'node' | 'route';
 
 /** Requests of one group, as stored. */
 export type CountRow = readonly [
   service: string,
-  by: Division,
+  by: Dimension,
   name: string,
   requests: number,
   errors: number,
@@ -20,7 +20,7 @@ export type PeriodRows = readonly [at: number, rows: readonly CountRow[]];
 
 /** Selects groups. */
 export interface Selection {
-  readonly by: Division;
+  readonly by: Dimension;
   /** Default: all services. */
   readonly service?: string | undefined;
 }
@@ -49,7 +49,7 @@ export function eachRow([at, rows]: PeriodRows, { by, service }: Selection, take
 
 /** The requests of one period by service, division and name. */
 export class PeriodCounts {
-  readonly #services = new Map<string, Map<Division, Map<string, Tally>>>();
+  readonly #services = new Map<string, Map<Dimension, Map<string, Tally>>>();
 
   add([service, by, name, requests, errors, refused, latencies]: CountRow): void {
     const names = this.#names(service, by);
@@ -61,9 +61,9 @@ export class PeriodCounts {
     tally.add({ requests, errors, refused, latencies });
   }
 
-  #names(service: string, by: Division): Map<string, Tally> {
+  #names(service: string, by: Dimension): Map<string, Tally> {
     const known = this.#services.has(service) || this.#services.size < maxServices ? service : otherName;
-    const divisions = getOrAdd(this.#services, known, () => new Map<Division, Map<string, Tally>>());
+    const divisions = getOrAdd(this.#services, known, () => new Map<Dimension, Map<string, Tally>>());
     return getOrAdd(divisions, by, () => new Map<string, Tally>());
   }
 

@@ -1,5 +1,5 @@
 import type { Counts } from './counts.js';
-import type { Division, PeriodRows, Selection, TakeCounts } from './period-counts.js';
+import type { Dimension, PeriodRows, Selection, TakeCounts } from './period-counts.js';
 import { Periods } from './periods.js';
 
 /** Length of a slot, ms. Nodes count requests in such slots. */
@@ -11,11 +11,11 @@ export const keptSlotsMs = 960_000;
 export class RecentSlots {
   readonly stepMs: number = slotMs;
   readonly #tables = new Map<string, Periods>();
-  readonly #kept: ReadonlySet<Division>;
+  readonly #kept: ReadonlySet<Dimension>;
   #completeSince: number;
 
   /** `kept`: divisions that are kept. `completeSince`: nothing is missing since this time. */
-  constructor(kept: readonly Division[], completeSince: number) {
+  constructor(kept: readonly Dimension[], completeSince: number) {
     this.#kept = new Set(kept);
     this.#completeSince = completeSince;
   }
@@ -35,7 +35,7 @@ export class RecentSlots {
     periods.add([at, kept]);
   }
 
-  covers(_table: string, by: Division, since: number): boolean {
+  covers(_table: string, by: Dimension, since: number): boolean {
     return this.#kept.has(by) && since >= this.#completeSince;
   }
 

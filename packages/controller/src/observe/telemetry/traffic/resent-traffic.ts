@@ -1,6 +1,6 @@
 import type { StatSample__Output } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
-import { type Holdings, holds, runOf } from '../holdings.js';
+import { holds, rangeOf, type SequenceRanges } from '../holdings.js';
 import { JournalSet, type JournalSetOptions } from '../journal-set.js';
 import { eachRow, type PeriodRows, type TakeCounts } from './period-counts.js';
 import { slotsOf } from './sample-slots.js';
@@ -31,7 +31,7 @@ export class ResentTraffic {
     return this.#journals.bytes;
   }
 
-  held(node?: string): Holdings {
+  held(node?: string): SequenceRanges {
     return this.#journals.held(node);
   }
 
@@ -50,11 +50,11 @@ export class ResentTraffic {
       const text = JSON.stringify([sequence, site, slots] satisfies Line);
       return [{ sequence, from: Math.min(...times), at: Math.max(...times), text, item: undefined }];
     });
-    if (records.length > 0) await this.#journals.append(node, spool, records, runOf(samples));
+    if (records.length > 0) await this.#journals.append(node, spool, records, rangeOf(samples));
   }
 
   /** Takes the counts that belong to a place, except for the samples in `skip`. */
-  async read(place: Place, steps: Steps, skip: Holdings, take: TakeCounts): Promise<void> {
+  async read(place: Place, steps: Steps, skip: SequenceRanges, take: TakeCounts): Promise<void> {
     const isOneNode = place.archive === 'nodes';
     for (const node of isOneNode ? [place.table] : this.#journals.nodes) {
       for await (const [, site, slots] of this.#lines(node, steps, skip)) {
@@ -66,7 +66,7 @@ export class ResentTraffic {
     }
   }
 
-  async *#lines(node: string, { since, until }: Steps, skip: Holdings): AsyncGenerator<Line> {
+  async *#lines(node: string, { since, until }: Steps, skip: SequenceRanges): AsyncGenerator<Line> {
     const journal = this.#journals.get(node);
     if (journal === undefined) return;
     const overlaps = ({ min, max }: { min: number; max: number }): boolean => max >= since && min < until;

@@ -1,10 +1,10 @@
 import type { StatSample__Output } from '@shoal/common';
 import { latencyText } from './latency-sum.js';
-import type { CountRow, Division, PeriodRows } from './period-counts.js';
+import type { CountRow, Dimension, PeriodRows } from './period-counts.js';
 import { slotMs } from './recent-slots.js';
 
 /** Divisions that nodes send. */
-const divisions: readonly Division[] = ['all', 'route', 'backend', 'client'];
+const divisions: readonly Dimension[] = ['all', 'route', 'backend', 'client'];
 /** Longest name that is stored, characters. */
 export const longestName: number = 200;
 

@@ -2,7 +2,7 @@ import { inParallel, type Logger } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
 import { JournalSet, type Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
-import { Turns } from '../turns.js';
+import { TimeSlicer } from '../turns.js';
 import { eachRow, type PeriodRows, type Selection, type TakeCounts } from './period-counts.js';
 import { Periods } from './periods.js';
 import { type StoredLine, StoredRows } from './stored-rows.js';
@@ -195,7 +195,7 @@ export class StoredLevel {
     const journal = this.#journals.get(table);
     if (journal === undefined) return;
     const rows = new StoredRows(selection, take);
-    const turns = new Turns();
+    const turns = new TimeSlicer();
     for (const segment of journal.segments.map((found) => ({ ...found }))) {
       if (segment.max < since || segment.min >= until) continue;
       const data = await journal.read(segment);

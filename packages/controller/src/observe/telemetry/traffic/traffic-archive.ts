@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Logger } from '@shoal/common';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
-import type { Division, PeriodRows, Selection, TakeCounts } from './period-counts.js';
+import type { Dimension, PeriodRows, Selection, TakeCounts } from './period-counts.js';
 import { keptSlotsMs, RecentSlots } from './recent-slots.js';
 import { StoredLevel } from './stored-level.js';
 
@@ -10,7 +10,7 @@ export interface TrafficArchiveOptions {
   readonly dir: string;
   readonly retention: Retention;
   /** Divisions that are kept in slots of ten seconds. */
-  readonly slots: readonly Division[];
+  readonly slots: readonly Dimension[];
   /** No slots are missing since this time. */
   readonly slotsCompleteSince: number;
   /** ms since the epoch. */
@@ -134,7 +134,7 @@ export class TrafficArchive {
    * Chooses where to read: periods of at most `stepMs` if possible, but no shorter ones than necessary, and only
    * if they go back to the beginning.
    */
-  source(table: string, by: Division, { since, until }: Range, stepMs: number): Source {
+  source(table: string, by: Dimension, { since, until }: Range, stepMs: number): Source {
     const sources = [this.slots, ...this.#stored];
     const first = Math.max(
       0,

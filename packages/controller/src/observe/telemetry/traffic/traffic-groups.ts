@@ -1,5 +1,5 @@
 import type { TrafficGroup, TrafficPoint } from '@shoal/common';
-import { Turns } from '../turns.js';
+import { TimeSlicer } from '../turns.js';
 import { CountTable } from './count-table.js';
 import { type Counts, figuresOf, type ReadCounts } from './counts.js';
 import { otherName } from './period-counts.js';
@@ -67,14 +67,14 @@ export class TrafficGroups {
     const others = [...named.slice(limit), this.#groups.get(otherName)].filter(
       (group) => group !== undefined,
     );
-    const turns = new Turns();
+    const turns = new TimeSlicer();
     const groups: TrafficGroup[] = [];
     for (const group of named.slice(0, limit)) groups.push(await this.#group(group.name, [group], turns));
     if (others.length > 0) groups.push(await this.#group(otherName, others, turns));
     return groups;
   }
 
-  async #group(name: string, groups: readonly Named[], turns: Turns): Promise<TrafficGroup> {
+  async #group(name: string, groups: readonly Named[], turns: TimeSlicer): Promise<TrafficGroup> {
     const total = new RequestSum();
     const part = new RequestSum();
     const points: TrafficPoint[] = [];
@@ -101,7 +101,7 @@ export class TrafficGroups {
   async sums(): Promise<StepCounts[]> {
     const sums: StepCounts[] = [];
     const sum = new RequestSum();
-    const turns = new Turns();
+    const turns = new TimeSlicer();
     for (const group of this.#groups.values()) {
       if (turns.isOver) await turns.next();
       for (const [step, cell] of this.#cells([group]).entries()) {

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import type { StatSample__Output } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
-import { type Holdings, runOf, spoolKey } from '../holdings.js';
+import { rangeOf, type SequenceRanges, spoolKey } from '../holdings.js';
 import { Journal } from '../journal.js';
 import type { JournalRecord } from '../new-blocks.js';
 import { type DiskIo, realDisk } from '../segment-writer.js';
@@ -87,7 +87,7 @@ export class TrafficIntake {
   }
 
   /** The samples that were counted. */
-  get held(): Holdings {
+  get held(): SequenceRanges {
     return Object.fromEntries(this.#journal.runs);
   }
 
@@ -117,7 +117,7 @@ export class TrafficIntake {
       const slots = slotsOf(sample.traffic, now, this.#options.ageMs);
       return slots.length === 0 ? [] : [this.#record(sample.sequence, now, { node, site, slots, sample })];
     });
-    await this.#journal.append(spoolKey(node, spoolId), records, runOf(samples));
+    await this.#journal.append(spoolKey(node, spoolId), records, rangeOf(samples));
   }
 
   #record(sequence: number, at: number, traffic: Omit<NewTraffic, 'number'>): JournalRecord<NewTraffic> {

@@ -8,7 +8,7 @@ const quarterHourMs = 900_000;
 const mostPoints = 40_000;
 
 /** A query with its defaults filled in, so that every controller understands it the same way. */
-export interface TrafficQuestion extends Readonly<OperationInput<'traffic.query'>> {
+export interface ResolvedTrafficQuery extends Readonly<OperationInput<'traffic.query'>> {
   readonly since: number;
   readonly until: number;
   readonly limit: number;
@@ -19,20 +19,20 @@ export interface TrafficQuestion extends Readonly<OperationInput<'traffic.query'
 }
 
 /** Fills in the defaults. `now`: ms since the epoch. */
-export function trafficQuestion(
+export function resolveTrafficQuery(
   query: OperationInput<'traffic.query'>,
   within: Scope | undefined,
   now: number,
-): TrafficQuestion {
+): ResolvedTrafficQuery {
   const { points = 90, limit = 20, until = now, since = until - quarterHourMs } = query;
   const stepMs = stepFor(until - since, Math.min(points, Math.floor(mostPoints / limit)));
   return { ...query, since, until, limit, stepMs, within };
 }
 
 /** Where the answer is. All places are in the same archive. */
-export function placesOf(question: TrafficQuestion, siteOf: (node: string) => string | undefined): Place[] {
-  const { within } = question;
-  return within === undefined ? [placeOf(question, siteOf)] : placesWithin(question, within, siteOf);
+export function placesOf(query: ResolvedTrafficQuery, siteOf: (node: string) => string | undefined): Place[] {
+  const { within } = query;
+  return within === undefined ? [placeOf(query, siteOf)] : placesWithin(query, within, siteOf);
 }
 
 /**
@@ -42,7 +42,7 @@ export function placesOf(question: TrafficQuestion, siteOf: (node: string) => st
  * @param known - the time up to which nodes have sent their requests
  */
 export async function answerTraffic(
-  { by, since, until, stepMs, limit }: TrafficQuestion,
+  { by, since, until, stepMs, limit }: ResolvedTrafficQuery,
   storedMs: number,
   known: number,
   fill: (groups: TrafficGroups, steps: Steps) => Promise<void>,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Logger, OperationInput, Scope, StatSample__Output, TrafficView } from '@shoal/common';
-import type { Holdings } from '../holdings.js';
+import type { SequenceRanges } from '../holdings.js';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
 import type { RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
@@ -15,7 +15,12 @@ import { clusterTables, type Place } from './tables.js';
 import { TrafficArchive } from './traffic-archive.js';
 import { type StepCounts, TrafficGroups } from './traffic-groups.js';
 import { type ReceivedTraffic, TrafficIntake } from './traffic-intake.js';
-import { answerTraffic, placesOf, type TrafficQuestion, trafficQuestion } from './traffic-question.js';
+import {
+  answerTraffic,
+  placesOf,
+  type ResolvedTrafficQuery,
+  resolveTrafficQuery,
+} from './traffic-question.js';
 import { TrafficTotals } from './traffic-totals.js';
 
 export interface TrafficStorageOptions {
@@ -35,9 +40,9 @@ export interface TrafficStorageOptions {
 /** What a storage can contribute to an answer. */
 export interface TrafficInventory {
   /** Its resent samples. */
-  readonly held: Holdings;
+  readonly held: SequenceRanges;
   /** The samples in its sums. */
-  readonly counted: Holdings;
+  readonly counted: SequenceRanges;
   /** Length of the periods that it would read, ms. */
   readonly stepMs: number;
 }
@@ -55,11 +60,11 @@ export interface OpenTrafficStorage extends TrafficStorage {
     samples: readonly StatSample__Output[],
     firstNew?: number,
   ): Promise<void>;
-  inventory(question: TrafficQuestion): TrafficInventory;
+  inventory(query: ResolvedTrafficQuery): TrafficInventory;
   /** Adds up the requests in these places, without the resent samples in `skip`. */
-  sums(places: readonly Place[], steps: Steps, skip: Holdings): Promise<StepCounts[]>;
+  sums(places: readonly Place[], steps: Steps, skip: SequenceRanges): Promise<StepCounts[]>;
   /** The time up to which nodes have sent these requests. */
-  knownUntil(question: TrafficQuestion): number;
+  knownUntil(query: ResolvedTrafficQuery): number;
   /** Writes counts that are due and deletes old ones; done automatically every ten seconds. */
   maintain(): Promise<void>;
   /** Deletes counts beyond the retention; done automatically every minute. */
@@ -128,7 +133,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
   }
 
   async query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView> {
-    const question = trafficQuestion(query, within, this.#options.now());
+    const question = resolveTrafficQuery(query, within, this.#options.now());
     const places = placesOf(question, this.#options.siteOf);
     const whole = places[0]?.whole;
     const { archive, stepMs, read } = this.#reader(places, question);
@@ -142,13 +147,13 @@ class FileTrafficStorage implements OpenTrafficStorage {
     });
   }
 
-  inventory(question: TrafficQuestion): TrafficInventory {
-    const held = this.#resent.held(question.node);
-    const { stepMs } = this.#reader(placesOf(question, this.#options.siteOf), question);
+  inventory(query: ResolvedTrafficQuery): TrafficInventory {
+    const held = this.#resent.held(query.node);
+    const { stepMs } = this.#reader(placesOf(query, this.#options.siteOf), query);
     return { held, counted: this.#intake.held, stepMs };
   }
 
-  async sums(places: readonly Place[], steps: Steps, skip: Holdings): Promise<StepCounts[]> {
+  async sums(places: readonly Place[], steps: Steps, skip: SequenceRanges): Promise<StepCounts[]> {
     const groups = new TrafficGroups(steps, steps.until);
     await this.#reader(places, steps).read(groups, steps, skip);
     return groups.sums();
@@ -160,7 +165,7 @@ class FileTrafficStorage implements OpenTrafficStorage {
     const source = places
       .map(({ table, selection }) => archive.source(table, selection.by, wanted, wanted.stepMs))
       .reduce((coarsest, one) => (one.stepMs >= coarsest.stepMs ? one : coarsest), archive.slots);
-    const read = async (groups: TrafficGroups, steps: Steps, skip?: Holdings): Promise<void> => {
+    const read = async (groups: TrafficGroups, steps: Steps, skip?: SequenceRanges): Promise<void> => {
       for (const place of places) {
         const take: TakeCounts = (at, service, name, counts) => {
           const found = place.group(service, name);
@@ -173,9 +178,9 @@ class FileTrafficStorage implements OpenTrafficStorage {
     return { archive, stepMs: source.stepMs, read };
   }
 
-  knownUntil(question: TrafficQuestion): number {
+  knownUntil(query: ResolvedTrafficQuery): number {
     const now = this.#options.now();
-    return this.#last.knownUntilOf([...this.#nodesOf(question, now)], now, question.stepMs);
+    return this.#last.knownUntilOf([...this.#nodesOf(query, now)], now, query.stepMs);
   }
 
   /** The nodes that had such requests in the last minute. */
