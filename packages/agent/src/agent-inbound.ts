@@ -1,5 +1,5 @@
 import { type InboundPort, manifestInbound } from '@shoal/common';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 
 /**
  * Who must reach which ports of this host's services. The newest manifest counts too, because a firewall may be why it

@@ -1,5 +1,5 @@
 import { caExpiry, version } from '@shoal/common';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 import type { ControllerLink } from './cluster/link/link.js';
 import type { AgentConfig } from './host/config.js';
 import type { AgentStatus } from './local-api/status.js';

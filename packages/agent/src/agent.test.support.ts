@@ -6,7 +6,7 @@ import type { Test } from 'tap';
 import { Agent } from './agent.js';
 import type { ConvergeListener } from './converge/context/listener.js';
 import type { TemplateFacts } from './converge/model/facts.js';
-import type { AgentTestHooks } from './create-parts.js';
+import type { AgentTestHooks } from './create-modules.js';
 import { FakeController } from './fake-controller.test.support.js';
 import { FakeConverger } from './fake-converger.test.support.js';
 import { readAgentConfig } from './host/config.js';

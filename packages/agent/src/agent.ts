@@ -8,9 +8,9 @@ import {
   version,
 } from '@shoal/common';
 import { agentInbound } from './agent-inbound.js';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 import { agentStatus } from './agent-status.js';
-import { type AgentTestHooks, createModules } from './create-parts.js';
+import { type AgentTestHooks, createModules } from './create-modules.js';
 import { followMembers } from './follow-members.js';
 import type { AgentConfig } from './host/config.js';
 import { DamageReport } from './host/damage-report.js';

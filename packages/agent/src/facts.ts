@@ -1,5 +1,5 @@
 import { parseAddress, version } from '@shoal/common';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 import { standaloneClusterId } from './cluster/standalone/compile-local.js';
 import type { HealthFacts, TemplateFacts } from './converge/model/facts.js';
 import { serviceVersions } from './converge/release/service-versions.js';

@@ -1,8 +1,8 @@
 import { type MemberView, runsOn, servicesOfTags } from '@shoal/common';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 import type { Converger } from './converge/converger.js';
 import { chosenNode } from './converge/render/with-addresses.js';
-import { taskNode } from './converge/tasks/turns.js';
+import { taskNode } from './converge/tasks/task-node.js';
 import type { AgentConfig } from './host/config.js';
 import { askMember } from './membership/ask-member.js';
 import type { PollPriority, PollSource } from './membership/member-poller.js';

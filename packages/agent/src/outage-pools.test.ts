@@ -4,7 +4,7 @@ import { createLogger, createSigningKey, type MemberView, servingMembers, signNo
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { taskNode } from './converge/tasks/turns.js';
+import { taskNode } from './converge/tasks/task-node.js';
 import { templateMember } from './converge/template/context.js';
 import { askMember, memberAnswer } from './membership/ask-member.js';
 import { MemberPoller } from './membership/member-poller.js';

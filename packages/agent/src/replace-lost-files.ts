@@ -6,7 +6,7 @@ import { journalFiles } from './converge/attempt/journal.js';
 import { convergePaths } from './converge/context/paths.js';
 import { recalledState } from './converge/model/recalled-state.js';
 import { StateFile } from './converge/model/state-file.js';
-import type { AgentDeps } from './create-parts.js';
+import type { AgentDeps } from './create-modules.js';
 import { dataFile } from './host/data-files.js';
 import { isLost, markLost } from './host/mirrored-file.js';
 import { loadKnownMembers, saveKnownMembers } from './membership/known-members.js';

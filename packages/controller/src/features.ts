@@ -32,7 +32,7 @@ import { secrets } from './records/vault/feature.js';
 import { backups } from './recovery/backup/feature.js';
 import { recovery } from './recovery/feature.js';
 import { controllerChanges } from './recovery/moving/feature.js';
-import type { CoreOperationDeps } from './serve/operations/parts.js';
+import type { CoreOperationDeps } from './serve/operations/deps.js';
 import { coreRows, createTable } from './serve/operations/table.js';
 import { additions } from './upkeep/additions/feature.js';
 import { adoptions } from './upkeep/adoption/feature.js';

@@ -31,7 +31,7 @@ import { MutualTlsCredentials } from './serve/link/mutual-tls.js';
 import { healthService } from './serve/typed/health.js';
 import { apiPackage, methodName } from './serve/typed/names.js';
 import { reflectionService } from './serve/typed/reflection.js';
-import { TypedTransport } from './serve/typed/typed-door.js';
+import { TypedTransport } from './serve/typed/typed-transport.js';
 import { consoleDirectory, usesTls } from './surroundings.js';
 
 export interface ServersDeps {

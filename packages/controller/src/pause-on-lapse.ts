@@ -1,6 +1,6 @@
 import { createNotice } from '@shoal/common';
 import type { LeadershipGuard } from './base/roster/leadership.js';
-import type { PauseReasons } from './fleet/nodes/holds.js';
+import type { PauseReasons } from './fleet/nodes/pause-reasons.js';
 import type { Takeover } from './fleet/takeover/takeover.js';
 import type { GossipMembership } from './records/cluster/gossip-membership.js';
 

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
 import { builtinBlueprintsDir, ShoalError, type ShutdownStack, version } from '@shoal/common';
 import type { EtcdSettings } from './base/config/store-settings.js';
-import { ElectionKeys, type MemberRecord } from './base/election/board.js';
 import { ClusterClock } from './base/election/cluster-clock.js';
 import { Election } from './base/election/election.js';
-import { Heartbeats } from './base/election/greetings.js';
+import { ElectionKeys, type MemberRecord } from './base/election/election-keys.js';
+import { Heartbeats } from './base/election/heartbeats.js';
 import { health } from './base/etcd/index.js';
 import type { Leadership } from './base/roster/leadership.js';
 import type { ControllerConfig } from './config.js';

@@ -5,7 +5,7 @@ import { StepError } from '../host/step-error.js';
 import { awaitDisruption } from './attempt/await-disruption.js';
 import { change, other, scene } from './drain/scene.test.support.js';
 import { mayRepairNow } from './drift/repair-turn.js';
-import { RestartScheduler } from './loop/restart-turns.js';
+import { RestartScheduler } from './loop/restart-scheduler.js';
 import type { RenderedService } from './model/rendered.js';
 import { ServiceSizes } from './render/service-sizes.js';
 import { notesOf } from './testing/harness.test.support.js';

@@ -6,7 +6,7 @@ import { expandRecord, type SpooledLog } from './blocks/spooled-lines.js';
 import { LogCollector } from './log-collector.js';
 import type { Position } from './spool/entry.js';
 import { Spool } from './spool/spool.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import { Traffic } from './traffic/traffic.js';
 
 /** A running collector of the service `web`. */

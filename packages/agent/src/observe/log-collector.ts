@@ -18,7 +18,7 @@ import { JournalTail } from './tail/journal-tail.js';
 import type { LineSink } from './tail/line-sink.js';
 import { PatternTail } from './tail/pattern-tail.js';
 import { StdoutBuffer } from './tail/stdout-buffer.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import { CountingTail, type Tail } from './traffic/counting-tail.js';
 import type { Traffic } from './traffic/traffic.js';
 

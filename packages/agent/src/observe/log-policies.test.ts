@@ -14,7 +14,7 @@ import { savedLogPositions } from './export/export-spool.js';
 import { LogExports } from './export/log-exports.js';
 import { LogCollector } from './log-collector.js';
 import { Spool } from './spool/spool.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import { Traffic } from './traffic/traffic.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });

@@ -10,7 +10,7 @@ import { LogCollector } from './log-collector.js';
 import { timeBetweenSamples } from './sample-pace.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import { Traffic } from './traffic/traffic.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });

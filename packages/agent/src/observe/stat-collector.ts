@@ -8,7 +8,7 @@ import { readServiceMetrics, type SourceMemory } from './host/service-metrics.js
 import type { ObservedService } from './model/observed-service.js';
 import { SampleInterval, timeBetweenSamples } from './sample-pace.js';
 import type { Spool } from './spool/spool.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import type { SpooledSlot } from './traffic/slot-counts.js';
 import type { Traffic } from './traffic/traffic.js';
 

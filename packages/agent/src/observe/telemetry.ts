@@ -12,7 +12,7 @@ import { LogCollector } from './log-collector.js';
 import type { ObservedService } from './model/observed-service.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
-import { CountedPositions } from './traffic/counted-places.js';
+import { CountedPositions } from './traffic/counted-positions.js';
 import { redactedName } from './traffic/redacted-name.js';
 import { Traffic } from './traffic/traffic.js';
 

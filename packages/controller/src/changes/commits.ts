@@ -37,7 +37,7 @@ import { useWrites } from '../records/vault/secrets.js';
 import type { OpenedAttachments } from './attachments.js';
 import type { Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
-import type { LossDetector } from './losses.js';
+import type { LossDetector } from './loss-detector.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
 import type { ResolvedPlacement, SpecResolver } from './spec-resolver.js';

@@ -1,7 +1,7 @@
 import type { ShoalError } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { ResolvedScope } from '../base/callers/reach.js';
+import { ResolvedScope } from '../base/callers/resolved-scope.js';
 import { admin, agents, apply, ended, fixture, start } from '../controller.test.support.js';
 import type { FakeAgent } from './link/fake-agent.test.support.js';
 

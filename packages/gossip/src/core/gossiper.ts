@@ -13,7 +13,7 @@ import { Membership } from './nodes/membership.js';
 import type { NodeRecord, NodeStatus } from './nodes/node-record.js';
 import { NodeTable } from './nodes/node-table.js';
 import { Announcements } from './protocol/announcements.js';
-import { GracefulLeave } from './protocol/farewell.js';
+import { GracefulLeave } from './protocol/graceful-leave.js';
 import { PacketSender } from './protocol/packet-sender.js';
 import { Pinger } from './protocol/pinger.js';
 import { Prober } from './protocol/prober.js';

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { test } from 'tap';
 import { bytesOfHex, hexOfBytes, knownCases, readCorpus } from './corpus.js';
-import type { EntryPoint } from './door.js';
+import type { EntryPoint } from './entry-point.js';
 import { Fuzzer } from './fuzzer.js';
 import { SocketFuzzer } from './socket-fuzzer.js';
 import { ENTRY_POINTS, TARGETS, type Target } from './targets.js';
-import { tryEntryPoint } from './try-door.js';
+import { tryEntryPoint } from './try-entry-point.js';
 
 /** So many cases take about a second each. */
 const CASES: Readonly<Record<Target['name'], number>> = { packets: 2000, streams: 400, state: 80 };

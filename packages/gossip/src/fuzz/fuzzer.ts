@@ -1,9 +1,9 @@
 import { Dice } from './dice.js';
-import { type EntryPoint, outline } from './door.js';
+import { type EntryPoint, outline } from './entry-point.js';
 import { minimize } from './minimize.js';
 import { mutate } from './mutate.js';
 import { freshInput, type Target } from './targets.js';
-import { type Trial, tryEntryPoint } from './try-door.js';
+import { type Trial, tryEntryPoint } from './try-entry-point.js';
 
 /** An input that a door must stand. */
 export interface Case {

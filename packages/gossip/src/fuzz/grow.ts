@@ -1,9 +1,9 @@
 import { bytesOfHex, type CorpusEntry, hexOfBytes } from './corpus.js';
-import type { EntryPoint } from './door.js';
+import type { EntryPoint } from './entry-point.js';
 import type { Case } from './fuzzer.js';
 import { minimize } from './minimize.js';
 import { ENTRY_POINTS } from './targets.js';
-import { tryEntryPoint } from './try-door.js';
+import { tryEntryPoint } from './try-entry-point.js';
 
 /** Longest input that is taken into the corpus, in bytes. */
 const MAX_BYTES = 600;

@@ -1,7 +1,7 @@
 import { DEFAULT_STREAM_LIMITS } from '../core/index.js';
 import { decodePacket } from '../core/wire/packet.js';
 import { decodeStream } from '../core/wire/stream-decoder.js';
-import { outcome } from './door.js';
+import { outcome } from './entry-point.js';
 
 const LOOPBACK_V6 = 1;
 

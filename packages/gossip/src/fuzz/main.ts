@@ -9,7 +9,7 @@ import { growCorpus } from './grow.js';
 import { isTooLarge, Run, type RunOptions, type RunReport } from './run.js';
 import { SocketFuzzer } from './socket-fuzzer.js';
 import { ENTRY_POINTS } from './targets.js';
-import { tryEntryPoint } from './try-door.js';
+import { tryEntryPoint } from './try-entry-point.js';
 
 const USAGE = `npm run fuzz -- [--seconds 30] [--seed N] [--target packets|streams|state|sockets|all] [--memory 512] [--json]
 npm run fuzz -- --replay FILE   runs one failing case again

@@ -15,7 +15,7 @@ import {
 } from '../core/index.js';
 import { decodePacket } from '../core/wire/packet.js';
 import { seededRandom } from '../sim/prng.js';
-import { rule } from './door.js';
+import { rule } from './entry-point.js';
 import { Op, type Step } from './program.js';
 
 /** Where all packets seem to come from. */

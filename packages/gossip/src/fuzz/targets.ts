@@ -1,15 +1,15 @@
 import { concatBytes, encodeUtf8 } from '../core/index.js';
 import { lzwCompress } from '../core/wire/lzw.js';
 import type { Dice } from './dice.js';
-import type { EntryPoint } from './door.js';
+import type { EntryPoint } from './entry-point.js';
 import { oddDatagram, oddSealedStream } from './odd-envelopes.js';
 import { metaBytes, oddMessage, oddStreamMessage, serfBody } from './odd-messages.js';
 import { oddValue } from './odd-msgpack.js';
 import { oddPacket, oddStream } from './odd-packets.js';
-import { PACKET_ENTRY_POINTS } from './packet-doors.js';
+import { PACKET_ENTRY_POINTS } from './packet-entry-points.js';
 import { oddProgram } from './program.js';
-import { STATE_ENTRY_POINTS } from './state-door.js';
-import { STREAM_ENTRY_POINTS } from './stream-doors.js';
+import { STATE_ENTRY_POINTS } from './state-entry-points.js';
+import { STREAM_ENTRY_POINTS } from './stream-entry-points.js';
 
 /** A group of doors that are fuzzed together. */
 export interface Target {

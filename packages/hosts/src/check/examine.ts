@@ -4,7 +4,7 @@ import { type Firewall, firewallScript, parseFirewall } from '../firewall/index.
 import type { Remote } from '../ssh/index.js';
 import { type Facts, parseFacts } from './facts.js';
 import { factsScript } from './facts-script.js';
-import { type NetworkProbe, runProbes, scriptTimeoutMs } from './questions.js';
+import { type NetworkProbe, runProbes, scriptTimeoutMs } from './network-probes.js';
 
 /** Whether a host reaches one controller. */
 export interface ControllerReach {

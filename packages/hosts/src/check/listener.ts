@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { probePacket, probePort } from '@shoal/common';
 import type { Remote } from '../ssh/index.js';
-import { scriptTimeoutMs } from './questions.js';
+import { scriptTimeoutMs } from './network-probes.js';
 
 // Uses only modules of Debian's perl-base. It ends with its input, or by the alarm if the connection hangs.
 const perlScript = String.raw`

@@ -14,8 +14,8 @@ import {
 import type { Remote } from '../ssh/index.js';
 import type { ExaminedHost } from './examine.js';
 import { listen } from './listener.js';
+import { type NetworkProbe, runProbes } from './network-probes.js';
 import { partnersOf } from './partners.js';
-import { type NetworkProbe, runProbes } from './questions.js';
 import { Report } from './report.js';
 
 /** The operations of the controller that the check uses. */

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { type Logger, messageOf } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import { aborted, type StepContext } from '../context/step-handler.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';
 import { checkStep } from '../steps/run-step.js';

@@ -6,8 +6,8 @@ import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedDownload, RenderedImage, RenderedStep } from '../model/rendered.js';
 import { downloadSource } from '../steps/download-source.js';
 import { fetchFile } from '../steps/fetch-file.js';
-import { withTimeout } from '../steps/limit.js';
 import { readyStep } from '../steps/run-step.js';
+import { withTimeout } from '../steps/timeout.js';
 
 type FetchedStep = RenderedDownload | RenderedImage;
 

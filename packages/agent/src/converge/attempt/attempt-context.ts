@@ -6,12 +6,12 @@ import type { HostAccess } from '../context/host-access.js';
 import type { AttemptSignals } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
 import type { CheckDrain } from '../drain/progress.js';
-import type { RolledBackIntervals } from '../gate/tried-times.js';
+import type { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
-import type { BackgroundUpdates } from './followers.js';
+import type { BackgroundUpdates } from './background-updates.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
 

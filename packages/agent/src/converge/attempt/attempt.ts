@@ -18,12 +18,11 @@ import { notifyingFiles, wantedOf } from '../steps/service-action.js';
 import { recordClaims } from '../written/claims.js';
 import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
+import type { AttemptRendering } from './attempt-rendering.js';
 import { awaitProxy } from './await-proxy.js';
-import type { BackgroundUpdates } from './followers.js';
+import type { BackgroundUpdates } from './background-updates.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
-import type { AttemptRendering } from './held-rendering.js';
-import { ValidationCache } from './judgments.js';
 import { serviceInForce } from './new-state.js';
 import { gateStep } from './observe.js';
 import { preflight } from './preflight.js';
@@ -37,6 +36,7 @@ import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js'
 import { ServiceChange } from './service-change.js';
 import { type StepDeps, stepContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
+import { ValidationCache } from './validation-cache.js';
 
 /**
  * Applies the rendered services to the host: first the preflight of all, then the steps and gate of each

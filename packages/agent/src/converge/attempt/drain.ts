@@ -1,6 +1,6 @@
 import { backendId, formatDuration, listed } from '@shoal/common';
 import { attemptSignals, Interrupted, neverSuperseded, throwIfStopped } from '../context/signals.js';
-import { type PeerAvailability, peerAvailability } from '../drain/elsewhere.js';
+import { type PeerAvailability, peerAvailability } from '../drain/peer-availability.js';
 import { drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';

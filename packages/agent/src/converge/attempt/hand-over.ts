@@ -2,7 +2,7 @@ import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { type FutureService, isDisruptive } from './disturbs.js';
+import { type FutureService, isDisruptive } from './disruptive-steps.js';
 import { type StepDeps, undoContext } from './step-context.js';
 
 /** Name of the step in events. */

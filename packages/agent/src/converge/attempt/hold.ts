@@ -1,13 +1,13 @@
 import { listed } from '@shoal/common';
 import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
 import { throwIfStopped } from '../context/signals.js';
-import { peerAvailability } from '../drain/elsewhere.js';
 import { inPlace } from '../drain/guards.js';
+import { peerAvailability } from '../drain/peer-availability.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
-import { type FutureService, isDisruptive } from './disturbs.js';
+import { type FutureService, isDisruptive } from './disruptive-steps.js';
 
 /** Name of the step in events. */
 const step = 'hold';

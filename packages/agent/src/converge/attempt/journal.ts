@@ -13,7 +13,7 @@ import {
 import { bucketCount } from '@shoal/common/latency-buckets';
 import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
-import { type Encryption, isConfidential, noEncryption } from '../model/discretion.js';
+import { type Encryption, isConfidential, noEncryption } from '../model/encryption.js';
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';

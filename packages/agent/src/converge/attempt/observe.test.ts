@@ -3,7 +3,7 @@ import { t } from 'tap';
 import { systemClock } from '../../host/clock.js';
 import type { HostAccess } from '../context/host-access.js';
 import { change, goodMinute, scene } from '../drain/scene.test.support.js';
-import { RolledBackIntervals } from '../gate/tried-times.js';
+import { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { ServiceInForce } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { trafficBefore } from './observe.js';

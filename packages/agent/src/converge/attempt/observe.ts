@@ -12,14 +12,14 @@ import {
 import { StepError } from '../../host/step-error.js';
 import type { HostAccess } from '../context/host-access.js';
 import { throwIfStopped } from '../context/signals.js';
-import { together } from '../gate/tried-times.js';
+import { together } from '../gate/rolled-back-intervals.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { AttemptContext } from './attempt-context.js';
-import type { TrafficEvidence } from './evidence.js';
 import { healthOf, requireSameProcess } from './gate.js';
 import { serviceInForce } from './new-state.js';
+import type { TrafficEvidence } from './traffic-evidence.js';
 
 /** Name of the traffic comparison in events and failures. */
 export const gateStep = 'gate';

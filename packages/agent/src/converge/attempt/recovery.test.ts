@@ -8,7 +8,7 @@ import { systemClock } from '../../host/clock.js';
 import { noteOf, readNote } from '../../supervise/launch.js';
 import { convergePaths } from '../context/paths.js';
 import { ConvergeLoop } from '../loop/converge-loop.js';
-import { noEncryption } from '../model/discretion.js';
+import { noEncryption } from '../model/encryption.js';
 import { StateFile } from '../model/state-file.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import { fetchText, manifestOf, notesOf, startHost, toyService } from '../testing/harness.test.support.js';

@@ -14,8 +14,8 @@ import {
   type Rehearsed,
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
+import { PageLoader } from '../rehearsal/page-loader.js';
 import { send } from '../rehearsal/send.js';
-import { PageLoader } from '../rehearsal/visitor.js';
 import type { AttemptContext } from './attempt-context.js';
 
 /** How the old version of a service answered. */

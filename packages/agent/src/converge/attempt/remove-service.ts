@@ -4,7 +4,7 @@ import { type ServiceInForce, setApplied } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
-import { isDisruptive } from './disturbs.js';
+import { isDisruptive } from './disruptive-steps.js';
 import { drainService } from './drain.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { type StepDeps, undoContext } from './step-context.js';

@@ -10,20 +10,20 @@ import { hasNewPrimary, isInForce } from '../model/state.js';
 import type { RehearsalResult } from '../rehearsal/compare.js';
 import { readyStep } from '../steps/run-step.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { pendingCommand } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
 import { awaitDisruption } from './await-disruption.js';
-import { isDisruptive } from './disturbs.js';
+import { isDisruptive } from './disruptive-steps.js';
 import { drainService, endSurge, undrainService, waitForReturn } from './drain.js';
-import { TrafficEvidence } from './evidence.js';
 import type { BetweenChecks } from './gate.js';
+import { gateSummaryOf } from './gate-summary.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { announceChange, holdRequests, releaseRequests } from './hold.js';
 import { type ObservedTraffic, observe, refuseWorse, trafficBefore } from './observe.js';
+import { pendingCommand } from './pending-command.js';
 import { noteOldAnswers, type OldAnswers, rehearsalOf, rehearse } from './rehearse.js';
 import { restartHelpers } from './restart-helpers.js';
-import { gateSummaryOf } from './seen.js';
 import { needsSurge, surgeService } from './surge.js';
+import { TrafficEvidence } from './traffic-evidence.js';
 
 /** After a reload, old workers may accept connections for this long, milliseconds. */
 const oldWorkersMs = 200;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Logger, listIfExists } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import { Interrupted, Superseded } from '../context/signals.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { isInForce } from '../model/state.js';

@@ -4,8 +4,8 @@ import type { StepContext, UndoContext } from '../context/step-handler.js';
 import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedService } from '../model/rendered.js';
 import { setApplied } from '../model/state.js';
-import { pendingCommand } from './asked.js';
 import type { AttemptContext } from './attempt-context.js';
+import { pendingCommand } from './pending-command.js';
 
 /** The parts of an attempt that steps need. */
 export type StepDeps = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress'>;

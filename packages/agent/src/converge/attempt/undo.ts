@@ -8,7 +8,7 @@ import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
-import { isDisruptive } from './disturbs.js';
+import { isDisruptive } from './disruptive-steps.js';
 import { drainService, endSurge, undrainService, uninterrupted } from './drain.js';
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';

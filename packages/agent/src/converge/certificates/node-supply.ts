@@ -6,11 +6,11 @@ import { type CredentialBundle, heldOf } from '../../trust/certificates/supply.j
 import type { HostAccess } from '../context/host-access.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
+import { CandidateSelector } from './candidate-selector.js';
 import { keySetReport, usedKeySets } from './key-set-report.js';
 import { PublishedWatch } from './published-watch.js';
 import { type DryRunCredentials, ServiceSupply, type ServiceSupplyOptions } from './service-supply.js';
 import { supplyReport } from './supply-report.js';
-import { CandidateSelector } from './trials.js';
 
 export interface NodeSupplyOptions extends Pick<KeeperOptions, 'dataDir' | 'secrets'> {
   readonly host: HostAccess;

@@ -16,8 +16,8 @@ import { isKeySet, type VersionedCredential } from '../../trust/certificates/sup
 import type { HostAccess } from '../context/host-access.js';
 import type { SuppliedVersions } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
+import type { Candidate, CandidateSelector } from './candidate-selector.js';
 import { type CredentialSelection, type SuppliedCredentials, suppliedWith } from './supplied.js';
-import type { Candidate, CandidateSelector } from './trials.js';
 
 export interface ServiceSupplyOptions {
   readonly host: Pick<HostAccess, 'state' | 'clock'>;

@@ -2,8 +2,8 @@ import { answersChallenges, challengesDigest, type Manifest, type SupplyReport }
 import { isKeySet } from '../../trust/certificates/supply.js';
 import type { SuppliedVersions } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
+import type { Candidate } from './candidate-selector.js';
 import { type ServiceSupplyOptions, trustId, trustName } from './service-supply.js';
-import type { Candidate } from './trials.js';
 
 type CertificateInUse = NonNullable<SupplyReport['certificates']>[number];
 

@@ -14,7 +14,7 @@ import type { Claim } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { findUser } from '../steps/accounts.js';
 import { forgetMissingClaims, recordedClaims, writableClaims } from '../written/claims.js';
-import { classifyLeftovers, type Leftover } from './why-kept.js';
+import { classifyLeftovers, type Leftover } from './classify-leftovers.js';
 
 export interface ServiceLeftoversOptions {
   readonly host: HostAccess;

@@ -1,6 +1,6 @@
 import type { StepEvent } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { ConvergeListener } from './listener.js';
 
 /** What the converger is doing now. */

@@ -14,7 +14,7 @@ import {
   toyService,
 } from '../testing/harness.test.support.js';
 import { Drains } from './drains.js';
-import { peerAvailability } from './elsewhere.js';
+import { peerAvailability } from './peer-availability.js';
 import { drainProgress } from './progress.js';
 import { balancer, change, goodMinute, other, scene } from './scene.test.support.js';
 

@@ -1,5 +1,5 @@
 import type { SurgePorts } from '@shoal/common';
-import { ReleasePhases } from './phases.js';
+import { ReleasePhases } from './release-phases.js';
 
 /** Means all services of the node. */
 export const everyService = '*';

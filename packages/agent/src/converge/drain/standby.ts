@@ -1,7 +1,7 @@
 import { servicesOfTags } from '@shoal/common';
 import { runsRefused } from '../../membership/refused-tag.js';
 import type { TemplateFacts } from '../model/facts.js';
-import { peerAvailability } from './elsewhere.js';
+import { peerAvailability } from './peer-availability.js';
 
 /**
  * Whether this node's refused version of a service should be drained: another instance serves, or this one can't. Other

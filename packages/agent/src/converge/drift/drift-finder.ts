@@ -3,7 +3,7 @@ import { messageOf } from '@shoal/common';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { checkStep } from '../steps/run-step.js';
-import { checkTriggerOf, fingerprintOf } from './watched.js';
+import { checkTriggerOf, fingerprintOf } from './check-triggers.js';
 
 /** Names a step of a service. */
 export interface StepName {

@@ -2,7 +2,7 @@ import type { Drift, DriftPolicy, Logger } from '@shoal/common';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { checkContext } from '../steps/check-context.js';

@@ -3,7 +3,7 @@ import { type GateRules, gateRules, judge } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import t from 'tap';
 import { ServiceTraffic } from '../../observe/traffic/service-traffic.js';
-import { RolledBackIntervals, together } from './tried-times.js';
+import { RolledBackIntervals, together } from './rolled-back-intervals.js';
 
 /** `latencies`: share of the requests to seconds. */
 function traffic(

@@ -12,7 +12,7 @@ import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import { forgetMissingClaims } from '../written/claims.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
-import type { ScheduledRetry } from './postponement.js';
+import type { ScheduledRetry } from './retry-schedule.js';
 
 interface Deps {
   readonly host: HostAccess;

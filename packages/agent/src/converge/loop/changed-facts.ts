@@ -1,5 +1,5 @@
 import type { Logger, Manifest } from '@shoal/common';
-import { isDisruptive } from '../attempt/disturbs.js';
+import { isDisruptive } from '../attempt/disruptive-steps.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
@@ -9,7 +9,7 @@ import type { RenderedService } from '../model/rendered.js';
 import { hasNewPrimary } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { RestartScheduler } from './restart-turns.js';
+import { RestartScheduler } from './restart-scheduler.js';
 
 /** The effect of changed members or a changed lease. */
 export interface FactsChange {

@@ -1,19 +1,19 @@
 import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
+import type { BackgroundUpdates } from '../attempt/background-updates.js';
 import { cleanUpAfter } from '../attempt/clean-up.js';
-import type { BackgroundUpdates } from '../attempt/followers.js';
 import { confidentialServices, Journal } from '../attempt/journal.js';
 import { dropSideAttempts } from '../attempt/side-attempt.js';
 import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import { neverSuperseded } from '../context/signals.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { ChangedFacts } from './changed-facts.js';
 import { FactsSchedule } from './facts-schedule.js';
 import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
-import { RetrySchedule, type ScheduledRetry } from './postponement.js';
+import { RetrySchedule, type ScheduledRetry } from './retry-schedule.js';
 
 export interface LoopOptions {
   readonly host: Pick<HostAccess, 'state' | 'paths' | 'clock'>;

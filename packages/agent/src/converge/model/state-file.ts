@@ -1,6 +1,6 @@
 import { readIfExists, redactTexts, SerialQueue, ShoalError } from '@shoal/common';
 import { writeMirrored } from '../../host/mirrored-file.js';
-import { type Encryption, noEncryption } from './discretion.js';
+import { type Encryption, noEncryption } from './encryption.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
 
 const nothing: ConvergeState = {

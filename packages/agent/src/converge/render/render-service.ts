@@ -26,7 +26,7 @@ import { containerHealth } from '../container/container-health.js';
 import { renderSettings } from '../container/container-settings.js';
 import { renderContainer } from '../container/render-container.js';
 import { withoutSecrets } from '../container/without-secrets.js';
-import { isConfidential } from '../model/discretion.js';
+import { isConfidential } from '../model/encryption.js';
 import type {
   Follows,
   RenderedHealth,

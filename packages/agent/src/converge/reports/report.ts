@@ -6,8 +6,8 @@ import { type Drains, everyService } from '../drain/drains.js';
 import type { DriftRecord } from '../drift/drift-record.js';
 import type { FollowWatch } from '../follow/follow-watch.js';
 import type { ConvergeLoop } from '../loop/converge-loop.js';
-import type { ScheduledRetry } from '../loop/postponement.js';
-import type { Encryption } from '../model/discretion.js';
+import type { ScheduledRetry } from '../loop/retry-schedule.js';
+import type { Encryption } from '../model/encryption.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 
 /** The parts that know something for the report. */

@@ -1,7 +1,7 @@
 import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../model/rendered.js';
-import { isTransient } from './passing.js';
+import { isTransient } from './transient.js';
 
 /** How apt-get ended. */
 export type AptResult = CommandResult;

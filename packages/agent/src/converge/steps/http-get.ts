@@ -3,7 +3,7 @@ import { get as getHttps } from 'node:https';
 import { egressOptions } from '@shoal/common';
 import { proxyFor } from '../../host/node-proxy.js';
 import { StepError } from '../../host/step-error.js';
-import { type FailureCause, isTransient } from './passing.js';
+import { type FailureCause, isTransient } from './transient.js';
 
 /** The request failed, but a retry may succeed. */
 export class RetryableHttpError extends Error {

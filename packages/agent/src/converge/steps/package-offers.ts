@@ -8,7 +8,7 @@ import type { StepContext } from '../context/step-handler.js';
 import { aptEnvironment } from './apt.js';
 import { dnfProblem } from './dnf-output.js';
 import { compareUpstream, type Offer, type Offers } from './package-verdict.js';
-import { isTransient } from './passing.js';
+import { isTransient } from './transient.js';
 
 /** A question to the host's package manager. */
 export interface OfferQuery {

@@ -3,7 +3,7 @@ import type { StepCheck, StepContext, UndoContext } from '../context/step-handle
 import { refuseUnsafePaths } from '../files/safe-path.js';
 import type { RenderedStep } from '../model/rendered.js';
 import { handlerOf, type UndoRecord } from './index.js';
-import { withTimeout } from './limit.js';
+import { withTimeout } from './timeout.js';
 
 /**
  * Checks whether a step is applied, within its time limit. Rejects with a StepError, also for an unsafe path.

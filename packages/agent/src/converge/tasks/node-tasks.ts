@@ -9,14 +9,14 @@ import { StepError } from '../../host/step-error.js';
 import { showActivity } from '../../supervise/systemctl.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { TaskController } from '../context/task-controller.js';
-import type { Encryption } from '../model/discretion.js';
+import type { Encryption } from '../model/encryption.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedTask } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
 import { liveOutputDirectory, recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
 import { LiveOutput } from './live-output.js';
 import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
-import { isChosen, markChosen } from './turns.js';
+import { isChosen, markChosen } from './task-node.js';
 
 export interface NodeTasksOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock' | 'state' | 'paths'>;

@@ -9,7 +9,7 @@ import { LogCollector } from '../log-collector.js';
 import type { ObservedService } from '../model/observed-service.js';
 import { Spool } from '../spool/spool.js';
 import { collapseBytes } from '../tail/holes.js';
-import { CountedPositions } from '../traffic/counted-places.js';
+import { CountedPositions } from '../traffic/counted-positions.js';
 import { Traffic } from '../traffic/traffic.js';
 import { LogBacklog } from './log-backlog.js';
 import { droppedUnattended, trimUnattended } from './trim-unattended.js';

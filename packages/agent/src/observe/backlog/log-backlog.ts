@@ -13,7 +13,7 @@ import type { Position } from '../spool/entry.js';
 import type { Spool } from '../spool/spool.js';
 import { asFilePosition, type FilePosition } from '../tail/fingerprint.js';
 import type { LineSink } from '../tail/line-sink.js';
-import type { CountedPositions } from '../traffic/counted-places.js';
+import type { CountedPositions } from '../traffic/counted-positions.js';
 import { type Dropped, DroppingSink } from './dropping-sink.js';
 import { FileBacklog, type Reader } from './file-backlog.js';
 import { QueueAge } from './queue-age.js';

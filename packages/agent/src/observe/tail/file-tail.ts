@@ -4,9 +4,9 @@ import type { Logger } from 'pino';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { fileEvent } from './file-watch.js';
 import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerprint.js';
-import { pollUntilAborted } from './keep-looking.js';
 import type { LineSink } from './line-sink.js';
 import { LogFile } from './log-file.js';
+import { pollUntilAborted } from './poll.js';
 import { findCopy, findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
 import { TailedFile } from './tailed-file.js';
 

@@ -2,9 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { SplitLine } from '../../host/line-splitter.js';
 import { busyWait, type FileTailOptions, tailOptions } from './file-tail.js';
 import { asFilePosition, type FilePosition, freeKey, isInodeOf } from './fingerprint.js';
-import { pollUntilAborted } from './keep-looking.js';
 import { LogFile, restMs } from './log-file.js';
 import { type FoundFile, MatchingFiles } from './matching-files.js';
+import { pollUntilAborted } from './poll.js';
 import { findFile, mayStillGrow, rotatedNames, sendTruncated } from './rotated-files.js';
 import { TailedFile } from './tailed-file.js';
 

@@ -1,6 +1,6 @@
 import type { Position } from '../spool/entry.js';
 import type { SourceLine } from '../tail/line-sink.js';
-import { type CountedPositions, isSamePosition, type Positions } from './counted-places.js';
+import { type CountedPositions, isSamePosition, type Positions } from './counted-positions.js';
 
 /**
  * Decides which lines of a source are to be counted while two tails read it, so that each line is counted

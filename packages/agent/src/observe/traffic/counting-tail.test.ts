@@ -4,7 +4,7 @@ import t from 'tap';
 import type { Position } from '../spool/entry.js';
 import { movePositions } from '../spool/segment.js';
 import type { LineSink, SourceLine } from '../tail/line-sink.js';
-import { CountedPositions } from './counted-places.js';
+import { CountedPositions } from './counted-positions.js';
 import { CountingTail, type Tail } from './counting-tail.js';
 
 /** Log files that are written and rotated. Their names are their keys. */

@@ -1,6 +1,6 @@
 import type { LineSink, SourceLine } from '../tail/line-sink.js';
 import { CountOnce } from './count-once.js';
-import type { CountedPositions } from './counted-places.js';
+import type { CountedPositions } from './counted-positions.js';
 
 /** Reads a log source from `start` to `stop`. */
 export interface Tail {

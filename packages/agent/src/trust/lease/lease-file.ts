@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { type Lease, type Logger, SerialQueue, ShoalError, type SignedDocument__Output } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { writeMirrored } from '../../host/mirrored-file.js';
-import type { LeaseTerm } from './held-term.js';
-import type { LedgerEntries } from './lease-book.js';
+import type { LedgerEntries } from './lease-ledger.js';
+import type { LeaseTerm } from './lease-term.js';
 import { type LeaseTrust, verifyLease } from './verify-lease.js';
 
 /** Contents of `lease.json`. The lease is stored with its signature and verified again when it is read. */

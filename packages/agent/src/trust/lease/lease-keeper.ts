@@ -6,8 +6,8 @@ import {
   readClock,
   type SignedDocument__Output,
 } from '@shoal/common';
-import { type LeaseLedger, openLedger } from './lease-book.js';
 import { LeaseFile } from './lease-file.js';
+import { type LeaseLedger, openLedger } from './lease-ledger.js';
 import { untilChange } from './lease-machine.js';
 import type { LeaseDemands, LeaseEffect, LeaseMessage } from './lease-states.js';
 import { type LeaseTrust, verifyLease } from './verify-lease.js';

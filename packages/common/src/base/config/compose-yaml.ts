@@ -1,5 +1,5 @@
 import type { Alias, CST, Document, LineCounter, Node, Parser, ScalarTag } from 'yaml';
-import type { Coroutine } from '../time/steps.js';
+import type { Coroutine } from '../time/coroutine.js';
 import { loadYaml } from './lazy.js';
 
 /** Maximum nesting depth. Code that walks much deeper documents would exhaust the stack. */

@@ -1,6 +1,6 @@
 import type { Document } from 'yaml';
 import { withPlainLineEnds } from '../text/decode-text.js';
-import { type Coroutine, runBlocking, runYielding } from '../time/steps.js';
+import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 

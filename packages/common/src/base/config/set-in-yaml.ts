@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ShoalError } from '../errors/shoal-error.js';
-import { type Coroutine, runBlocking, runYielding } from '../time/steps.js';
+import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
 import { type ValueEdit, withEdits } from './value-edits.js';

@@ -3,9 +3,9 @@
  * what works in browsers.
  */
 
+export * from './context-lines.js';
 export * from './frequent-values.js';
+export * from './highlights.js';
 export * from './log-view.js';
 export * from './pages.js';
 export * from './search-text.js';
-export * from './sought.js';
-export * from './surroundings.js';

@@ -1,7 +1,7 @@
 import { acceptWords, isBelowAny } from './accept.js';
-import { riseOf, type Sample } from './chance.js';
 import type { GateRules } from './judge.js';
 import { leastBad, leastCertainty, type Pair, pairsOf, pathOf, together } from './judge-routes.js';
+import { riseOf, type Sample } from './statistics.js';
 import { type BodyKind, type RouteAnswers, type TrafficWindow, typeKinds } from './window.js';
 
 /** The share of a route's answers that must have become empty, or of another type. Some clients may ask for that. */

@@ -1,7 +1,7 @@
 import type { IntendedAnswers } from '../../wire/proto/index.js';
 import { acceptWords, isBelowAny } from './accept.js';
-import { riseOf } from './chance.js';
 import { isIntended } from './intended.js';
+import { riseOf } from './statistics.js';
 import { type RouteAnswers, sumOfRoutes, type TrafficWindow } from './window.js';
 
 /** A route's requests before and after a change. */

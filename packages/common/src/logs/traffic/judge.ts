@@ -1,10 +1,10 @@
 import { formatDuration } from '../../base/config/duration.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
-import { riseOf } from './chance.js';
 import { abandonedRoute, brokenBodies } from './judge-bodies.js';
 import { changedAnswers, failedRoute } from './judge-routes.js';
 import { above, quantile, total } from './latency-buckets.js';
+import { riseOf } from './statistics.js';
 import type { TrafficWindow } from './window.js';
 
 /** How a service's traffic is compared after a change. */

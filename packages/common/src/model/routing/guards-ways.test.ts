@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { Balancer } from './balancers.js';
+import { ruleBypasses } from './rule-bypasses.js';
 import type { BalancerParams, SiteRoute, VirtualHost } from './sites.js';
-import { ruleBypasses } from './unguarded-ways.js';
 
 const backends = {
   app: { service: 'app', port: 8080 },

@@ -2,7 +2,7 @@ import type { YAMLMap, YAMLSeq } from 'yaml';
 import { composeYaml } from '../../base/config/compose-yaml.js';
 import { loadYaml } from '../../base/config/lazy.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
-import { runBlocking } from '../../base/time/steps.js';
+import { runBlocking } from '../../base/time/coroutine.js';
 
 /** A key or a value in a text. */
 export interface TextPlace {

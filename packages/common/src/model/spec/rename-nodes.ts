@@ -4,7 +4,7 @@ import { composeYaml } from '../../base/config/compose-yaml.js';
 import { loadYaml } from '../../base/config/lazy.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { withPlainLineEnds } from '../../base/text/decode-text.js';
-import { type Coroutine, runYielding } from '../../base/time/steps.js';
+import { type Coroutine, runYielding } from '../../base/time/coroutine.js';
 import type { Spec } from './spec.js';
 
 /** The nodes that a spec refers to by name. */

@@ -1,7 +1,7 @@
 import type { Context, Emitter, Liquid, Template } from 'liquidjs';
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
-import { runYielding } from '../../base/time/steps.js';
+import { runYielding } from '../../base/time/coroutine.js';
 import { withinNetworksFilter } from './networks-filter.js';
 import { runInSlices } from './run-in-slices.js';
 import { servingFilter } from './serving-filter.js';

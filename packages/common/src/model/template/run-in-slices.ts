@@ -1,4 +1,4 @@
-import type { Coroutine } from '../../base/time/steps.js';
+import type { Coroutine } from '../../base/time/coroutine.js';
 
 /** How long the work may keep the process from other tasks, in ms. */
 const sliceMs = 20;

@@ -3,7 +3,7 @@ import { Agent as PlainAgent } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { hostAuthorities } from '../identity/host-authorities.js';
-import { egressOptions } from './way-out.js';
+import { egressOptions } from './egress.js';
 
 /** Whom a request trusts, and its client certificate. All are PEM. Default: the host's authorities. */
 export interface Trust {

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { ErrorReason } from '../../base/errors/reasons.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { clockHint } from '../rpc/clock-error.js';
-import { memoizeLast } from './keeping-last.js';
+import { memoizeLast } from './memoize-last.js';
 
 /** Roles in operator certificates. Each includes the ones before it. */
 export type OperatorRole = 'viewer' | 'operator' | 'admin';

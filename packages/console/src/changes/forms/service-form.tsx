@@ -17,7 +17,7 @@ import { type Mistake, sortProblems } from './mistakes.js';
 import { type FormValues, type Subject, serviceEdits } from './service-edits.js';
 import { ServiceFields } from './service-fields.js';
 import { FormChoices } from './single-field.js';
-import { useFormValues } from './use-entered.js';
+import { useFormValues } from './use-form-values.js';
 import { useStoredNames } from './use-stored-names.js';
 
 /** How long typing must pause before the controller is asked, in ms. */

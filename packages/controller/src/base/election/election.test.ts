@@ -3,8 +3,8 @@ import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Leadership } from '../roster/leadership.js';
 import { MemoryStore } from '../store/memory-store.js';
-import type { Candidate, ElectionKeys, ElectionState, MemberRecord } from './board.js';
 import { Election } from './election.js';
+import type { Candidate, ElectionKeys, ElectionState, MemberRecord } from './election-keys.js';
 
 function record(name: string): MemberRecord {
   return {

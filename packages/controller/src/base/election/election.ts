@@ -12,7 +12,7 @@ import {
   putLeased,
   unchanged,
   valueIn,
-} from './board.js';
+} from './election-keys.js';
 import { Registration, type RegistrationDeps, refuseRemoved, removeMember } from './registration.js';
 import { campaignDelay, chooseSuccessor } from './successor.js';
 import { Term, type TermDeps } from './term.js';

@@ -8,7 +8,7 @@ import {
   type MemberRecord,
   putLeased,
   unchanged,
-} from './board.js';
+} from './election-keys.js';
 import { memberNamed } from './successor.js';
 
 export interface RegistrationDeps {

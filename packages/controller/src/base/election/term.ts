@@ -2,7 +2,7 @@ import { type Logger, ShoalError, ShutdownStack } from '@shoal/common';
 import { type Leadership, type LeadershipGuard, unconfirmedError } from '../roster/leadership.js';
 import type { Store } from '../store/store.js';
 import { wrapStore } from '../store/wrap-store.js';
-import type { ElectionKeys } from './board.js';
+import type { ElectionKeys } from './election-keys.js';
 
 /** Time for a leader to store what it has in memory, before the next one is elected anyway, ms. */
 const finishMs = 4000;

@@ -16,10 +16,10 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import type { Condition } from '../../records/feature/condition.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { replaceAfterMs } from '../placement/model.js';
 import { MoveRetries } from '../placement/move-retries.js';
 import { type NextMove, nextMove, nodesThat } from '../placement/next-move.js';
 import { moveAfterMs, type Placer } from '../placement/placer.js';
-import { replaceAfterMs } from '../placement/question.js';
 import { movesText } from '../placement/reasons.js';
 import type { SpecChanges } from '../spec-changes.js';
 

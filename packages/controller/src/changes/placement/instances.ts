@@ -1,6 +1,6 @@
+import { type Criterion, type Demand, type Placed, replaceAfterMs, type Stop } from './model.js';
 import { byPreference, criteriaOf, type RankedNode, roundRobin } from './node-order.js';
 import type { Occupancy } from './occupancy.js';
-import { type Criterion, type Demand, type Placed, replaceAfterMs, type Stop } from './question.js';
 
 /** The instances of one service while they are being placed. */
 export class Instances {

@@ -1,5 +1,5 @@
+import type { Criterion } from './model.js';
 import type { Occupancy } from './occupancy.js';
-import type { Criterion } from './question.js';
 
 /** A node in the order in which a service uses nodes, or gives them up. */
 export interface RankedNode {

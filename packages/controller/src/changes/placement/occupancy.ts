@@ -1,5 +1,5 @@
 import { portsClash, runsOn } from '@shoal/common';
-import type { Demand, Host, Obstacle } from './question.js';
+import type { Demand, Host, Obstacle } from './model.js';
 
 /** A node with the services that have been put on it so far. */
 export class Occupancy {

@@ -1,6 +1,6 @@
 import t from 'tap';
+import type { Demand, Host } from './model.js';
 import { place } from './place.js';
-import type { Demand, Host } from './question.js';
 
 function host(name: string, more: Partial<Host> = {}): Host {
   return { name, site: 'berlin', memoryBytes: 4, state: 'ready', forMs: 1000, ...more };

@@ -1,7 +1,7 @@
 import { runsOn } from '@shoal/common';
 import { Instances } from './instances.js';
+import type { Demand, Host, Placed } from './model.js';
 import { Occupancy } from './occupancy.js';
-import type { Demand, Host, Placed } from './question.js';
 
 /**
  * Chooses the nodes of all services with a count, at most one instance on each. Running instances stay unless they

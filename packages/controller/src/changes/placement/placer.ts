@@ -19,9 +19,9 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { AbsenceTracker } from './absences.js';
+import type { AbsenceTracker } from './absence-tracker.js';
+import type { Demand, Host } from './model.js';
 import { place } from './place.js';
-import type { Demand, Host } from './question.js';
 import { placementView, shortageText } from './reasons.js';
 
 export interface PlacerDeps {

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { Demand, Placed } from './question.js';
+import type { Demand, Placed } from './model.js';
 import { shortageText } from './reasons.js';
 
 t.test('a shortage names the nodes that are not allowed last', async (t) => {

@@ -1,5 +1,5 @@
 import { formatBytes, formatDuration, listed, type PlanPlacement } from '@shoal/common';
-import type { Criterion, Demand, Placed, Stop } from './question.js';
+import type { Criterion, Demand, Placed, Stop } from './model.js';
 
 /** How many nodes a sentence names. */
 const named = 3;

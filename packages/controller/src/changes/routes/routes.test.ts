@@ -7,7 +7,7 @@ import {
 } from '@shoal/common';
 import t from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { Routes, type RoutesDeps } from './routes.js';
 
 const places = [

@@ -1,6 +1,6 @@
 import type { EventKind } from '@shoal/common';
 import t from 'tap';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { type EventFilter, fits } from '../../observe/timeline/event-index.js';
 import { scopedTimeline } from './scoped-telemetry.js';
 

@@ -1,5 +1,5 @@
 import { type EventKind, inScope } from '@shoal/common';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';

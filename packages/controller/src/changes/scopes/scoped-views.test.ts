@@ -1,6 +1,6 @@
 import type { MaintenanceRunView, NodeView, Plan, RolloutView } from '@shoal/common';
 import t from 'tap';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { scopedNode, scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
 
 const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };

@@ -7,7 +7,7 @@ import {
   type RolloutNodeView,
   type RolloutView,
 } from '@shoal/common';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 
 const hidden = 'The details are outside your scope';
 

@@ -13,7 +13,7 @@ import {
   withLogins,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';

@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { ignoreDiskFull, type Logger, type ShoalError } from '@shoal/common';
 import type { CertificateStore } from '../../records/certificates/certificate-store.js';
-import { fetchRenewalInfo } from './ask-advice.js';
 import type { CaConnection } from './ca-connection.js';
 import { CaError } from './ca-error.js';
 import { issuedOf } from './check-issued.js';
 import type { OrderSettings } from './order-settings.js';
+import { fetchRenewalInfo } from './renewal-info.js';
 import type { Renewals } from './renewals.js';
 import {
   afterCheck,

@@ -1,6 +1,6 @@
 import type { CertificateView } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { OperationDeps } from './operations.js';
 
 /** Decides which certificates a caller may use and change. */

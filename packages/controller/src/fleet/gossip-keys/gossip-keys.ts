@@ -6,8 +6,8 @@ import type { Membership } from '../../records/cluster/membership.js';
 import { controllerName } from '../../records/cluster/node-record.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import { gatherTime } from '../nodes/gather-time.js';
-import type { PauseReasons } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { PauseReasons } from '../nodes/pause-reasons.js';
 import { HolderChanges } from './holder-changes.js';
 import type { KeyStore } from './key-store.js';
 import {

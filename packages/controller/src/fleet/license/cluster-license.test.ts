@@ -1,7 +1,7 @@
 import { createLogger, createSigningKey, type Lease, verifyDocument } from '@shoal/common';
 import t from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { PauseReasons } from '../nodes/holds.js';
+import { PauseReasons } from '../nodes/pause-reasons.js';
 import { openClusterLicense } from './cluster-license.js';
 import { hour, type World, world } from './license-world.test.support.js';
 

@@ -15,7 +15,7 @@ import type { RolloutQuery } from './observe.js';
 import { observeEntries } from './observe-entries.js';
 import type { ObservedNode, Presence } from './observed-node.js';
 import { Offers } from './offers.js';
-import { PlaceIndex } from './places.js';
+import { PlaceIndex } from './place-index.js';
 import { presenceOf } from './presence.js';
 import type { Questions } from './questions.js';
 import type { MeasuredState } from './report.js';

@@ -1,7 +1,7 @@
 import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
 import { certificateExpiry, isReadmitted, type NodeRecord } from '../../records/cluster/node-record.js';
+import type { Mutable } from './mutable.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
-import type { Mutable } from './writable.js';
 
 /** What a node's agent reported about itself when it last connected. */
 export interface NodeFacts {

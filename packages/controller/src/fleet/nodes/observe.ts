@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
+import type { Mutable } from './mutable.js';
 import {
   type InstanceChange,
   isRunning,
@@ -10,7 +11,6 @@ import {
 } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Target } from './targets.js';
-import type { Mutable } from './writable.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
 

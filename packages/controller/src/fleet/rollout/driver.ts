@@ -10,14 +10,13 @@ import type { Actor } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
-import type { PauseReasons } from '../nodes/holds.js';
 import type { Nodes } from '../nodes/nodes.js';
+import type { PauseReasons } from '../nodes/pause-reasons.js';
 import type { Targets } from '../nodes/targets.js';
 import { previousOf } from './batches.js';
 import { type ChangeSummary, summarizeChange } from './change-summary.js';
 import { keepTime } from './clock.js';
 import { adoptions, proofs } from './keep-targets.js';
-import { type Stragglers, stragglersOf } from './left-behind.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
@@ -29,8 +28,9 @@ import {
   type Verdicts,
   withMigrated,
 } from './state.js';
+import { type Stragglers, stragglersOf } from './stragglers.js';
 import { rolloutView } from './view.js';
-import { WorkScheduler } from './wake-up.js';
+import { WorkScheduler } from './work-scheduler.js';
 
 /** How often a running rollout is checked if nothing happens, ms: nodes become offline by time alone. */
 const idleCheckMs = 5000;

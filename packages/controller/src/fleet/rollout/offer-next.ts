@@ -1,7 +1,7 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { nodeNames } from './node-names.js';
-import { PeerLocks } from './peer-turns.js';
+import { PeerLocks } from './peer-locks.js';
 import { replacementAmong } from './replacements.js';
 import { waitsForSharedState } from './shared-state.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';

@@ -1,7 +1,7 @@
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { withExtraTime } from './extra-time.js';
-import { PeerLocks } from './peer-turns.js';
+import { PeerLocks } from './peer-locks.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
 import { deadlineFailure, failureAt, isHalfUndone, isWaiting, runs, withoutTurn } from './state.js';

@@ -9,7 +9,7 @@ import {
 } from '@shoal/common';
 import { promoteAt } from './machine.js';
 import { heldNotice, rolloutNotice } from './notice.js';
-import { possibleActions } from './possible.js';
+import { possibleActions } from './possible-actions.js';
 import { states } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
 

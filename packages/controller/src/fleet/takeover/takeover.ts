@@ -15,7 +15,7 @@ import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import type { Nodes } from '../nodes/nodes.js';
-import { ClaimExchanges } from './contacts.js';
+import { ClaimExchanges } from './claim-exchanges.js';
 import { decide, hasChangedStore, isClaimOf, sharesStore, termAfter } from './decide.js';
 import { standbyError } from './notices.js';
 import type { Place } from './own-place.js';

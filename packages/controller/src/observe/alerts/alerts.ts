@@ -25,8 +25,8 @@ import {
   silentLogs,
   trackLogs,
 } from './conditions/silent-logs.js';
-import { Notifier } from './delivery/courier.js';
 import type { Message } from './delivery/next-message.js';
+import { Notifier } from './delivery/notifier.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
 import type { Facts } from './facts.js';
 import { receiverNotice } from './receiver-notice.js';

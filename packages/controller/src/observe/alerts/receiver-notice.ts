@@ -1,5 +1,5 @@
 import { createNotice, type Notice, plainText, utcTime } from '@shoal/common';
-import type { Notifier } from './delivery/courier.js';
+import type { Notifier } from './delivery/notifier.js';
 
 /** Reports a receiver that doesn't accept messages. */
 export function receiverNotice({ name, problem }: Pick<Notifier, 'name' | 'problem'>): Notice[] {

@@ -1,6 +1,7 @@
 import { SerialQueue, ShoalError, type ShutdownStack } from '@shoal/common';
 import { openTelemetry, type Telemetry, type TelemetryDeps } from '../telemetry/open-telemetry.js';
 import type { LogStorage, StatStorage, TrafficStorage } from '../telemetry/storage.js';
+import { type OtherControllers, serveFanOutQueries } from './fan-out-query.js';
 import { deleteAbandonedCopies, type HandOverOptions, takeHistory } from './hand-over.js';
 import { copiesIn, ownPartId } from './history-directory.js';
 import { directorySource, peerSource, serveSource } from './history-source.js';
@@ -8,7 +9,6 @@ import { LocalParts } from './local-parts.js';
 import { mergedLogs } from './merged-logs.js';
 import { mergedStats } from './merged-stats.js';
 import { mergedTraffic } from './merged-traffic.js';
-import { type OtherControllers, serveFanOutQueries } from './survey.js';
 
 export interface HistoryDeps extends TelemetryDeps {
   /** Undefined with the embedded store. */

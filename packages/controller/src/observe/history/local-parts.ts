@@ -10,7 +10,7 @@ import {
   type PartQueries,
   type PartQuery,
   type Topic,
-} from './questions.js';
+} from './queries.js';
 
 interface Part {
   readonly name: PartName;

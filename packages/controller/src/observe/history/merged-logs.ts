@@ -1,13 +1,13 @@
 import type { LogLine } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
-import { nodesOf } from '../telemetry/holdings.js';
 import { defaultBacklog, type OpenLogStorage } from '../telemetry/log-storage.js';
 import { sumUsage } from '../telemetry/retention/usage.js';
 import { countQuery, mergeHistograms } from '../telemetry/search/histogram.js';
 import { mergeSearches } from '../telemetry/search/log-search.js';
+import { nodesOf } from '../telemetry/sequence-ranges.js';
 import type { FollowQuery, FoundLines, LogQuery, LogStorage } from '../telemetry/storage.js';
-import type { LogQueryJson } from './questions.js';
-import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './survey.js';
+import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './fan-out-query.js';
+import type { LogQueryJson } from './queries.js';
 
 /** The logs of all controllers. New lines go to `own`. */
 export function mergedLogs(

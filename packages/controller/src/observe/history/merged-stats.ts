@@ -1,7 +1,7 @@
 import type { LatestSample } from '@shoal/common';
 import { resolveStatQuery, StatBuckets } from '../telemetry/stat-buckets.js';
 import type { StatStorage } from '../telemetry/storage.js';
-import { FanOutQuery, type FanOutQueryDeps } from './survey.js';
+import { FanOutQuery, type FanOutQueryDeps } from './fan-out-query.js';
 
 /** The metrics of all controllers, for one leadership. New samples go to `own`. */
 export function mergedStats(

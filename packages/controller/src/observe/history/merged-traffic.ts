@@ -1,10 +1,10 @@
-import { nodesOf } from '../telemetry/holdings.js';
 import type { TelemetryDeps } from '../telemetry/open-telemetry.js';
+import { nodesOf } from '../telemetry/sequence-ranges.js';
 import type { TrafficStorage } from '../telemetry/storage.js';
 import { slotMs } from '../telemetry/traffic/recent-slots.js';
-import { answerTraffic, resolveTrafficQuery } from '../telemetry/traffic/traffic-question.js';
+import { answerTraffic, resolveTrafficQuery } from '../telemetry/traffic/traffic-query.js';
 import type { OpenTrafficStorage } from '../telemetry/traffic/traffic-storage.js';
-import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './survey.js';
+import { type AskedPart, FanOutQuery, type FanOutQueryDeps } from './fan-out-query.js';
 
 /** The traffic of all controllers, for a leadership that begins now. */
 export function mergedTraffic(

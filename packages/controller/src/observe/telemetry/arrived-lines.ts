@@ -3,10 +3,10 @@ import type { Journal } from './journal.js';
 import type { JournalSet } from './journal-set.js';
 import { type LineBlock, type LogItem, logLineOf } from './log-line.js';
 import { endOf, type ReadPosition, readAfter } from './read-in-order.js';
+import { BoundedHeap } from './search/bounded-heap.js';
 import { createLineFilter, fitsNode } from './search/line-filter.js';
-import { BoundedHeap } from './search/newest.js';
 import type { LogQuery } from './storage.js';
-import { TimeSlicer } from './turns.js';
+import { TimeSlicer } from './time-slicer.js';
 
 /** Lines that arrived together. */
 export interface Arrival {

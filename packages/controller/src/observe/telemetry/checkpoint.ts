@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@shoal/common';
-import type { HighWaterMark } from './held.js';
+import type { HighWaterMark } from './high-water-marks.js';
 import type { Segment } from './segment.js';
 
 /**

@@ -2,7 +2,7 @@ import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { blocksOf } from './block.js';
 import type { Checkpoint } from './checkpoint.js';
-import type { HighWaterMarks } from './held.js';
+import type { HighWaterMarks } from './high-water-marks.js';
 import { readPackSummary } from './packs/pack-file.js';
 import { packFile, type Segment, segmentFile, segmentNumber, summarize } from './segment.js';
 

@@ -1,12 +1,12 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Logger, ShoalError, validateNodeName } from '@shoal/common';
-import { withDiskSlot } from './disk-turns.js';
-import { type SequenceRange, type SequenceRanges, spoolKey } from './holdings.js';
+import { withDiskSlot } from './disk-semaphore.js';
 import { Journal, type StoredBatch } from './journal.js';
 import type { Encode, JournalRecord } from './new-blocks.js';
 import { type Segment, sizeOnDisk } from './segment.js';
 import { type DiskIo, realDisk } from './segment-writer.js';
+import { type SequenceRange, type SequenceRanges, spoolKey } from './sequence-ranges.js';
 
 /** How much is kept. Older records are deleted, and the oldest ones if the total is too large. */
 export interface Retention {

@@ -4,13 +4,13 @@ import { diskError, diskFullBytes, requireSpace, ShoalError } from '@shoal/commo
 import type { BlockHeader } from './block.js';
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.js';
 import { findSegments } from './find-segments.js';
-import { HighWaterMarks } from './held.js';
-import type { SequenceRange } from './holdings.js';
+import { HighWaterMarks } from './high-water-marks.js';
 import { type Batch, type Encode, type JournalRecord, newBlocks } from './new-blocks.js';
 import type { SegmentPlace } from './packs/pieces.js';
 import { openIfExists, readPart } from './read-part.js';
 import { addBlock, emptySegment, packFile, type Segment, segmentFile, sizeOnDisk } from './segment.js';
 import { type DiskIo, SegmentWriter } from './segment-writer.js';
+import type { SequenceRange } from './sequence-ranges.js';
 
 /** Durable records and their position. */
 export interface StoredBatch<T> {

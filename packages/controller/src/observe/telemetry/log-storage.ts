@@ -1,7 +1,6 @@
 import { cursorSeries, type Logger, type LogLine, ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
 import { type Arrival, arrivedLines } from './arrived-lines.js';
-import { rangeOf, type SequenceRanges } from './holdings.js';
 import type { StoredBatch } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import { lastSequence, writesOf } from './log-intake.js';
@@ -21,6 +20,7 @@ import { searchLogs } from './search/log-search.js';
 import { isSmall, type ScanDeps, segmentsOf } from './search/scan.js';
 import { inWorker, workerCount } from './search/workers.js';
 import type { DiskIo } from './segment-writer.js';
+import { rangeOf, type SequenceRanges } from './sequence-ranges.js';
 import type {
   FollowQuery,
   FoundLines,

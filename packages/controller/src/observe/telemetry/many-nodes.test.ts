@@ -1,6 +1,6 @@
 import { constants, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import t, { type Test } from 'tap';
-import { journalsAtOnce } from './disk-turns.js';
+import { journalsAtOnce } from './disk-semaphore.js';
 import { sample, silent } from './fixtures.test.support.js';
 import { realDisk } from './segment-writer.js';
 import { StatRing } from './stat-ring.js';

@@ -1,6 +1,6 @@
 import { type BlockHeader, encodeBlock } from './block.js';
-import type { HighWaterMarks } from './held.js';
-import type { SequenceRange } from './holdings.js';
+import type { HighWaterMarks } from './high-water-marks.js';
+import type { SequenceRange } from './sequence-ranges.js';
 
 /** A record to store. */
 export interface JournalRecord<T> {

@@ -2,7 +2,7 @@ import { closeSync, constants, ftruncate, openSync, write } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { withDiskSlot } from './disk-turns.js';
+import { withDiskSlot } from './disk-semaphore.js';
 
 /** Disk operations that can fail; tests replace them. */
 export interface DiskIo {

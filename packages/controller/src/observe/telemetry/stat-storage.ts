@@ -1,12 +1,12 @@
 import type { Logger, StatSample__Output, StatSeries } from '@shoal/common';
 import { blocksOf, recordsOf } from './block.js';
-import { withDiskSlot } from './disk-turns.js';
-import { holds, rangeOf, type SequenceRanges } from './holdings.js';
+import { withDiskSlot } from './disk-semaphore.js';
 import type { Journal } from './journal.js';
 import { JournalSet, type Retention } from './journal-set.js';
 import type { JournalRecord } from './new-blocks.js';
 import { isRepeated } from './repeated-sample.js';
 import type { DiskIo } from './segment-writer.js';
+import { holds, rangeOf, type SequenceRanges } from './sequence-ranges.js';
 import { type ResolvedStatQuery, resolveStatQuery, StatBuckets } from './stat-buckets.js';
 import { type Sample, StatRing } from './stat-ring.js';
 import type { StatQuery, StatStorage } from './storage.js';

@@ -9,7 +9,7 @@ import type {
   TrafficFigures,
   TrafficView,
 } from '@shoal/common';
-import type { SequenceRanges } from './holdings.js';
+import type { SequenceRanges } from './sequence-ranges.js';
 
 /** A line as UTF-8, in a buffer that it shares with others. A line end follows it. */
 export interface LineBytes {

@@ -10,7 +10,7 @@ import {
   rejectionEvents,
   removedEvent,
 } from './node-events.js';
-import { nextReachability, type Reachability, reachabilityEvents } from './reach-events.js';
+import { nextReachability, type Reachability, reachabilityEvents } from './reachability-events.js';
 import { type KnownService, nextService, serviceEvents } from './service-events.js';
 
 /** What the timeline has reported about a node, key `timeline-nodes/<name>`. */

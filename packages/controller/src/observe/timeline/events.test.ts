@@ -5,7 +5,12 @@ import type { EventDraft } from './event-draft.js';
 import { nextEventId } from './event-id.js';
 import { knownLicense, licenseEvents, type SeenLicense } from './license-events.js';
 import { drainEvents, driftEvents, failureKey, rejectionEvents } from './node-events.js';
-import { nextReachability, type Reachability, reachabilityEvents, reachabilityOf } from './reach-events.js';
+import {
+  nextReachability,
+  type Reachability,
+  reachabilityEvents,
+  reachabilityOf,
+} from './reachability-events.js';
 import { rejectedChange, subjectOf } from './request-events.js';
 import { rolloutEvents, type SeenRollout } from './rollout-events.js';
 import { type KnownService, nextService, serviceEvents } from './service-events.js';

@@ -9,7 +9,7 @@ import type { MeasuredState } from '../../fleet/nodes/report.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import { compareNode, type KnownNode, type SeenNode } from './compare-node.js';
 import type { EventDraft, Finding } from './event-draft.js';
-import { reachabilityOf } from './reach-events.js';
+import { reachabilityOf } from './reachability-events.js';
 
 /** The cluster's nodes as the timeline sees them. */
 export interface WatchedNodes {

@@ -1,6 +1,6 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '@shoal/common';
-import { Semaphore } from '../../base/store/turns.js';
+import { Semaphore } from '../../base/store/semaphore.js';
 
 /**
  * A stored password: scrypt (RFC 7914) with its parameters, so that they can be increased later. Bytes are in

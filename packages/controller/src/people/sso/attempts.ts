@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import { newSecret } from '../access/secrets.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import type { Challenge } from './provider.js';
 import { type Sealed, sealedWith } from './sealed.js';
 

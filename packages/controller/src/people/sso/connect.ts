@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { messageOf, readTextFile, ShoalError, splitPem } from '@shoal/common';
 import * as oidc from 'openid-client';
 import { HeldSecret, readSecretFile, type SecretSource } from '../../base/config/secret-file.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import { Provider } from './provider.js';
 import { providerError } from './provider-error.js';
 import { createProviderFetch } from './provider-fetch.js';

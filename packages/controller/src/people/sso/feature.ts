@@ -1,7 +1,7 @@
 import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import { type SsoSettings, ssoSection } from './settings.js';
 import { SignOn } from './sign-on.js';
 

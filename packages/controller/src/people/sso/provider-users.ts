@@ -6,7 +6,7 @@ import { hashOf } from '../access/secrets.js';
 import { checkUserName } from '../access/user-name.js';
 import type { User } from '../access/users.js';
 import { LeftOut, rightsFromClaim } from './claims.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import type { ProviderLogin } from './provider.js';
 import type { SsoSettings } from './settings.js';
 

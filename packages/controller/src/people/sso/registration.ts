@@ -5,7 +5,7 @@ import { readSecretFile } from '../../base/config/secret-file.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { hashOf } from '../access/secrets.js';
-import { callbackPath, type SsoDeps } from './components.js';
+import { callbackPath, type SsoDeps } from './deps.js';
 import { providerError } from './provider-error.js';
 import { sealedWith } from './sealed.js';
 

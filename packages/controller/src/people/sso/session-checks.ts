@@ -3,7 +3,7 @@ import { byController } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import type { Grant, Provider } from './provider.js';
 import { UnclearRefusal } from './provider-error.js';
 import { requireRights, updateRights } from './provider-users.js';

@@ -1,6 +1,6 @@
 import { ignoreDiskFull, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import { endProviderSessions } from './session-checks.js';
 import type { SsoSettings } from './settings.js';
 import { SingleSignOn } from './single-sign-on.js';

@@ -11,7 +11,7 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { User } from '../access/users.js';
 import { type Attempt, Attempts } from './attempts.js';
-import type { SsoDeps } from './components.js';
+import type { SsoDeps } from './deps.js';
 import type { Provider } from './provider.js';
 import { admit } from './provider-users.js';
 import { SessionChecks } from './session-checks.js';

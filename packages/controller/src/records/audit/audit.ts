@@ -4,8 +4,8 @@ import type { Actor } from '../../base/callers/actor.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditPrefix, resultOf, type StoredEntry } from './entries.js';
-import { RefusalThrottle } from './floods.js';
 import { redact } from './redact.js';
+import { RefusalThrottle } from './refusal-throttle.js';
 import { searchAudit } from './search.js';
 
 export { outcomeOf } from './redact.js';

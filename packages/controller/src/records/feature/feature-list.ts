@@ -1,6 +1,6 @@
 import type { Logger, NodeView, Notice, ShutdownStack } from '@shoal/common';
 import type { Registry } from 'prom-client';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
 import { ContainedFailures, failureNotice } from './contained-failures.js';

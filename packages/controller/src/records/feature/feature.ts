@@ -1,6 +1,6 @@
 import type { Lifecycle, NodeView, Notice } from '@shoal/common';
 import type { Registry } from 'prom-client';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
 import type { Rows } from './rows.js';

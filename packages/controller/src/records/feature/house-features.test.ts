@@ -1,7 +1,7 @@
 import { type AlertOperations, createLogger, createNotice, ShoalError, ShutdownStack } from '@shoal/common';
 import { Registry } from 'prom-client';
 import t from 'tap';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { joinSections } from '../../base/config/config-reader.js';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
 import type { Condition } from './condition.js';

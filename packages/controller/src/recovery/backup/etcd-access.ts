@@ -34,7 +34,7 @@ export async function withEtcd<T>(
   const { EtcdClient, EtcdStore, checkPrefix, claimPrefix, health } = await import(
     '../../base/etcd/index.js'
   );
-  const { ElectionKeys } = await import('../../base/election/board.js');
+  const { ElectionKeys } = await import('../../base/election/election-keys.js');
   const client = await EtcdClient.open(settings, key);
   try {
     await checkPrefix(client);

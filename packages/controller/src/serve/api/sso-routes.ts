@@ -6,7 +6,7 @@ import type { Timeline } from '../../observe/timeline/timeline.js';
 import { addressGroup } from '../../people/access/address-group.js';
 import { type Sessions, sessionActor } from '../../people/access/sessions.js';
 import { attemptMs, localPage } from '../../people/sso/attempts.js';
-import { callbackPath } from '../../people/sso/components.js';
+import { callbackPath } from '../../people/sso/deps.js';
 import type { SignOn } from '../../people/sso/sign-on.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { restPrefix } from '../operations/table.js';

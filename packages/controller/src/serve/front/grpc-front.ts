@@ -5,11 +5,11 @@ import type { OperationRequest__Output } from '@shoal/common';
 import { fromServiceError, onlyReads, services as proto } from '@shoal/common';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import type { GrpcService } from '../link/grpc-server.js';
-import { HandlerSlot } from './attachment.js';
 import type { FrontDeps } from './follower.js';
 import { failCall, forwardGrpc, type ReceivedCall } from './forward-grpc.js';
 import { clientIn, isForwarded } from './forwarded-client.js';
 import { notLeading } from './front-errors.js';
+import { HandlerSlot } from './handler-slot.js';
 
 type Handler = (call: ReceivedCall['call'], callback: ReceivedCall['callback']) => void;
 

@@ -4,11 +4,11 @@ import { errorStatus, type PeersHandlers, toServiceError } from '@shoal/common';
 import { hashOf, isSecretOf } from '../../people/access/secrets.js';
 import { publicError } from '../api/error-reply.js';
 import { bearerOf } from '../api/request-origin.js';
-import { HandlerSlot } from './attachment.js';
 import type { FrontDeps } from './follower.js';
 import { askLeader, isRead, passOn } from './forward-http.js';
 import { clientIn } from './forwarded-client.js';
 import { notLeading } from './front-errors.js';
+import { HandlerSlot } from './handler-slot.js';
 import type { Attempt } from './router.js';
 import { socketOf } from './tunnel.js';
 

@@ -1,6 +1,6 @@
-import { HandlerSlot } from './attachment.js';
 import type { FrontDeps } from './follower.js';
 import { leadingCall } from './forward-grpc.js';
+import { HandlerSlot } from './handler-slot.js';
 import { leaderWaitMs } from './router.js';
 
 /** The body of `/readyz`. */

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ShoalError } from '@shoal/common';
 import type { Roster } from '../../base/roster/roster.js';
-import type { HandlerSlot } from './attachment.js';
 import { interrupted, leaderUnavailable, stopping } from './front-errors.js';
+import type { HandlerSlot } from './handler-slot.js';
 
 /** One attempt to pass a request to the leader. */
 export interface Attempt {

@@ -1,7 +1,7 @@
 import type { ChangeOperations } from '@shoal/common';
 import { sha256 } from '@shoal/common';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /** Specs and their revisions. */
 export const changeOperations: Rows<ChangeOperations, CoreOperationDeps> = {

@@ -1,7 +1,7 @@
 import { type ClusterOperations, parseDuration, ShoalError } from '@shoal/common';
 import { rightsOf } from '../../people/access/rights.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 import { watchCluster } from './watches.js';
 
 const minuteMs = 60_000;

@@ -2,7 +2,7 @@ import { didYouMean, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { ignoreUnwritable } from '../../base/store/ignore-unwritable.js';
 import type { Store } from '../../base/store/store.js';
-import type { PauseReasons } from '../../fleet/nodes/holds.js';
+import type { PauseReasons } from '../../fleet/nodes/pause-reasons.js';
 import type { ChangeRequest } from '../../observe/timeline/request-events.js';
 import { type AuditLog, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
 import { resultOf } from '../../records/audit/entries.js';

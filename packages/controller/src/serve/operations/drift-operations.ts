@@ -1,7 +1,7 @@
 import type { DriftOperations } from '@shoal/common';
 import { driftsOf } from '../../fleet/nodes/node-view.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /** Finding and repairing drift. */
 export const driftOperations: Rows<DriftOperations, CoreOperationDeps> = {

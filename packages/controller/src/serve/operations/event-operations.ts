@@ -1,7 +1,7 @@
 import type { EventOperations, EventView } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /**
  * Removed nodes may have events.

@@ -1,4 +1,4 @@
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { TableParts } from '../../features.js';
 import { node } from './fake-views.test.support.js';
 

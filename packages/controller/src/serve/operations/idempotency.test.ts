@@ -6,7 +6,7 @@ import t, { type Test } from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { wrapStore } from '../../base/store/wrap-store.js';
-import { PauseReasons } from '../../fleet/nodes/holds.js';
+import { PauseReasons } from '../../fleet/nodes/pause-reasons.js';
 import type { AnyOperation } from '../../records/feature/rows.js';
 import { idempotency } from '../../records/idempotency/feature.js';
 import { createDispatcher } from './dispatcher.js';

@@ -1,6 +1,6 @@
 import type { OperationInput, RolloutOperations, RolloutRequestView } from '@shoal/common';
 import type { OperationContext, Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 import { watchRollout } from './watches.js';
 
 type Input = OperationInput<'rollout.abort'>;

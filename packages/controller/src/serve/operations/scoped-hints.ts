@@ -1,6 +1,6 @@
 import { isMapping, ShoalError } from '@shoal/common';
 import { unknownName } from '../../base/store/unknown-name.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /**
  * What an operation has thrown, with a hint that suggests only secrets and certificates that the caller can

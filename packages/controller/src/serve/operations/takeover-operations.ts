@@ -1,6 +1,6 @@
 import { ShoalError, type TakeoverOperations } from '@shoal/common';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /** Which controller manages the cluster. */
 export const takeoverOperations: Rows<TakeoverOperations, CoreOperationDeps> = {

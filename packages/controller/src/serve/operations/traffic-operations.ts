@@ -2,7 +2,7 @@ import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/comm
 import { checkRange } from '../../base/store/check-range.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /** @throws ShoalError `not_found` for an unknown node without stored traffic */
 async function query(input: OperationInput<'traffic.query'>, deps: CoreOperationDeps): Promise<TrafficView> {

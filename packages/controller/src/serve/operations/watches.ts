@@ -1,6 +1,6 @@
 import { type ClusterEvent, isRolloutEnded, type StepEventView } from '@shoal/common';
 import { subscribeNow } from '../../fleet/nodes/event-bus.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 
 /** For `event.watch`: a `node` event for each node, then every change. */
 export async function* watchCluster(

@@ -6,15 +6,15 @@ import {
   type StatusView,
   version,
 } from '@shoal/common';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { GitSource } from '../../changes/git/git-source.js';
 import { scopedDrains } from '../../changes/scopes/scoped-views.js';
 import type { LicenseKeeper } from '../../fleet/license/license-keeper.js';
 import { certificateNotices } from '../../fleet/nodes/certificate-ends.js';
 import { type DrainRequests, drainNotices } from '../../fleet/nodes/drain-requests.js';
-import type { PauseReasons } from '../../fleet/nodes/holds.js';
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import type { PauseReasons } from '../../fleet/nodes/pause-reasons.js';
 import { attentionNotice } from '../../fleet/rollout/notice.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { rolloutView } from '../../fleet/rollout/view.js';

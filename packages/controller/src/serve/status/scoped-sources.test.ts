@@ -1,6 +1,6 @@
 import type { Scope } from '@shoal/common';
 import t from 'tap';
-import { ResolvedScope } from '../../base/callers/reach.js';
+import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { scopedSources } from './scoped-sources.js';
 
 type Sources = Parameters<typeof scopedSources>[0];

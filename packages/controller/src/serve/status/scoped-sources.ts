@@ -1,5 +1,5 @@
 import { inScope } from '@shoal/common';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { scopedStats } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNodes } from '../../changes/scopes/scoped-views.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';

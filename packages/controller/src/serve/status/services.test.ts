@@ -6,7 +6,7 @@ import {
   type TrafficView,
 } from '@shoal/common';
 import t from 'tap';
-import { TruncatedTags } from '../../fleet/nodes/cut-tags.js';
+import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { RecentTraffic } from '../../observe/telemetry/storage.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { backendsOf, noRequests } from './service-backends.js';

@@ -13,10 +13,10 @@ import {
   scopeListHas,
 } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
-import { TruncatedTags } from '../../fleet/nodes/cut-tags.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Questions } from '../../fleet/nodes/questions.js';
+import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';

@@ -3,7 +3,7 @@ import type { Test } from 'tap';
 import { operations } from '../../features.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { startTyped } from './client.test.support.js';
-import { TypedTransport } from './typed-door.js';
+import { TypedTransport } from './typed-transport.js';
 
 /** Serves the typed methods with this dispatcher, and returns the function that calls one as an administrator. */
 export async function openTypedTransport(

@@ -1,7 +1,7 @@
 import type { MaintenanceOperations } from '@shoal/common';
 import { listed, type MaintenanceRunView } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { scopedRun } from '../../changes/scopes/scoped-views.js';
 import { feature } from '../../records/feature/feature.js';

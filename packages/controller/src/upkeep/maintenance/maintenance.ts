@@ -19,7 +19,7 @@ import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { WorkScheduler } from '../../fleet/rollout/wake-up.js';
+import { WorkScheduler } from '../../fleet/rollout/work-scheduler.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import { type AskBalancers, BalancerGate } from './balancer-gate.js';

@@ -4,7 +4,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { gateOf } from '../../fleet/nodes/gate.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
-import { PeerLocks } from '../../fleet/rollout/peer-turns.js';
+import { PeerLocks } from '../../fleet/rollout/peer-locks.js';
 import { BalancerGate } from './balancer-gate.js';
 import { exclusion, hostObstacle } from './conditions.js';
 import type { MaintenanceSnapshot, Run, RunNode, SeenNode } from './run.js';

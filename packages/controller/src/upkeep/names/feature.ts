@@ -2,7 +2,7 @@ import type { NameOperations } from '@shoal/common';
 import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import type { NamesDeps } from './components.js';
+import type { NamesDeps } from './deps.js';
 import { HostNamesSender } from './host-names-sender.js';
 import { NodeListSender } from './node-list-sender.js';
 import { NodeNames } from './node-names.js';

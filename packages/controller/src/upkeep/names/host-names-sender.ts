@@ -9,7 +9,7 @@ import {
   wordsInParams,
 } from '@shoal/common';
 import type { Session } from '../../fleet/nodes/session.js';
-import type { NamesDeps } from './components.js';
+import type { NamesDeps } from './deps.js';
 import { HostList } from './host-list.js';
 
 /** Changes within this time are sent together, ms. */

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type ListedNode, normalHost, parseAddress, presentNames, SerialQueue } from '@shoal/common';
 import { gatherTime } from '../../fleet/nodes/gather-time.js';
 import type { Session } from '../../fleet/nodes/session.js';
-import type { NamesDeps } from './components.js';
+import type { NamesDeps } from './deps.js';
 import { isSameListing, SignedList } from './signed-list.js';
 
 /** Changes within this time are sent together, ms; longer in a large cluster. */

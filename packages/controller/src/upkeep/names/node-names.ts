@@ -9,7 +9,7 @@ import {
   nameTaken,
   renamedError,
 } from '../../records/cluster/node-record.js';
-import type { NamesDeps } from './components.js';
+import type { NamesDeps } from './deps.js';
 import { readdress } from './readdress.js';
 import { type Rename, storeRename } from './store-rename.js';
 import { waitUntil } from './wait-until.js';

@@ -4,7 +4,7 @@ import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Transaction, Write } from '../../base/store/store.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
-import type { NamesDeps } from './components.js';
+import type { NamesDeps } from './deps.js';
 
 /** A node's present name and its new one. */
 export interface Rename {

@@ -14,7 +14,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';

@@ -15,7 +15,7 @@ import {
   utcTime,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';

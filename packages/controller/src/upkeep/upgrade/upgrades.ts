@@ -26,7 +26,7 @@ import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import { storeFormat } from '../../base/store/store-version.js';
-import { WorkScheduler } from '../../fleet/rollout/wake-up.js';
+import { WorkScheduler } from '../../fleet/rollout/work-scheduler.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { RunEvent } from '../maintenance/messages.js';
 import { checkControllers } from './check-controllers.js';

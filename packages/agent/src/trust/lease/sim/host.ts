@@ -1,5 +1,5 @@
 import type { ClockReading } from '@shoal/common';
-import type { LedgerEntries } from '../lease-book.js';
+import type { LedgerEntries } from '../lease-ledger.js';
 import type { GroundTruth } from './truth.js';
 
 /** Contents of the disk: the agent's data, and the truth at the time when it was saved. */

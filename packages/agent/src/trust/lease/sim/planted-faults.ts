@@ -5,7 +5,7 @@ import {
   type TrustedClock,
   type TrustedClockState,
 } from '@shoal/common';
-import { openLedger } from '../lease-book.js';
+import { openLedger } from '../lease-ledger.js';
 import type { OpenLedger, SimLedger } from './sim-agent.js';
 
 /** An agent with one fault in its lease or its time, and the violation that has to be found. */

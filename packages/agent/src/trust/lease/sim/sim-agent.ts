@@ -1,6 +1,6 @@
 import { Backoff, type ClockReading, type Lease } from '@shoal/common';
-import { type LeaseLedger, type LedgerEntries, openLedger } from '../lease-book.js';
 import { longestWait } from '../lease-contact.js';
+import { type LeaseLedger, type LedgerEntries, openLedger } from '../lease-ledger.js';
 import { untilChange } from '../lease-machine.js';
 import type { LeaseEffect } from '../lease-states.js';
 import type { History } from './history.js';

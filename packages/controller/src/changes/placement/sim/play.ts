@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { seededRandom } from '@shoal/gossip/sim';
+import type { Demand } from '../model.js';
 import { place } from '../place.js';
-import type { Demand } from '../question.js';
 import { placementView, shortageText } from '../reasons.js';
 import { hasRoomFor, mostNodes, withFewerMoves } from './brute-force.js';
 import { brokenConstraints } from './check-constraints.js';

@@ -1,6 +1,6 @@
 import t from 'tap';
+import type { Demand, Host, Placed } from '../model.js';
 import { place } from '../place.js';
-import type { Demand, Host, Placed } from '../question.js';
 import { playHistories } from './play.js';
 
 t.test('constraints hold, no move is needless, and reasons are true', async (t) => {

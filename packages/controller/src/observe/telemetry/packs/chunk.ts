@@ -3,7 +3,7 @@ import type { BlockHeader, Columns } from '../block.js';
 import type { LineBlock } from '../log-line.js';
 import { bloomOf } from './bloom.js';
 import { decodeColumns, mergeColumns } from './columns.js';
-import type { RequiredMatch } from './sieve.js';
+import type { RequiredMatch } from './prefilter.js';
 import { type TextParts, textParts } from './text-parts.js';
 
 /** Consecutive blocks as compressed `Columns`. Their details begin with a `BlockTable` as JSON and a line end. */

@@ -12,7 +12,7 @@ import type { Encode } from '../new-blocks.js';
 import { sizesOfLines, sourceKey, sumSizes } from '../source-sizes.js';
 import type { LineBytes } from '../storage.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
-import type { RequiredMatch } from './sieve.js';
+import type { RequiredMatch } from './prefilter.js';
 import { lineReader, type TextParts } from './text-parts.js';
 
 type Kind = readonly [service: string, source: string, parser: string];

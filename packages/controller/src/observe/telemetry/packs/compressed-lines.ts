@@ -7,7 +7,7 @@ import { bloomOf } from './bloom.js';
 import type { Rows } from './columns.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
 import type { ReadFilter } from './pieces.js';
-import { Prefilter, type RequiredMatch } from './sieve.js';
+import { Prefilter, type RequiredMatch } from './prefilter.js';
 import { detached, textParts } from './text-parts.js';
 
 /**

@@ -10,7 +10,7 @@ import { type Chunk, decodeChunk, decodeText, encodeChunk } from './chunk.js';
 import { decodeColumns, encodeColumns } from './columns.js';
 import { decodeCompressed } from './compressed-lines.js';
 import { damaged, type NewChunk, type PackedChunk, readPack, type Span } from './pack-file.js';
-import type { RequiredMatch } from './sieve.js';
+import type { RequiredMatch } from './prefilter.js';
 import { textParts } from './text-parts.js';
 
 /** A segment of log lines, which can be packed or deleted at any moment. */

@@ -1,4 +1,4 @@
-import { Prefilter, type RequiredMatch } from './sieve.js';
+import { Prefilter, type RequiredMatch } from './prefilter.js';
 
 /** A long text in parts that end with a line. V8 gets new memory for each string over 128 KB, which is slow. */
 export type TextParts = readonly string[];

@@ -6,8 +6,8 @@ import {
   parseLogPosition,
 } from '@shoal/common/log-threads';
 import type { FoundLines, LogQuery } from '../storage.js';
+import { BoundedHeap } from './bounded-heap.js';
 import type { Period } from './line-filter.js';
-import { BoundedHeap } from './newest.js';
 
 type Order = Pick<LogQuery, 'since' | 'until' | 'before' | 'after' | 'oldest' | 'limit'>;
 

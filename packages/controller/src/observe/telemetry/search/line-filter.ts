@@ -1,11 +1,11 @@
 import { accessText } from '@shoal/common/log-threads';
-import { holds } from '../holdings.js';
 import { fieldsOf, type LineBlock, type PlacedLine } from '../log-line.js';
 import type { ReadFilter } from '../packs/pieces.js';
 import { hashesOf } from '../packs/words.js';
+import { holds } from '../sequence-ranges.js';
 import type { LogQuery } from '../storage.js';
 import { createMatcher, type LineMatcher, parsePattern } from './pattern.js';
-import { prefilterMatchesOf, requiredMatchesOf, shortFormMatters } from './pattern-traces.js';
+import { prefilterMatchesOf, requiredMatchesOf, shortFormMatters } from './required-matches.js';
 import { createTermMatcher } from './term-matcher.js';
 
 /** A query without functions, so that it can be sent to another thread. */

@@ -1,12 +1,12 @@
 import type { Logger } from '@shoal/common';
-import { spoolKey } from '../holdings.js';
 import type { Journal } from '../journal.js';
 import type { JournalSet } from '../journal-set.js';
 import type { LogItem } from '../log-line.js';
 import type { SegmentPlace } from '../packs/pieces.js';
 import type { Segment } from '../segment.js';
+import { spoolKey } from '../sequence-ranges.js';
 import type { LogQuery } from '../storage.js';
-import { TimeSlicer } from '../turns.js';
+import { TimeSlicer } from '../time-slicer.js';
 import { fitsNode, type PlainQuery } from './line-filter.js';
 import { type SegmentQuery, segmentTasks, type TaskInput, type TaskOutput } from './segment-tasks.js';
 import { inWorker, workerCount } from './workers.js';

@@ -7,7 +7,7 @@ import { type Piece, type SegmentPlace, withPieces } from '../packs/pieces.js';
 import { rewritePacks } from '../packs/rewrite-packs.js';
 import type { ReceivedBlock } from '../storage.js';
 import { type Steps, stepCount } from '../traffic/steps.js';
-import { BatchedSelection } from './gathered.js';
+import { BatchedSelection } from './batched-selection.js';
 import { Hits } from './hits.js';
 import { createLineFilter, type PlainQuery } from './line-filter.js';
 

@@ -1,6 +1,6 @@
 import { type SearchTerm, wordPattern } from '@shoal/common/log-threads';
 import { fieldsOf, hasOwnFields, type StoredLine } from '../log-line.js';
-import type { RequiredMatch } from '../packs/sieve.js';
+import type { RequiredMatch } from '../packs/prefilter.js';
 import { hashesOf } from '../packs/words.js';
 import { numberOf, parseSearch } from './search-terms.js';
 

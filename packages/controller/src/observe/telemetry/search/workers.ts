@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { isCheckout, ShoalError, type ShoalErrorJson } from '@shoal/common';
-import { Semaphore } from '../../../base/store/turns.js';
+import { Semaphore } from '../../../base/store/semaphore.js';
 import type { TaskInput, TaskName, TaskOutput } from './segment-tasks.js';
 
 export interface WorkerRequest {

@@ -1,7 +1,7 @@
 import type { OperationInput } from '@shoal/common';
 import t from 'tap';
 import { withCurrentRates } from './current-rates.js';
-import { answerTraffic, resolveTrafficQuery } from './traffic-question.js';
+import { answerTraffic, resolveTrafficQuery } from './traffic-query.js';
 
 const hourMs = 3_600_000;
 const now = 1000 * hourMs + 425_000;

@@ -1,7 +1,7 @@
 import type { StatSample__Output } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
-import { holds, rangeOf, type SequenceRanges } from '../holdings.js';
 import { JournalSet, type JournalSetOptions } from '../journal-set.js';
+import { holds, rangeOf, type SequenceRanges } from '../sequence-ranges.js';
 import { eachRow, type PeriodRows, type TakeCounts } from './period-counts.js';
 import { slotsOf } from './sample-slots.js';
 import type { Steps } from './steps.js';

@@ -2,7 +2,7 @@ import { inParallel, type Logger } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
 import { JournalSet, type Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
-import { TimeSlicer } from '../turns.js';
+import { TimeSlicer } from '../time-slicer.js';
 import { eachRow, type PeriodRows, type Selection, type TakeCounts } from './period-counts.js';
 import { Periods } from './periods.js';
 import { type StoredLine, StoredRows } from './stored-rows.js';

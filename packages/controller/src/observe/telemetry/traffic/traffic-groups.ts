@@ -1,5 +1,5 @@
 import type { TrafficGroup, TrafficPoint } from '@shoal/common';
-import { TimeSlicer } from '../turns.js';
+import { TimeSlicer } from '../time-slicer.js';
 import { CountTable } from './count-table.js';
 import { type Counts, figuresOf, type ReadCounts } from './counts.js';
 import { otherName } from './period-counts.js';

@@ -1,10 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import type { StatSample__Output } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
-import { rangeOf, type SequenceRanges, spoolKey } from '../holdings.js';
 import { Journal } from '../journal.js';
 import type { JournalRecord } from '../new-blocks.js';
 import { type DiskIo, realDisk } from '../segment-writer.js';
+import { rangeOf, type SequenceRanges, spoolKey } from '../sequence-ranges.js';
 import type { PeriodRows } from './period-counts.js';
 import { slotsOf } from './sample-slots.js';
 

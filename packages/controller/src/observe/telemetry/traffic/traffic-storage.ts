@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Logger, OperationInput, Scope, StatSample__Output, TrafficView } from '@shoal/common';
-import type { SequenceRanges } from '../holdings.js';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
+import type { SequenceRanges } from '../sequence-ranges.js';
 import type { RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
 import { LastSamples } from './last-samples.js';
 import type { TakeCounts } from './period-counts.js';
@@ -15,12 +15,7 @@ import { clusterTables, type Place } from './tables.js';
 import { TrafficArchive } from './traffic-archive.js';
 import { type StepCounts, TrafficGroups } from './traffic-groups.js';
 import { type ReceivedTraffic, TrafficIntake } from './traffic-intake.js';
-import {
-  answerTraffic,
-  placesOf,
-  type ResolvedTrafficQuery,
-  resolveTrafficQuery,
-} from './traffic-question.js';
+import { answerTraffic, placesOf, type ResolvedTrafficQuery, resolveTrafficQuery } from './traffic-query.js';
 import { TrafficTotals } from './traffic-totals.js';
 
 export interface TrafficStorageOptions {

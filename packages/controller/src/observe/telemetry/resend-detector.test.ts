@@ -1,6 +1,6 @@
 import t from 'tap';
-import { ResendDetector } from './first-new.js';
 import { sample } from './fixtures.test.support.js';
+import { ResendDetector } from './resend-detector.js';
 
 t.test('samples of an older agent count as resent if they are from before the stream', async (t) => {
   const stream = new ResendDetector();

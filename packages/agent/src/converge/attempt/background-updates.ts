@@ -12,8 +12,8 @@ import type { HostRendering, Rendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import { followService, followSteps } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
-import { interrupts } from './disturbs.js';
-import type { AttemptRendering } from './held-rendering.js';
+import type { AttemptRendering } from './attempt-rendering.js';
+import { interrupts } from './disruptive-steps.js';
 
 /**
  * How far the running attempt is with a service. That decides how the service follows the members:

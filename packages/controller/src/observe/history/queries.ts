@@ -1,13 +1,13 @@
 import type { LatestSample, LogSourceUsage, Scope } from '@shoal/common';
 import type { Arrival } from '../telemetry/arrived-lines.js';
-import type { SequenceRanges } from '../telemetry/holdings.js';
 import type { Telemetry } from '../telemetry/open-telemetry.js';
 import type { CountQuery } from '../telemetry/search/histogram.js';
+import type { SequenceRanges } from '../telemetry/sequence-ranges.js';
 import type { ResolvedStatQuery, StatMean } from '../telemetry/stat-buckets.js';
 import type { FoundLines, LogHistogram, LogQuery } from '../telemetry/storage.js';
 import type { Steps } from '../telemetry/traffic/steps.js';
 import type { StepCounts } from '../telemetry/traffic/traffic-groups.js';
-import { placesOf, type ResolvedTrafficQuery } from '../telemetry/traffic/traffic-question.js';
+import { placesOf, type ResolvedTrafficQuery } from '../telemetry/traffic/traffic-query.js';
 import type { TrafficInventory } from '../telemetry/traffic/traffic-storage.js';
 import { chunksOf } from './chunks.js';
 

@@ -1,6 +1,6 @@
 import { type ClusterEvent, type RolloutView, ShoalError } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
-import type { ResolvedScope } from '../../base/callers/reach.js';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import {
   scopedLogs,
   scopedStats,
@@ -9,7 +9,7 @@ import {
 } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
-import type { CoreOperationDeps } from './parts.js';
+import type { CoreOperationDeps } from './deps.js';
 import { withScopedHint } from './scoped-hints.js';
 
 /** What replaces the parts of features for a caller with a scope. */

@@ -1,6 +1,6 @@
 import { type AST, parseRegExpLiteral } from '@eslint-community/regexpp';
 import { escapeText } from '@shoal/common/log-threads';
-import type { RequiredMatch } from '../packs/sieve.js';
+import type { RequiredMatch } from '../packs/prefilter.js';
 
 /** One of these texts occurs in each match. */
 type Choice = readonly string[];

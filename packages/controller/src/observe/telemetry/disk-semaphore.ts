@@ -1,4 +1,4 @@
-import { Semaphore } from '../../base/store/turns.js';
+import { Semaphore } from '../../base/store/semaphore.js';
 
 /**
  * Node.js does all file operations in four threads, in order of arrival, so the store must not wait behind thousands

@@ -2,7 +2,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { change, other, scene } from '../drain/scene.test.support.js';
 import { notesOf } from '../testing/harness.test.support.js';
-import { degradedWithinMs, RestartScheduler } from './restart-turns.js';
+import { degradedWithinMs, RestartScheduler } from './restart-scheduler.js';
 
 interface Node {
   readonly name: string;

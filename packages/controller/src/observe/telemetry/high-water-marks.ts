@@ -1,5 +1,5 @@
 import type { BlockHeader } from './block.js';
-import type { SequenceRange } from './holdings.js';
+import type { SequenceRange } from './sequence-ranges.js';
 
 /** How many spools of a node are tracked. An agent uses a new id each time that it starts. */
 const spoolsOfNode = 32;

@@ -5,9 +5,9 @@ import { encodeStream } from '../core/wire/stream-encoder.js';
 import type { Envelope } from '../net/envelope.js';
 import { StreamReader } from '../net/stream-reader.js';
 import { Dice } from './dice.js';
-import { type EntryPoint, outcome, outline, rule } from './door.js';
+import { type EntryPoint, outcome, outline, rule } from './entry-point.js';
 import { plainEnvelope, sealedEnvelope } from './odd-envelopes.js';
-import { fingerprint } from './packet-doors.js';
+import { fingerprint } from './packet-entry-points.js';
 
 const MIB = 1 << 20;
 

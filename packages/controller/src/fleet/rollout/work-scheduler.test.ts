@@ -1,5 +1,5 @@
 import t from 'tap';
-import { WorkScheduler } from './wake-up.js';
+import { WorkScheduler } from './work-scheduler.js';
 
 const later = (): Promise<void> =>
   new Promise((resolve) => {

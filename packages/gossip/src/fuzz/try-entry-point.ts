@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { busyMs } from './busy.js';
-import type { EntryPoint } from './door.js';
+import type { EntryPoint } from './entry-point.js';
 import { SlowStep } from './slow-step.js';
 
 /** How opening a door ended: with an outcome in few words, or with a failure. */

@@ -1,5 +1,5 @@
 import { t } from 'tap';
-import { type FailureCause, isTransient } from './passing.js';
+import { type FailureCause, isTransient } from './transient.js';
 
 const fetching = 'E: Failed to fetch http://deb.example/pool/f/foo_1.0_amd64.deb  ';
 

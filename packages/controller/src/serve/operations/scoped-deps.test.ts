@@ -4,7 +4,7 @@ import type { TableParts } from '../../features.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { node } from './fake-views.test.support.js';
-import { withScopedDeps } from './scoped-parts.js';
+import { withScopedDeps } from './scoped-deps.js';
 
 /** Drains or undrains a node for a caller with this scope. Without `service`: the whole node. */
 async function change(action: 'drain' | 'undrain', scope: Scope, service?: string): Promise<unknown> {

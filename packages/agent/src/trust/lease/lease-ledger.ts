@@ -11,10 +11,10 @@ import {
   type TrustedClock,
   type TrustedClockState,
 } from '@shoal/common';
-import { followClock, type LeaseTerm } from './held-term.js';
 import { describeLease } from './lease-effects.js';
 import { startMachine, stepLease } from './lease-machine.js';
 import type { HeldLease, LeaseEffect, LeaseMachine, LeaseMessage } from './lease-states.js';
+import { followClock, type LeaseTerm } from './lease-term.js';
 
 /** What is stored of the book. Times are trusted time, milliseconds since the epoch. */
 export interface LedgerEntries {

@@ -1,6 +1,6 @@
 import type { RolloutAction } from '@shoal/common';
 import t from 'tap';
-import { possibleActions } from './possible.js';
+import { possibleActions } from './possible-actions.js';
 import { applyRequest, type OperatorRequest } from './requests.js';
 import type { RolloutState } from './state.js';
 import { World } from './world.test.support.js';

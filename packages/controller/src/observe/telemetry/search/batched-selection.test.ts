@@ -1,7 +1,7 @@
 import { ShoalError } from '@shoal/common';
 import t from 'tap';
 import type { LineBlock, PlacedLine } from '../log-line.js';
-import { BatchedSelection } from './gathered.js';
+import { BatchedSelection } from './batched-selection.js';
 
 function piece(offset: number, line?: string): LineBlock[] {
   const lines: LineBlock['lines'] = line === undefined ? [] : [[1, 1, 'web', 'access', line]];

@@ -1,5 +1,5 @@
 import { busyMs } from './busy.js';
-import { type EntryPoint, outline } from './door.js';
+import { type EntryPoint, outline } from './entry-point.js';
 import { decodeProgram } from './program.js';
 import { SlowStep } from './slow-step.js';
 import { Subject } from './subject.js';

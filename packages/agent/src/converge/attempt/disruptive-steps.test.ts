@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
-import { isDisruptive } from './disturbs.js';
+import { isDisruptive } from './disruptive-steps.js';
 
 const drain = { on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 } as const;
 const files = { '/etc/x.conf': { digest: 'new', notify: 'reload' } } as const;

@@ -1,6 +1,6 @@
 import type { MemberState } from '@shoal/common';
 import t from 'tap';
-import { AbsenceTracker, type AbsenceTrackerDeps } from './absences.js';
+import { AbsenceTracker, type AbsenceTrackerDeps } from './absence-tracker.js';
 
 function watched(): {
   absences: AbsenceTracker;

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { type GatePolicy, gateRules } from '@shoal/common';
 import t from 'tap';
 import { type Compared, judgeRehearsal } from './compare.js';
+import { PageLoader } from './page-loader.js';
 import type { RehearsalRequest } from './send.js';
-import { PageLoader } from './visitor.js';
 
 /** By path; `*` for all others. */
 type Version = Readonly<Record<string, RequestListener>>;

@@ -1,6 +1,6 @@
 import { Backoff, BanGossip, BanStore, type Logger } from '@shoal/common';
 import type { GossipOptions } from '@shoal/gossip';
-import type { AgentModules } from './agent-parts.js';
+import type { AgentModules } from './agent-modules.js';
 import { ClusterNode } from './cluster/cluster-node.js';
 import { linkCalls } from './cluster/link/link-calls.js';
 import { linkPackages } from './cluster/link/link-packages.js';

@@ -7,7 +7,7 @@ import { encodeMessage } from '../core/wire/message-encoder.js';
 import type { PacketMessage } from '../core/wire/message-types.js';
 import { MsgpackReader } from '../core/wire/msgpack-reader.js';
 import { decodePacket, MAX_PACKET_EXPANSION, MAX_PACKET_MESSAGES } from '../core/wire/packet.js';
-import { type EntryPoint, outcome, outline, rule } from './door.js';
+import { type EntryPoint, outcome, outline, rule } from './entry-point.js';
 import { plainEnvelope, sealedEnvelope } from './odd-envelopes.js';
 
 const MIB = 1 << 20;

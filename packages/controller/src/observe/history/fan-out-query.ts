@@ -1,9 +1,9 @@
 import { type Logger, ShoalError } from '@shoal/common';
 import type { Peers } from '../../base/peers/peers.js';
-import { allSequenceRanges, type SequenceRanges } from '../telemetry/holdings.js';
+import { allSequenceRanges, type SequenceRanges } from '../telemetry/sequence-ranges.js';
 import { newestParts, type PartName } from './history-directory.js';
 import type { LocalParts } from './local-parts.js';
-import type { Inventory, Kind, PartQueries, PartQuery, Topic } from './questions.js';
+import type { Inventory, Kind, PartQueries, PartQuery, Topic } from './queries.js';
 
 /** How to reach the other controllers. */
 export interface OtherControllers {

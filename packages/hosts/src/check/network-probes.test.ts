@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import t from 'tap';
 import type { Remote } from '../ssh/index.js';
-import { runProbes } from './questions.js';
+import { runProbes } from './network-probes.js';
 
 t.test('a UDP probe with a line end stays one packet', { skip: process.platform !== 'linux' }, async (t) => {
   // Like Rust's base64, this one writes each line separately.

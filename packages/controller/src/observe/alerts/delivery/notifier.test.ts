@@ -2,7 +2,7 @@ import { createLogger } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { alertNamed } from '../facts.test.support.js';
-import { Notifier } from './courier.js';
+import { Notifier } from './notifier.js';
 
 const minute = 60_000;
 

@@ -1,6 +1,6 @@
 import t from 'tap';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
-import { PlaceIndex } from './places.js';
+import { PlaceIndex } from './place-index.js';
 
 const record = (name: string, site = 'default'): NodeRecord => ({
   name,
