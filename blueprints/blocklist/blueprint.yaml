@@ -144,6 +144,12 @@ steps:
       - -c
       - mkdir -p /etc/crowdsec && echo '# Shoal keeps the package from registering with the central API.' > "$0" && sync "$0"
       - /etc/crowdsec/online_api_credentials.yaml
+  # Without this file, it makes a password with a pipe that never ends with Rust's fold. Shoal doesn't use that password.
+  - id: no-local-api
+    type: exec
+    when: params.crowdsec
+    check: [sh, -c, 'test -e "$0" || fold --version | grep -q GNU', /etc/crowdsec/local_api_credentials.yaml]
+    command: [install, -m, "0600", /dev/null, /etc/crowdsec/local_api_credentials.yaml]
   # It would also start a CrowdSec of its own. One that a host already has isn't affected.
   - { id: presets, type: directory, path: /etc/systemd/system-preset, when: params.crowdsec }
   - id: preset
