@@ -50,7 +50,7 @@ t.test(
     const essential = ['checks', 'first-steps', 'people-rights', 'released', 'released-blueprints'];
     const files = filesNamed(catalog(sources, list), [
       ...essential.map((name) => `test/integration/${name}.test.ts`),
-      'test/rooms/house-layers.test.ts',
+      'test/layers/layers.test.ts',
     ]);
     t.strictSame(
       files.filter(({ kind }) => kind === 'slow'),

@@ -1,4 +1,4 @@
-// A spec that is applied by hand pauses following. Agents and the lower rooms don't know about Git, so their advice
+// A spec that is applied by hand pauses following. Agents and the lower layers don't know about Git, so their advice
 // is reworded here, on its way to the caller.
 
 const phrases: readonly (readonly [RegExp, string])[] = [

@@ -1,0 +1,36 @@
+/** A folder of sources, and how its parts may import each other. */
+export interface Package {
+  readonly folder: string;
+  /** From top to bottom. The folder's own files are above all of them. */
+  readonly layers: readonly string[];
+  /** Folders of one layer that import each other; `.` stands for the layer's own files. This list never grows. */
+  readonly circles?: readonly string[];
+  /** Its tests follow the rules too. Elsewhere they can import anything. */
+  readonly withTests?: boolean;
+}
+
+const pkg = (folder: string, layers: string, rest: Partial<Package> = {}): Package => ({
+  folder,
+  layers: layers.split(' '),
+  ...rest,
+});
+
+/** docs/internals/architecture.md says what each layer is for. */
+export const packages: readonly Package[] = [
+  pkg('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
+  pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
+  pkg('packages/common/src', 'testing bans words logs api license model artifacts wire base', {
+    circles: [
+      'model: adapters blueprint certificates containers manifest references routing secrets signing-keys spec template',
+    ],
+  }),
+  pkg('packages/cli/src', 'commands tasks terminal client'),
+  pkg('packages/console/src', 'app pages people edge observe nodes changes license ui data'),
+  pkg('packages/hosts/src', 'add remove check firewall lists ssh'),
+  pkg('packages/gossip/src', 'fuzz sim net core', {
+    circles: ['core: . judgment nodes protocol', 'sim: . chaos invariants scale'],
+  }),
+  pkg('bench', 'api routing logs change footprint operations balancers propagation gossip shared'),
+  pkg('scripts', 'generate lint programs package shared'),
+  pkg('test/lab', 'subjects cluster machine', { withTests: true }),
+];
