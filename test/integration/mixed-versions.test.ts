@@ -28,9 +28,19 @@ interface Programs {
   readonly agents: readonly string[];
 }
 
-/** Runs a cluster on the data in `directory`, and uses it. */
-async function operate(t: Test, directory: string, network: string, programs: Programs): Promise<void> {
-  const credentials = ['--credentials', join(directory, 'controller/admin-credentials.json')];
+const credentialsIn = (directory: string): string[] => [
+  '--credentials',
+  join(directory, 'controller/admin-credentials.json'),
+];
+
+/** Runs a cluster on the data in `directory`, and returns its command. */
+async function startCluster(
+  t: Test,
+  directory: string,
+  network: string,
+  programs: Omit<Programs, 'isFirst'>,
+): Promise<(...args: string[]) => Promise<string>> {
+  const credentials = credentialsIn(directory);
   const shoal = async (...args: string[]): Promise<string> =>
     (await promisify(execFile)(process.execPath, [programs.command, ...args, ...credentials])).stdout;
   await startRole(t, programs.controller, 'controller', join(directory, 'controller'), {
@@ -50,10 +60,18 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
   }
   const joined = async (): Promise<boolean> => {
     const nodes = JSON.parse(await shoal('node', 'ls', '--json')) as NodeView[];
-    return nodes.filter(({ connected, member }) => connected && member === 'alive').length === 2;
+    return (
+      nodes.filter(({ connected, member }) => connected && member === 'alive').length ===
+      programs.agents.length
+    );
   };
-  await until('both agents on the link and in the gossip', joined, patiently);
+  await until('the agents on the link and in the gossip', joined, patiently);
+  return shoal;
+}
 
+/** Starts a cluster, and uses it. */
+async function operate(t: Test, directory: string, network: string, programs: Programs): Promise<void> {
+  const shoal = await startCluster(t, directory, network, programs);
   const body = `change-${Date.now()}`;
   const web = { blueprint: 'gateway', nodes: 'all', params: { port: 8080, body } };
   await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services: { web } }));
@@ -97,7 +115,7 @@ async function operate(t: Test, directory: string, network: string, programs: Pr
       'long',
       '--file',
       file,
-      ...credentials,
+      ...credentialsIn(directory),
     ]);
     const services = { web: { ...web, params: { port: 8080, body: { secret: 'long' } } } };
     await writeFile(join(directory, 'spec.yaml'), JSON.stringify({ cluster: 'shoal', services }));
@@ -133,3 +151,52 @@ for (const [version, commit] of Object.entries(releasedCommits))
       operate(t, directory, network, { isFirst, command: current, controller: old, agents: [current, old] }),
     );
   });
+
+t.test(
+  'an agent without adapters serves the routes of this version',
+  { skip: skip || needs('nginx', 'haproxy') },
+  async (t) => {
+    const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
+    const agents = [await releasedProgram(releasedCommits['0.2.0'])];
+    const shoal = await startCluster(t, directory, network, {
+      command: current,
+      controller: current,
+      agents,
+    });
+    await writeFile(join(directory, 'word'), '/a-secret-word');
+    await shoal('secret', 'set', 'word', '--file', join(directory, 'word'));
+    const ports = { haproxy: 8100, 'nginx-lb': 8200 };
+    const apply = async (path: unknown): Promise<string> => {
+      const routes = [{ path, redirect: '/inside', passwords: { ann: { secret: 'word' } } }];
+      const sites = [{ hosts: [`${network}.1`], redirect: '/outside', routes }];
+      const services = Object.entries(ports).map(([blueprint, listenPort]) => [
+        blueprint,
+        {
+          blueprint,
+          nodes: 'all',
+          params: { listenOn: 'node', listenPort, adminPort: listenPort + 1, sites },
+        },
+      ]);
+      await writeFile(
+        join(directory, 'spec.yaml'),
+        JSON.stringify({ cluster: 'shoal', services: Object.fromEntries(services) }),
+      );
+      return shoal('apply', join(directory, 'spec.yaml')).catch(({ stdout, stderr }) => stdout + stderr);
+    };
+    t.match(await apply('/admin'), ': succeeded');
+    for (const [blueprint, port] of Object.entries(ports)) {
+      const status = async (path: string, password: string): Promise<number> => {
+        const headers = { authorization: `Basic ${btoa(`ann:${password}`)}`, connection: 'close' };
+        return (await fetch(`http://${network}.1:${port}${path}`, { headers, redirect: 'manual' })).status;
+      };
+      const answers = [
+        status('/', ''),
+        status('/admin', 'wrong'),
+        status('/admin', '/a-secret-word'),
+        status('/ADMIN', ''),
+      ];
+      t.strictSame(await Promise.all(answers), [302, 401, 302, 400], blueprint);
+    }
+    t.match(await apply({ secret: 'word' }), 'too old for the references in the routes');
+  },
+);
