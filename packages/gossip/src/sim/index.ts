@@ -5,7 +5,7 @@ export { type ChaosPlan, type ChaosSize, planChaos } from './chaos/plan.js';
 export { Trace, type TraceFilter } from './chaos/trace.js';
 export { type Bounds, boundsFor } from './invariants/bounds.js';
 export type { Detection } from './invariants/deaths.js';
-export type { Fate, GroundTruth } from './invariants/truth.js';
+export type { Fate, GroundTruth as Truth } from './invariants/truth.js';
 export { formatViolation, type InvariantName, type Violation } from './invariants/violation.js';
 export { Watch, type WatchOptions } from './invariants/watch.js';
 export { GOOD_LINK, type LinkQuality, Network } from './network.js';
