@@ -6,6 +6,7 @@ import { templateParameters } from '../adapters/adapters.js';
 import { checkCondition } from '../template/condition.js';
 import { variableCycle } from '../template/order-variables.js';
 import { checkTemplate } from '../template/render-template.js';
+import { textsOf } from '../template/template-texts.js';
 import type { Blueprint, LogSource } from './blueprint.js';
 import { checkContainer } from './check-container.js';
 import { keywordMistakes } from './keyword-mistakes.js';
@@ -163,16 +164,4 @@ async function checkText(path: DocumentPath, text: string, blueprint: Blueprint)
   if (!/\{[{%]/.test(text)) return [];
   const problems = await checkTemplate(text, 'template', templateParameters(blueprint));
   return problems.map((problem) => `${formatPath(path)}: template: ${problem.message}`);
-}
-
-/** All texts within a value, with their paths. */
-export function* textsOf(
-  value: unknown,
-  path: DocumentPath,
-): Generator<{ path: DocumentPath; text: string }> {
-  if (typeof value === 'string') yield { path, text: value };
-  else if (Array.isArray(value)) for (const [i, item] of value.entries()) yield* textsOf(item, [...path, i]);
-  else if (typeof value === 'object' && value !== null) {
-    for (const [key, member] of Object.entries(value)) yield* textsOf(member, [...path, key]);
-  }
 }

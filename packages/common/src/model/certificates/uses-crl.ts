@@ -1,6 +1,5 @@
-import { textsOf } from '../blueprint/check-blueprint.js';
 import type { ManifestService } from '../manifest/manifest.js';
-import { templatesOf } from '../secrets/exposures.js';
+import { templatesOf, textsOf } from '../template/template-texts.js';
 
 /** Asked for each report, and templates are long. */
 const known = new WeakMap<ManifestService, boolean>();

@@ -1,6 +1,12 @@
-import { hasReference } from './read-params.js';
 import { applicationRoutes } from './routes.js';
-import { type BalancerParams, coversPath, hostName, type SiteRoute, type VirtualHost } from './sites.js';
+import {
+  type BalancerParams,
+  coversPath,
+  hasReference,
+  hostName,
+  type SiteRoute,
+  type VirtualHost,
+} from './sites.js';
 import { rewritten } from './spellings.js';
 import { hasSharedCertificate } from './trace-request.js';
 

@@ -78,8 +78,3 @@ export function readBalancerParams(params: Params): BalancerParams | undefined {
   const named = withReferencesAsText({ parameters }, coerceQuoted(validator.schema, params));
   return validator.fits(named) ? named : undefined;
 }
-
-/** Whether a text from `readBalancerParams` has a part whose value isn't known. */
-export function hasReference(value: string): boolean {
-  return /\{ (secret|address|host|certificate|signingKey): /.test(value);
-}

@@ -208,3 +208,8 @@ export function routeFor<Route extends RouteMatch>(
       Object.entries(route.headers ?? {}).every(([name, value]) => headers.get(name.toLowerCase()) === value),
   );
 }
+
+/** Whether a text from `readBalancerParams` has a part whose value isn't known. */
+export function hasReference(value: string): boolean {
+  return /\{ (secret|address|host|certificate|signingKey): /.test(value);
+}

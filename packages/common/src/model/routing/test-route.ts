@@ -3,9 +3,8 @@ import { ShoalError } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
 import { compareVersions } from '../blueprint/blueprint-set.js';
 import type { Balancer } from './balancers.js';
-import { hasReference } from './read-params.js';
 import type { TestedRoute } from './route-views.js';
-import { hostName, siteFor } from './sites.js';
+import { hasReference, hostName, siteFor } from './sites.js';
 import { readPath } from './spellings.js';
 import { hasSharedCertificate, type TracedRequest, traceRequest } from './trace-request.js';
 

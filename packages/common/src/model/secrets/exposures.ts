@@ -1,6 +1,7 @@
 import { adapters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { DropinStep, FileStep, Step } from '../blueprint/step.js';
+import { templatesOf } from '../template/template-texts.js';
 
 /** How a certificate or a key in PEM begins. */
 export const pem = '-----BEGIN';
@@ -120,11 +121,6 @@ function uses(text: string, parameter: string): boolean {
   if (new RegExp(`\\bparams\\.${parameter}\\b|\\bparams\\[\\s*["']${parameter}["']\\s*\\]`).test(templates))
     return true;
   return /\bparams\b(?!\.|\s*\[\s*["'])/.test(templates);
-}
-
-/** The template expressions in a text. */
-export function templatesOf(text: string): string {
-  return [...text.matchAll(/\{[{%][\s\S]*?[}%]\}/g)].map(([template]) => template).join('\n');
 }
 
 /** The texts within a value, at any depth. */

@@ -1,5 +1,4 @@
-import { textsOf } from '../blueprint/check-blueprint.js';
-import { templatesOf } from '../secrets/exposures.js';
+import { templatesOf, textsOf } from './template-texts.js';
 
 /**
  * Whether the templates in a blueprint, or in a part of it, use a built-in variable. A variable with the same
