@@ -5,15 +5,17 @@ import { join } from 'node:path';
 import {
   areBlueprintsBuilt,
   checkoutBlueprints,
-} from '../../packages/common/dist/model/blueprint/blueprint-directory.js';
-import { sourcesStamp } from '../../packages/common/dist/model/blueprint/source-tree.js';
+} from '../../packages/common/dist/model/blueprint-loader/blueprint-directory.js';
+import { sourcesStamp } from '../../packages/common/dist/model/blueprint-loader/source-tree.js';
 
 const { sources, output } = checkoutBlueprints();
 const compiled = join(sources, '../packages/common/dist/.tsbuildinfo');
 const changedAt = (file) => statSync(file).mtimeMs;
 
 if (!areBlueprintsBuilt(sources, output) || changedAt(compiled) > changedAt(join(output, sourcesStamp))) {
-  const { buildBlueprints } = await import('../../packages/common/dist/model/blueprint/build-blueprints.js');
+  const { buildBlueprints } = await import(
+    '../../packages/common/dist/model/blueprint-loader/build-blueprints.js'
+  );
   const { formatProblems } = await import('../../packages/common/dist/base/errors/problems.js');
   await buildBlueprints(sources, output).catch((thrown) => {
     if (thrown.problems === undefined) throw thrown;

@@ -19,17 +19,11 @@ const pkg = (folder: string, layers: string, rest: Partial<Package> = {}): Packa
 export const packages: readonly Package[] = [
   pkg('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
   pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
-  pkg('packages/common/src', 'testing bans words logs api license model artifacts wire base', {
-    circles: [
-      'model: adapters blueprint certificates containers manifest references routing secrets signing-keys spec template',
-    ],
-  }),
+  pkg('packages/common/src', 'testing bans words logs api license model artifacts wire base'),
   pkg('packages/cli/src', 'commands tasks terminal client'),
   pkg('packages/console/src', 'app pages people edge observe nodes changes license ui data'),
   pkg('packages/hosts/src', 'add remove check firewall lists ssh'),
-  pkg('packages/gossip/src', 'fuzz sim net core', {
-    circles: ['core: . judgment nodes protocol', 'sim: . chaos invariants scale'],
-  }),
+  pkg('packages/gossip/src', 'fuzz sim net core'),
   pkg('bench', 'api routing logs change footprint operations balancers propagation gossip shared'),
   pkg('scripts', 'generate lint programs package shared'),
   pkg('test/lab', 'subjects cluster machine', { withTests: true }),

@@ -324,7 +324,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('changes/routes/'),
-      common('model/adapters/ model/routing/'),
+      common('model/adapters/ model/balancers/ model/routing/'),
       ['packages/cli/src/tasks/routes/'],
     ],
     [lab('edge/routes-'), integration('api-rights.')],
@@ -357,7 +357,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
-      common('model/manifest/reachability. model/adapters/ model/routing/ api/recipe'),
+      common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipe'),
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
@@ -436,7 +436,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('identity/alone/routes-login.'),
       controller('changes/logins. changes/login-providers.'),
-      common('model/manifest/logins.'),
+      common('model/compiler/logins.'),
     ],
   ),
   subject(

@@ -1,12 +1,12 @@
 import { test } from 'tap';
-import { seededRandom } from '../sim/prng.js';
-import { Awareness } from './awareness.js';
-import { BroadcastQueue } from './broadcast-queue.js';
-import { resolveConfig } from './config.js';
-import { pushPullInterval, suspicionDuration } from './formulas.js';
-import { Suspicion } from './judgment/suspicion.js';
-import { type SuspicionTerms, suspicionTerms } from './judgment/suspicion-terms.js';
-import { pickSome, shuffle } from './random.js';
+import { seededRandom } from '../sim/world/prng.js';
+import { resolveConfig } from './base/config.js';
+import { pushPullInterval, suspicionDuration } from './base/formulas.js';
+import { pickSome, shuffle } from './base/random.js';
+import { Awareness } from './context/awareness.js';
+import { BroadcastQueue } from './context/broadcast-queue.js';
+import { Suspicion } from './nodes/suspicion.js';
+import { type SuspicionTerms, suspicionTerms } from './nodes/suspicion-terms.js';
 import type { UserMessage } from './wire/message-types.js';
 
 /* The figures that memberlist's own tests state, so that both behave the same where nothing else is decided. */

@@ -1,4 +1,4 @@
-import { seededRandom } from '../sim/prng.js';
+import { seededRandom } from '../sim/world/prng.js';
 
 /** Choices of a generator; the same seed makes the same choices. */
 export class Dice {

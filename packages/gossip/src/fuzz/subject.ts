@@ -1,4 +1,4 @@
-import { resultOf } from '../core/host.js';
+import { resultOf } from '../core/context/host.js';
 import {
   type Address,
   type Exchange,
@@ -14,7 +14,7 @@ import {
   type Timer,
 } from '../core/index.js';
 import { decodePacket } from '../core/wire/packet.js';
-import { seededRandom } from '../sim/prng.js';
+import { seededRandom } from '../sim/world/prng.js';
 import { rule } from './entry-point.js';
 import { Op, type Step } from './program.js';
 

@@ -1,7 +1,7 @@
 import { test } from 'tap';
 import { encodePacket, Gossiper, type Host, type Packet, resolveConfig, type Timer } from '../core/index.js';
 import type { Alive, PacketMessage } from '../core/wire/message-types.js';
-import { seededRandom } from '../sim/prng.js';
+import { seededRandom } from '../sim/world/prng.js';
 import { Envelope } from './envelope.js';
 import { Keyring } from './keyring.js';
 

@@ -1,10 +1,10 @@
 import { test } from 'tap';
 import type { ExchangeResult, Packet, StreamMessage, Timer } from '../core/index.js';
 import { partOf } from '../core/wire/part.js';
-import { seededRandom } from './prng.js';
-import { Process, SOCKET_BUFFER_PACKETS } from './process.js';
-import { Scheduler } from './scheduler.js';
-import { World } from './world.js';
+import { seededRandom } from './world/prng.js';
+import { Process, SOCKET_BUFFER_PACKETS } from './world/process.js';
+import { Scheduler } from './world/scheduler.js';
+import { World } from './world/world.js';
 
 /** A world with everything in it that can go wrong; what it comes to depends on the seed alone. */
 function playAll(seed: number): number {

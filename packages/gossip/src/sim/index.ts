@@ -8,13 +8,19 @@ export type { Detection } from './invariants/deaths.js';
 export type { Fate, GroundTruth as Truth } from './invariants/truth.js';
 export { formatViolation, type InvariantName, type Violation } from './invariants/violation.js';
 export { Watch, type WatchOptions } from './invariants/watch.js';
-export { GOOD_LINK, type LinkQuality, Network } from './network.js';
-export type { Place } from './place.js';
-export { seededRandom } from './prng.js';
-export { Process, type ProcessState, SOCKET_BUFFER_PACKETS } from './process.js';
 export type { MistakeCounts } from './scale/mistakes.js';
 export type { Partition } from './scale/partitions.js';
 export { playScale, type ScaleOptions, type ScaleResult } from './scale/scale.js';
-export { Scheduler, type Task } from './scheduler.js';
-export { SimNode } from './sim-node.js';
-export { type ProcessChange, type SimNodeOptions, type Watcher, World, type WorldOptions } from './world.js';
+export { GOOD_LINK, type LinkQuality, Network } from './world/network.js';
+export type { Place } from './world/place.js';
+export { seededRandom } from './world/prng.js';
+export { Process, type ProcessState, SOCKET_BUFFER_PACKETS } from './world/process.js';
+export { Scheduler, type Task } from './world/scheduler.js';
+export { SimNode } from './world/sim-node.js';
+export {
+  type ProcessChange,
+  type SimNodeOptions,
+  type Watcher,
+  World,
+  type WorldOptions,
+} from './world/world.js';

@@ -1,7 +1,7 @@
 import { type Test, test } from 'tap';
 import type { Judgment } from '../core/index.js';
-import type { SimNode } from './sim-node.js';
-import { World } from './world.js';
+import type { SimNode } from './world/sim-node.js';
+import { World } from './world/world.js';
 
 /* Our judgment of failures beside memberlist's, in the same worlds. */
 

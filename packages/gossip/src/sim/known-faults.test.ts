@@ -2,8 +2,8 @@ import { test } from 'tap';
 import { encodeTags, type Judgment } from '../core/index.js';
 import { encodeMessage } from '../core/wire/message-encoder.js';
 import type { PacketMessage } from '../core/wire/message-types.js';
-import type { SimNode } from './sim-node.js';
-import { World } from './world.js';
+import type { SimNode } from './world/sim-node.js';
+import { World } from './world/world.js';
 
 /* What memberlist and Serf are known to get wrong, played here. */
 

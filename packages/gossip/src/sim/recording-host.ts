@@ -16,7 +16,7 @@ import {
 } from '../core/index.js';
 import type { PacketMessage } from '../core/wire/message-types.js';
 import { decodePacket } from '../core/wire/packet.js';
-import { seededRandom } from './prng.js';
+import { seededRandom } from './world/prng.js';
 
 /** A timer that the core asked for. */
 export interface AskedTimer {

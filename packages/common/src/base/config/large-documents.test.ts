@@ -1,6 +1,6 @@
 import t from 'tap';
 import { Document } from 'yaml';
-import { parameterMistakes } from '../../model/blueprint/parameters.js';
+import { parameterMistakes } from '../../model/references/parameters.js';
 import { parseSpec } from '../../model/spec/parse-spec.js';
 import { renameNodes } from '../../model/spec/rename-nodes.js';
 import { ShoalError } from '../errors/shoal-error.js';

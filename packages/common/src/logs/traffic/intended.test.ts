@@ -1,6 +1,6 @@
 import t from 'tap';
+import { changedBalancers, intendedChanges } from '../../model/balancers/intended-changes.js';
 import { createBlueprintSet, type LoadedBlueprint } from '../../model/blueprint/blueprint-set.js';
-import { changedBalancers, intendedChanges } from '../../model/routing/intended-changes.js';
 import type { Params, ServiceSpec } from '../../model/spec/spec.js';
 import { intendedWords } from '../../words/intended-words.js';
 import { intendedAnswers, isIntended } from './intended.js';

@@ -1,4 +1,4 @@
-import type { ChangedBalancer } from '../../model/routing/intended-changes.js';
+import type { ChangedBalancer } from '../../model/balancers/intended-changes.js';
 import { hostName, siteFor } from '../../model/routing/sites.js';
 import { readPath } from '../../model/routing/spellings.js';
 import type { IntendedAnswers } from '../../wire/proto/index.js';

@@ -4,12 +4,12 @@ import { listed } from '../../base/text/listed.js';
 import { utcTime } from '../../base/time/utc-time.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { type NodePlace, resolveEachLayer, resolveOnNodes } from '../manifest/resolve-params.js';
-import type { ServiceSpec } from '../spec/spec.js';
 import {
   certificatePlaces,
   certificateReferences,
   type SpecCertificateUse,
-} from './certificate-references.js';
+} from '../references/certificate-references.js';
+import type { ServiceSpec } from '../spec/spec.js';
 import type { CertificateView } from './certificate-views.js';
 import { coversHost } from './covers-host.js';
 

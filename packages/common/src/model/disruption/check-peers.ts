@@ -3,8 +3,8 @@ import { pointer } from '../../base/config/validate.js';
 import type { YamlDocument } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { certificateUses } from '../certificates/certificate-references.js';
 import { type NodePlace, resolveOnNodes } from '../manifest/resolve-params.js';
+import { certificateUses } from '../references/certificate-references.js';
 import type { Spec } from '../spec/spec.js';
 
 interface Content {

@@ -1,7 +1,7 @@
 import t from 'tap';
-import { builtinBlueprintsDir } from '../blueprint/blueprint-directory.js';
-import { loadBlueprints } from '../blueprint/load-blueprints.js';
-import { compileManifest } from '../manifest/compile-manifest.js';
+import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
+import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
+import { compileManifest } from '../compiler/compile-manifest.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import type { InboundPort } from './inbound-ports.js';
 import { manifestInbound } from './manifest-inbound.js';

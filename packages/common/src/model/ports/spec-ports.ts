@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import type { Blueprint, PortDefinition } from '../blueprint/blueprint.js';
-import { withReferencesAsText } from '../blueprint/parameters.js';
 import { type NodePlace, resolveParams } from '../manifest/resolve-params.js';
+import { withReferencesAsText } from '../references/parameters.js';
 import type { ServiceSpec } from '../spec/spec.js';
 import { evaluateCondition } from '../template/condition.js';
 import { orderVariables } from '../template/order-variables.js';

@@ -2,9 +2,9 @@ import { formatPath } from '../../base/config/describe-mistake.js';
 import type { Mistake } from '../../base/config/schema-mistakes.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { ParameterSchema } from '../blueprint/blueprint.js';
-import { parameterMistakes } from '../blueprint/parameters.js';
 import { schemaAt, schemaPlaces } from '../blueprint/schema-places.js';
 import { joinedTextsAmong, withJoined } from './joined-texts.js';
+import { parameterMistakes } from './parameters.js';
 
 /**
  * Checks the texts in parts within a value that `parameterMistakes` has accepted. One without references must fit its

@@ -1,7 +1,7 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { SchemaPlace } from '../blueprint/schema-places.js';
-import { replaceCertificates } from '../certificates/certificate-references.js';
 import type { ManifestJoin } from '../manifest/manifest.js';
+import { replaceCertificates } from './certificate-references.js';
 
 const encoders: Readonly<Record<ManifestJoin['encoding'], (secret: string) => string>> = {
   text: (secret) => secret,

@@ -2,13 +2,13 @@ import t from 'tap';
 import { parseYaml } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { withReferencesAsText } from '../blueprint/parameters.js';
-import { checkSpec } from '../manifest/check-spec.js';
-import { compileManifest } from '../manifest/compile-manifest.js';
-import { secretWarnings } from '../secrets/secret-uses.js';
+import { compileManifest } from '../compiler/compile-manifest.js';
 import { parseSpec } from '../spec/parse-spec.js';
+import { checkSpec } from '../spec-checks/check-spec.js';
 import { withImpliedNeeds } from './address-references.js';
 import { joinedMistakes } from './joined-mistakes.js';
+import { withReferencesAsText } from './parameters.js';
+import { secretWarnings } from './secret-uses.js';
 
 const blueprint = (name: string, parts: Partial<Blueprint>) => ({
   ...{

@@ -4,11 +4,11 @@ import { formatProblems } from '../../base/errors/problems.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { parameterMistakes } from '../blueprint/parameters.js';
-import { checkSpec } from '../manifest/check-spec.js';
-import { compileManifest } from '../manifest/compile-manifest.js';
+import { compileManifest } from '../compiler/compile-manifest.js';
 import { manifestHash } from '../manifest/manifest-content.js';
+import { parameterMistakes } from '../references/parameters.js';
 import { parseSpec } from '../spec/parse-spec.js';
+import { checkSpec } from '../spec-checks/check-spec.js';
 import { isSecretReference, replaceReferences, secretReferences } from './references.js';
 
 t.test('references are found at any depth, and nothing else is one', (t) => {

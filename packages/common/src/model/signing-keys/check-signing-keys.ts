@@ -3,9 +3,9 @@ import { didYouMean } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
+import { signingKeyReferences } from '../references/key-references.js';
+import { keySettingsOf } from '../spec/key-settings.js';
 import type { Spec } from '../spec/spec.js';
-import { signingKeyReferences } from './key-references.js';
-import { keySettingsOf } from './key-settings.js';
 
 interface Finding {
   readonly path: DocumentPath;

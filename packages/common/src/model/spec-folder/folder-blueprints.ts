@@ -3,8 +3,8 @@ import {
   blueprintFilesOf,
   isBlueprintPath,
   templatesFolder,
-} from '../blueprint/blueprint-files.js';
-import { parseBlueprint } from '../blueprint/parse-blueprint.js';
+} from '../blueprint-loader/blueprint-files.js';
+import { parseBlueprint } from '../blueprint-loader/parse-blueprint.js';
 import { type FolderReader, folderError } from './spec-files.js';
 
 /** A blueprint in a spec's folder. */

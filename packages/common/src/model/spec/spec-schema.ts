@@ -1,8 +1,8 @@
 import { durationExpected, durationPattern } from '../../base/config/duration.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import { nodeNameExpected, nodeNamePattern } from '../../wire/identity/node-name.js';
-import { signingKeysSchema } from '../signing-keys/key-settings.js';
 import { createSchema } from './create-schema.js';
+import { signingKeysSchema } from './key-settings.js';
 import { logPolicySchema } from './log-policy.js';
 import { rolloutSchema } from './rollout-schema.js';
 

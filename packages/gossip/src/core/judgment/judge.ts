@@ -1,14 +1,14 @@
-import type { Context } from '../context.js';
-import type { ExchangeResult, Timer } from '../host.js';
-import type { Membership, MembershipListener } from '../nodes/membership.js';
+import { RecentNames } from '../base/recent-names.js';
+import type { Context } from '../context/context.js';
+import type { ExchangeResult, Timer } from '../context/host.js';
 import { isActive, type NodeRecord } from '../nodes/node-record.js';
+import type { Suspicion } from '../nodes/suspicion.js';
+import type { Membership, MembershipListener } from '../protocol/membership.js';
 import { type Pinger, pingOf } from '../protocol/pinger.js';
 import type { ProbeReport } from '../protocol/probe.js';
 import type { ProbeListener, Prober } from '../protocol/prober.js';
 import type { Spreader } from '../protocol/spreader.js';
-import { RecentNames } from '../recent-names.js';
 import type { Accusation, PacketMessage } from '../wire/message-types.js';
-import type { Suspicion } from './suspicion.js';
 
 /** Probes of its own that must have failed, in different seconds and through different helpers, before a verdict. */
 const FAILED_PROBES = 2;

@@ -1,9 +1,9 @@
 import { test } from 'tap';
 import { Scene } from '../../sim/scene.js';
-import { resolveConfig } from '../config.js';
+import { resolveConfig } from '../base/config.js';
+import { Suspicion } from '../nodes/suspicion.js';
+import { suspicionTerms } from '../nodes/suspicion-terms.js';
 import type { Accusation } from '../wire/message-types.js';
-import { Suspicion } from './suspicion.js';
-import { suspicionTerms } from './suspicion-terms.js';
 
 /* A cluster of 20 with the settings for a LAN, where memberlist's least suspicion takes 5.2 s. */
 const PEERS = Array.from({ length: 19 }, (_, i) => `p${i}`);

@@ -1,8 +1,8 @@
-import { type Address, hostOfBytes } from '../address.js';
-import type { Claim } from '../application.js';
+import { type Address, hostOfBytes } from '../base/address.js';
 import { MAX_META_BYTES } from '../serf/tags.js';
 import type { Accusation, Alive } from '../wire/message-types.js';
 import { encodeUtf8 } from '../wire/utf8.js';
+import type { Claim } from './application.js';
 import type { Facts } from './directory.js';
 import type { NodeRecord } from './node-record.js';
 

@@ -1,5 +1,5 @@
-import type { Suspicion } from '../judgment/suspicion.js';
 import { Directory } from './directory.js';
+import type { Suspicion } from './suspicion.js';
 
 /** What a table's status holds for each node: one more than the state on the wire, or 0. */
 export const StatusCode = { unknown: 0, alive: 1, suspect: 2, dead: 3, left: 4, tombstone: 8 } as const;

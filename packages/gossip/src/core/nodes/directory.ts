@@ -1,4 +1,4 @@
-import type { Address } from '../address.js';
+import type { Address } from '../base/address.js';
 import { sameBytes } from '../wire/bytes.js';
 import type { NodeState } from '../wire/stream-types.js';
 import { hashOf } from './name-hash.js';

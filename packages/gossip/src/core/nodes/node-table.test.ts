@@ -1,5 +1,5 @@
 import { test } from 'tap';
-import { seededRandom } from '../../sim/prng.js';
+import { seededRandom } from '../../sim/world/prng.js';
 import { Directory, type Facts } from './directory.js';
 import { NodeTable } from './node-table.js';
 import { RandomOrder } from './random-order.js';

@@ -1,5 +1,5 @@
-import type { Address } from '../address.js';
-import { pickSome, type Random } from '../random.js';
+import type { Address } from '../base/address.js';
+import { pickSome, type Random } from '../base/random.js';
 import { sameBytes } from '../wire/bytes.js';
 import type { NodeState } from '../wire/stream-types.js';
 import { Columns, StatusCode } from './columns.js';

@@ -1,8 +1,8 @@
-import type { Address } from '../address.js';
-import type { Suspicion } from '../judgment/suspicion.js';
+import type { Address } from '../base/address.js';
 import { type Columns, type Intent, StatusCode } from './columns.js';
 import type { Facts } from './directory.js';
 import type { NodeRecord, NodeStatus } from './node-record.js';
+import type { Suspicion } from './suspicion.js';
 
 const STATUSES: readonly NodeStatus[] = ['alive', 'suspect', 'dead', 'left'];
 

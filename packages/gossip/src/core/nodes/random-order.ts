@@ -1,4 +1,4 @@
-import { type Random, type Row, randomBelow } from '../random.js';
+import { type Random, type Row, randomBelow } from '../base/random.js';
 import { grown } from './columns.js';
 
 type Numbers = Uint16Array | Uint32Array;

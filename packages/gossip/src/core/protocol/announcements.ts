@@ -1,8 +1,8 @@
-import type { Context } from '../context.js';
-import type { Membership } from '../nodes/membership.js';
+import type { Context } from '../context/context.js';
 import { encodeJoinIntent, type Intent, readSerfNews } from '../serf/intents.js';
 import { RecentMessages } from '../serf/recent-messages.js';
 import { type Departure, encodeSerfState, readSerfState } from '../serf/state.js';
+import type { Membership } from './membership.js';
 import { maxMessageBytes } from './packet-sender.js';
 
 /**

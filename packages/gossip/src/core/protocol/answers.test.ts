@@ -1,6 +1,6 @@
 import { test } from 'tap';
 import { RecordingHost } from '../../sim/recording-host.js';
-import type { ExchangeResult } from '../host.js';
+import type { ExchangeResult } from '../context/host.js';
 import { encodeCompound } from '../wire/compound.js';
 import { encodeMessage } from '../wire/message-encoder.js';
 import type { PacketMessage, Ping } from '../wire/message-types.js';

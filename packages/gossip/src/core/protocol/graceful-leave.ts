@@ -1,9 +1,9 @@
-import type { Context } from '../context.js';
-import { retransmitLimit } from '../formulas.js';
-import type { Membership } from '../nodes/membership.js';
+import { retransmitLimit } from '../base/formulas.js';
+import type { Context } from '../context/context.js';
 import { isActive } from '../nodes/node-record.js';
 import { encodeLeaveIntent } from '../serf/intents.js';
 import type { Accusation, PacketMessage, UserMessage } from '../wire/message-types.js';
+import type { Membership } from './membership.js';
 import type { PacketSender } from './packet-sender.js';
 import type { Spreader } from './spreader.js';
 

@@ -1,7 +1,7 @@
-import type { Address } from '../address.js';
-import type { Context } from '../context.js';
+import type { Address } from '../base/address.js';
+import { Capability, greatestVersion } from '../base/versions.js';
+import type { Context } from '../context/context.js';
 import type { NodeRecord } from '../nodes/node-record.js';
-import { Capability, greatestVersion } from '../versions.js';
 import { COMPOUND_OVERHEAD, COMPOUND_PART_OVERHEAD, MAX_COMPOUND_PARTS } from '../wire/compound.js';
 import type { PacketMessage } from '../wire/message-types.js';
 import { CRC_BYTES } from '../wire/packet.js';

@@ -1,8 +1,8 @@
-import { type Context, warn } from '../context.js';
-import { dropOldest } from '../drop-oldest.js';
-import type { ExchangeResult, ProbeStage, Timer } from '../host.js';
+import { dropOldest } from '../base/drop-oldest.js';
+import { Capability, greatestVersion } from '../base/versions.js';
+import { type Context, warn } from '../context/context.js';
+import type { ExchangeResult, ProbeStage, Timer } from '../context/host.js';
 import { isActive, type NodeRecord } from '../nodes/node-record.js';
-import { Capability, greatestVersion } from '../versions.js';
 import type { Ack, Nack } from '../wire/message-types.js';
 import type { PacketSender } from './packet-sender.js';
 import { type PendingPing, type Pinger, pingOf, sourceOf } from './pinger.js';

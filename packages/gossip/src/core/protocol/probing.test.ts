@@ -1,7 +1,7 @@
 import { test } from 'tap';
 import { RecordingHost } from '../../sim/recording-host.js';
-import { World } from '../../sim/world.js';
-import type { Exchange, ExchangeResult } from '../host.js';
+import { World } from '../../sim/world/world.js';
+import type { Exchange, ExchangeResult } from '../context/host.js';
 import { encodeMessage } from '../wire/message-encoder.js';
 import type { IndirectPing, PacketMessage, Ping } from '../wire/message-types.js';
 

@@ -1,6 +1,6 @@
-import type { Address } from '../address.js';
-import type { Context } from '../context.js';
-import { randomBelow } from '../random.js';
+import type { Address } from '../base/address.js';
+import { randomBelow } from '../base/random.js';
+import type { Context } from '../context/context.js';
 import type { Synchronizer } from './synchronizer.js';
 
 /** Attempts per interval that the whole cluster makes for each lost peer, on average. */

@@ -1,6 +1,6 @@
-import { type Address, formatAddress, hostOfBytes } from '../address.js';
-import { type Context, warn } from '../context.js';
-import type { Timer } from '../host.js';
+import { type Address, formatAddress, hostOfBytes } from '../base/address.js';
+import { type Context, warn } from '../context/context.js';
+import type { Timer } from '../context/host.js';
 import { accusationOf, nameFits } from '../nodes/claims.js';
 import type { Ack, IndirectPing, Ping, Source } from '../wire/message-types.js';
 import type { PacketSender } from './packet-sender.js';

@@ -1,4 +1,4 @@
-import type { Context } from '../context.js';
+import type { Context } from '../context/context.js';
 import { isActive, type NodeRecord } from '../nodes/node-record.js';
 import type { PacketMessage } from '../wire/message-types.js';
 import type { PacketSender } from './packet-sender.js';

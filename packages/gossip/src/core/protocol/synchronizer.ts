@@ -1,12 +1,11 @@
-import { type Address, formatAddress, hostOfBytes } from '../address.js';
-import type { Claim } from '../application.js';
-import { type Context, warn } from '../context.js';
-import { pushPullInterval } from '../formulas.js';
-import type { Exchange, ExchangeResult } from '../host.js';
-import type { Membership } from '../nodes/membership.js';
+import { type Address, formatAddress, hostOfBytes } from '../base/address.js';
+import { pushPullInterval } from '../base/formulas.js';
+import { printable } from '../base/printable.js';
+import { findIncompatible, type Versioned } from '../base/versions.js';
+import { type Context, warn } from '../context/context.js';
+import type { Exchange, ExchangeResult } from '../context/host.js';
+import type { Claim } from '../nodes/application.js';
 import type { NodeRecord } from '../nodes/node-record.js';
-import { printable } from '../printable.js';
-import { findIncompatible, type Versioned } from '../versions.js';
 import { concatBytes, sameBytes } from '../wire/bytes.js';
 import {
   type NodeState,
@@ -16,6 +15,7 @@ import {
   WireState,
 } from '../wire/stream-types.js';
 import type { Announcements } from './announcements.js';
+import type { Membership } from './membership.js';
 
 const STATUS_OF = ['alive', 'suspect', 'dead', 'left'] as const;
 

@@ -1,7 +1,7 @@
 import { type Test, test } from 'tap';
 import { RecordingHost } from '../../sim/recording-host.js';
 import { Scene } from '../../sim/scene.js';
-import { resultOf } from '../host.js';
+import { resultOf } from '../context/host.js';
 import { encodeSerfState } from '../serf/state.js';
 import { readStream } from '../wire/stream-decoder.js';
 import { encodeStream } from '../wire/stream-encoder.js';

@@ -1,5 +1,5 @@
 import { test } from 'tap';
-import { findIncompatible } from '../versions.js';
+import { findIncompatible } from '../base/versions.js';
 import { encodeCompound } from './compound.js';
 import { encodeCompressed } from './compress.js';
 import { encodeMessage } from './message-encoder.js';

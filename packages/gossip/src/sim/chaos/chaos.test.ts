@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { type Test, test } from 'tap';
 import { run } from '../cli/run.js';
 import { formatViolation } from '../invariants/violation.js';
-import type { World } from '../world.js';
+import type { World } from '../world/world.js';
 import { type ChaosOptions, playChaos } from './chaos.js';
 import { planChaos } from './plan.js';
 

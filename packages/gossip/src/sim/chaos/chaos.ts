@@ -1,10 +1,10 @@
+import { pickSome } from '../../core/base/random.js';
 import type { GossipConfig } from '../../core/index.js';
-import { pickSome } from '../../core/random.js';
 import type { Bounds } from '../invariants/bounds.js';
 import type { Detection } from '../invariants/deaths.js';
 import type { Violation } from '../invariants/violation.js';
 import { Watch } from '../invariants/watch.js';
-import { World } from '../world.js';
+import { World } from '../world/world.js';
 import { FaultDriver } from './fault-driver.js';
 import { describeFault } from './faults.js';
 import { type ChaosPlan, type ChaosSize, firstNames, planChaos } from './plan.js';

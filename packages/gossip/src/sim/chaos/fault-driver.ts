@@ -1,8 +1,8 @@
+import { pickSome } from '../../core/base/random.js';
 import { encodeTags, type GossipEvent } from '../../core/index.js';
-import { pickSome } from '../../core/random.js';
 import type { Watch } from '../invariants/watch.js';
-import type { SimNode } from '../sim-node.js';
-import type { SimNodeOptions, Watcher, World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { SimNodeOptions, Watcher, World } from '../world/world.js';
 import type { Fault, ScheduledFault } from './faults.js';
 
 /** From this additional loss on, a storm excuses false verdicts. */

@@ -1,6 +1,6 @@
-import { type Random, shuffle } from '../../core/random.js';
-import type { LinkQuality } from '../network.js';
-import { seededRandom } from '../prng.js';
+import { type Random, shuffle } from '../../core/base/random.js';
+import type { LinkQuality } from '../world/network.js';
+import { seededRandom } from '../world/prng.js';
 import type { Fault, ScheduledFault } from './faults.js';
 
 /** How large and how long a chaos run is. */

@@ -1,6 +1,6 @@
 import type { GossipEvent } from '../../core/index.js';
-import type { SimNode } from '../sim-node.js';
-import type { Watcher, World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { Watcher, World } from '../world/world.js';
 
 /** Lines kept; older ones make room. */
 const MAX_LINES = 50_000;

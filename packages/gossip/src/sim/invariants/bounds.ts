@@ -1,4 +1,4 @@
-import { pushPullInterval, retransmitLimit, suspicionTimeout } from '../../core/formulas.js';
+import { pushPullInterval, retransmitLimit, suspicionTimeout } from '../../core/base/formulas.js';
 import type { GossipConfig } from '../../core/index.js';
 
 /** How long things may take at most, in virtual ms. */

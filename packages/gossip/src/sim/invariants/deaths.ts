@@ -1,4 +1,4 @@
-import type { World } from '../world.js';
+import type { World } from '../world/world.js';
 import type { Bounds } from './bounds.js';
 import type { Fate, GroundTruth } from './truth.js';
 import type { Violation } from './violation.js';

@@ -1,7 +1,7 @@
 import { type Test, test } from 'tap';
 import type { MemberChange, NodeRecord } from '../../core/index.js';
-import type { SimNode } from '../sim-node.js';
-import { World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import { World } from '../world/world.js';
 import { formatViolation, type InvariantName } from './violation.js';
 import { Watch } from './watch.js';
 

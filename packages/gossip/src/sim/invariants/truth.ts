@@ -1,5 +1,5 @@
-import type { SimNode } from '../sim-node.js';
-import type { ProcessChange, World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { ProcessChange, World } from '../world/world.js';
 
 /** Since when something is at peace: no fault is at work on it. */
 class Peace {

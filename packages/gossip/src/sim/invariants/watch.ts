@@ -1,6 +1,6 @@
 import type { GossipEvent } from '../../core/index.js';
-import type { SimNode } from '../sim-node.js';
-import type { ProcessChange, Watcher, World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { ProcessChange, Watcher, World } from '../world/world.js';
 import { Beliefs } from './beliefs.js';
 import { type Bounds, boundsFor } from './bounds.js';
 import { Deaths, type Detection } from './deaths.js';

@@ -1,7 +1,7 @@
+import { pickSome } from '../../core/base/random.js';
 import type { GossipEvent } from '../../core/index.js';
-import { pickSome } from '../../core/random.js';
-import type { SimNode } from '../sim-node.js';
-import type { Watcher, World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { Watcher, World } from '../world/world.js';
 
 /** Of those who go, the share that says goodbye; of the others half take their host along. */
 const LEAVE_SHARE = 0.2;

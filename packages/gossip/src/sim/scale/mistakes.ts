@@ -1,7 +1,7 @@
 import type { GossipEvent } from '../../core/index.js';
 import type { GroundTruth } from '../invariants/truth.js';
-import type { SimNode } from '../sim-node.js';
-import type { Watcher } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { Watcher } from '../world/world.js';
 import type { Partitions } from './partitions.js';
 
 /** What was believed of nodes that ran. */

@@ -1,7 +1,7 @@
-import { pickSome } from '../../core/random.js';
+import { pickSome } from '../../core/base/random.js';
 import type { Fate, GroundTruth } from '../invariants/truth.js';
-import type { SimNode } from '../sim-node.js';
-import type { World } from '../world.js';
+import type { SimNode } from '../world/sim-node.js';
+import type { World } from '../world/world.js';
 
 /** One partition. Times are virtual ms. */
 export interface Partition {

@@ -1,8 +1,8 @@
 import type { Detection } from '../invariants/deaths.js';
 import type { Violation } from '../invariants/violation.js';
 import { Watch } from '../invariants/watch.js';
-import { seededRandom } from '../prng.js';
-import { World } from '../world.js';
+import { seededRandom } from '../world/prng.js';
+import { World } from '../world/world.js';
 import { Churn } from './churn.js';
 import { type MistakeCounts, Mistakes } from './mistakes.js';
 import { type Partition, Partitions } from './partitions.js';

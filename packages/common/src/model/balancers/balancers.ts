@@ -1,0 +1,66 @@
+import type { Blueprint } from '../blueprint/blueprint.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { schemaAt } from '../blueprint/schema-places.js';
+import { withBackendPort } from '../manifest/backend-ports.js';
+import {
+  type NodePlace,
+  type ParamLayer,
+  paramLayers,
+  resolveEachLayer,
+  resolveLayers,
+  runsOn,
+} from '../manifest/resolve-params.js';
+import type { BalancerParams } from '../routing/sites.js';
+import type { Spec } from '../spec/spec.js';
+import { readBalancerParams } from './read-params.js';
+
+/** A load balancer on those of its nodes that have the same parameters. */
+export interface Balancer {
+  readonly service: string;
+  readonly blueprint: Pick<Blueprint, 'name' | 'version'>;
+  readonly nodes: readonly string[];
+  readonly params: BalancerParams;
+}
+
+/** A spec with the blueprints that it uses. */
+export interface SpecContent {
+  readonly spec: Pick<Spec, 'services'>;
+  readonly blueprints: BlueprintSet;
+}
+
+/** The services that run `haproxy`, `nginx-lb` or a copy of them on these nodes. */
+export function balancersOf({ spec, blueprints }: SpecContent, nodes: readonly NodePlace[]): Balancer[] {
+  return Object.entries(spec.services).flatMap(([service, written]) => {
+    const blueprint = blueprints.get(written.blueprint);
+    if (blueprint === undefined || !isBalancer(blueprint)) return [];
+    const own = withBackendPort(written, spec, blueprints);
+    const groups = new Map<string, { layers: ParamLayer[]; names: string[] }>();
+    for (const node of nodes.filter((one) => runsOn(own, one))) {
+      const layers = paramLayers(own, node);
+      const key = JSON.stringify(layers.map(({ path }) => path));
+      const group = groups.get(key) ?? { layers, names: [] };
+      groups.set(key, group);
+      group.names.push(node.name);
+    }
+    return [...groups.values()].flatMap(({ layers, names }) => {
+      const params = readBalancerParams(resolveLayers(blueprint, layers).params);
+      return params === undefined ? [] : { service, blueprint, nodes: names, params };
+    });
+  });
+}
+
+/** The parameters of all load balancers, with each of their overrides, wherever they run. */
+export function balancerParamsOf({ spec, blueprints }: SpecContent): BalancerParams[] {
+  return Object.values(spec.services).flatMap((service) => {
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined || !isBalancer(blueprint)) return [];
+    return resolveEachLayer(blueprint, service).flatMap(({ params }) => readBalancerParams(params) ?? []);
+  });
+}
+
+/** A copy is known by its schemas. The names `sites` and `backends` alone can mean anything. */
+function isBalancer({ name, parameters: { sites, backends } }: Blueprint): boolean {
+  if (name === 'haproxy' || name === 'nginx-lb') return true;
+  const hasRoutes = schemaAt(sites, [0, 'routes', 0, 'backend']) !== undefined;
+  return hasRoutes && schemaAt(backends, ['any', 'service'])?.['refersTo'] === 'service';
+}

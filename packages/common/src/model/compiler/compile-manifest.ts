@@ -1,0 +1,213 @@
+import type { RevisionImages } from '../../artifacts/images/image.js';
+import { problemsError } from '../../base/errors/problems.js';
+import type { Problem } from '../../base/errors/shoal-error.js';
+import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
+import { balancerParamsOf } from '../balancers/balancers.js';
+import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
+import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from '../manifest/manifest.js';
+import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
+import { compileTasks } from '../manifest/tasks.js';
+import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
+import { addressesAmong } from '../references/address-references.js';
+import { certificateReferences } from '../references/certificate-references.js';
+import { joinedTextsAmong } from '../references/joined-texts.js';
+import { signingKeyReferences } from '../references/key-references.js';
+import { isBridged, proxyTarget } from '../references/local-proxy.js';
+import { parameterMistakes } from '../references/parameters.js';
+import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
+import type { BalancerParams } from '../routing/sites.js';
+import { secretReferences } from '../secrets/references.js';
+import { orderServices } from '../spec/service-order.js';
+import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
+import { mayOverflowTags } from '../template/service-tags.js';
+import { awaitedTasks } from './awaited-tasks.js';
+import { compileSteps } from './compile-steps.js';
+import { proxiesOf, usersByService, usesProxies } from './proxies.js';
+import { firewallOf } from './reachability.js';
+
+/** The input for a manifest. */
+export interface ManifestSources {
+  readonly spec: Spec;
+  readonly blueprints: BlueprintSet;
+  readonly clusterId: string;
+  readonly node: NodePlace;
+  readonly revision: number;
+  /** The version of each secret that the spec uses, by name. Default: none. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** By service. Default: none. */
+  readonly images?: RevisionImages;
+}
+
+/**
+ * Compiles the manifest of one node at one revision: its services with parameters and inlined template files,
+ * ordered so that each follows the services that it needs. Throws `invalid_input` for problems that
+ * `checkSpec` would have found, without positions.
+ */
+export function compileManifest(sources: ManifestSources): Manifest {
+  const { spec, blueprints, clusterId, node, revision, secrets = {} } = sources;
+  const problems: Problem[] = [];
+  const services: ManifestService[] = [];
+  // Other nodes don't need it, and keep their content hash.
+  const users = mayOverflowTags(servicesOn(spec, node)) ? usersByService(spec, blueprints) : undefined;
+  let balancers: readonly BalancerParams[] | undefined;
+  const forwardedTo = (service: string) => {
+    balancers ??= balancerParamsOf(sources);
+    return healthHeaders(proxiedSites(service, balancers));
+  };
+  for (const name of orderServices(spec.services)) {
+    const service = spec.services[name];
+    if (service === undefined || !runsOn(service, node)) continue;
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined) {
+      problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });
+      continue;
+    }
+    const params = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
+    problems.push(...paramProblems(name, blueprint, params));
+    const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
+    const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
+    const images = Object.hasOwn(sources.images ?? {}, name) ? sources.images?.[name] : undefined;
+    const tasks = [...awaitedTasks(service, blueprint, sources), ...compileTasks(service, blueprint, images)];
+    const firewall = firewallOf(name, spec, blueprints);
+    // Without a path, the check only connects, and the manifest needn't change with the names.
+    const forwarded =
+      blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
+    services.push({
+      ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
+      ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
+      ...(images === undefined ? {} : { images }),
+      ...(firewall && { firewall }),
+      ...compileLogPolicy(name, service, secrets, problems),
+      ...(forwarded.length > 0 && { forwarded }),
+      ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
+      ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
+    });
+  }
+  if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
+  return { format: 1, clusterId, node: node.name, revision, services: services.map(withModel) };
+}
+
+/**
+ * Older agents have no adapters, so the manifest brings the model along. But if it depends on a secret, an address or a
+ * certificate, only the node can compile it.
+ */
+function withModel(service: ManifestService): ManifestService {
+  const { adapter, ...rest } = service;
+  const { params, secrets = [], addresses = [], certificates = [], signingKeys = [], joins = [] } = service;
+  const references = [...secrets, ...addresses, ...certificates, ...signingKeys, ...joins];
+  if (adapter === undefined || references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
+  return { ...rest, params: withCompiled(adapter, params) };
+}
+
+/** Returns the same text for nodes whose manifests have the same content. */
+export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlace): string {
+  const placed = Object.entries(services).flatMap(([name, service]) => {
+    if (!runsOn(service, node)) return [];
+    const site = Object.hasOwn(service.perSite ?? {}, node.site) ? node.site : null;
+    return [[name, site, Object.hasOwn(service.perNode ?? {}, node.name) ? node.name : null]];
+  });
+  return JSON.stringify(placed);
+}
+
+function compileLogPolicy(
+  name: string,
+  { logs }: ServiceSpec,
+  versions: Readonly<Record<string, string>>,
+  problems: Problem[],
+): Pick<ManifestService, 'logPolicy'> {
+  if (logs?.sample === undefined && logs?.otlp === undefined) return {};
+  return { logPolicy: { ...logs, secrets: placeSecrets(logs, versions, `services.${name}.logs`, problems) } };
+}
+
+function placeSecrets(
+  params: object,
+  versions: Readonly<Record<string, string>>,
+  where: string,
+  problems: Problem[],
+): ManifestSecret[] {
+  return [...secretReferences(params)].flatMap(({ path, name }) => {
+    const version = Object.hasOwn(versions, name) ? versions[name] : undefined;
+    if (version !== undefined) return [{ path, name, version }];
+    problems.push({ message: `${where}: unknown secret "${name}"` });
+    return [];
+  });
+}
+
+/** Omitted if empty, so that other manifests keep their content hash. */
+function placeTexts(
+  places: readonly SchemaPlace[],
+  { spec, blueprints }: ManifestSources,
+  bridged: boolean,
+): Pick<ManifestService, 'joins' | 'addresses'> {
+  const joins = joinedTextsAmong(places).map(({ path, encoding }) => ({ path, encoding }));
+  const addresses = addressesAmong(places).map(({ path, name, key, via }): ManifestAddress => {
+    const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
+    const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
+    const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
+    const address = { path, service: name, nodes, ...(port && { port }) };
+    const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
+    if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
+    return { ...address, ...(hasPrimary && { primary: true }) };
+  });
+  return { ...(joins.length > 0 && { joins }), ...(addresses.length > 0 && { addresses }) };
+}
+
+function compileService(
+  name: string,
+  service: ServiceSpec,
+  blueprint: LoadedBlueprint,
+  given: {
+    readonly params: Params;
+    readonly secrets: readonly ManifestSecret[];
+    readonly proxies: readonly NodeSelector[] | undefined;
+  },
+): ManifestService {
+  const { params, secrets, proxies } = given;
+  const certificates = certificateReferences(blueprint, params);
+  const signingKeys = signingKeyReferences(blueprint, params);
+  const extraTimeMs = compileExtraTime(blueprint, params);
+  return {
+    name,
+    blueprint: blueprint.name,
+    blueprintVersion: blueprint.version,
+    params,
+    ...(blueprint.adapter && { adapter: blueprint.adapter }),
+    // Omitted if empty, so that manifests without secrets keep their content hash.
+    ...(secrets.length === 0 ? {} : { secrets }),
+    ...(certificates.length === 0 ? {} : { certificates }),
+    ...(signingKeys.length === 0 ? {} : { signingKeys }),
+    ...(blueprint.publishes === undefined ? {} : { publishes: blueprint.publishes }),
+    ...(proxies === undefined ? {} : { proxies }),
+    ...(blueprint.peers !== undefined && Array.isArray(service.nodes)
+      ? { peers: service.nodes.toSorted() }
+      : {}),
+    ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
+    variables: blueprint.variables ?? {},
+    steps: compileSteps(blueprint, params),
+    process: withDuration(blueprint.process, 'stopTimeout', params),
+    ...(extraTimeMs > 0 && { extraTimeMs }),
+    ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
+    ...(blueprint.replaces === undefined ? {} : { replaces: blueprint.replaces }),
+    ...(blueprint.follows === undefined ? {} : { follows: blueprint.follows }),
+    health: blueprint.health ? withDuration(blueprint.health, 'deadline', params) : null,
+    ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
+    metrics: blueprint.metrics ?? [],
+    logs: blueprint.logs ?? [],
+    ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
+    ...(blueprint.actions === undefined ? {} : { actions: blueprint.actions }),
+    ...(service.drift === 'repair' ? { drift: 'repair' } : {}),
+  };
+}
+
+function paramProblems(service: string, blueprint: LoadedBlueprint, params: Params): Problem[] {
+  return Object.entries(blueprint.parameters).flatMap(([name, schema]) => {
+    const value = params[name];
+    const where = `services.${service}.params.${name}`;
+    if (value === undefined)
+      return [{ message: `${where}: missing, and blueprint "${blueprint.name}" has no default` }];
+    const place = ['services', service, 'params', name];
+    return parameterMistakes(schema, value, place).map(({ message }) => ({ message }));
+  });
+}

@@ -1,0 +1,378 @@
+import { isDeepStrictEqual } from 'node:util';
+import { coerceQuoted } from '../../base/config/coerce-quoted.js';
+import { formatPath } from '../../base/config/describe-mistake.js';
+import { didYouMean, meantOrKnown } from '../../base/config/nearest.js';
+import { pointer } from '../../base/config/validate.js';
+import type { JsonSchema } from '../../base/config/validator.js';
+import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
+import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js';
+import type { Problem } from '../../base/errors/shoal-error.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { schemaAt } from '../blueprint/schema-places.js';
+import { type CertificateContext, certificateFindings } from '../certificates/check-certificates.js';
+import { reachabilityMistakes } from '../compiler/reachability.js';
+import {
+  type NodePlace,
+  type ParamLayer,
+  paramLayers,
+  resolveOnNodes,
+  resolveParams,
+  runsOn,
+} from '../manifest/resolve-params.js';
+import { taskMistakes } from '../manifest/tasks.js';
+import { withImpliedNeeds } from '../references/address-references.js';
+import { addressMistakes, literalReferences } from '../references/check-references.js';
+import { joinedMistakes } from '../references/joined-mistakes.js';
+import { valueAt } from '../references/joined-texts.js';
+import { parameterMistakes } from '../references/parameters.js';
+import { secretReferences } from '../secrets/references.js';
+import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
+import { needsCycle } from '../spec/service-order.js';
+import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
+import { mostServicesOnNode } from '../template/service-tags.js';
+import { createFindings, withCreated } from './check-create.js';
+import { logPolicyMistakes } from './check-log-policy.js';
+import { loginMistakes } from './check-logins.js';
+
+/** Secrets and certificates that exist, but are outside the scope of the spec's author. */
+export interface HiddenNames {
+  readonly secrets: ReadonlySet<string>;
+  readonly certificates: ReadonlySet<string>;
+}
+
+/** What a spec is checked against. */
+export interface SpecContext {
+  /** All nodes of the cluster. */
+  readonly nodes: readonly NodePlace[];
+  /** Names of nodes that were removed from it. Default: none. */
+  readonly removed?: readonly string[];
+  /** Present names of renamed nodes, by their former ones. Default: none. */
+  readonly renamed?: ReadonlyMap<string, string>;
+  /** The names of existing secrets, and how to set a missing one. Default: none. */
+  readonly secrets?: {
+    readonly names: readonly string[];
+    /** Those that must not be suggested. Default: none. */
+    readonly hidden?: ReadonlySet<string> | undefined;
+    readonly howToSet: (name: string) => string;
+  };
+  /** Default: there is no controller, so references to certificates are refused. */
+  readonly certificates?: CertificateContext;
+  /** `create` of the running revision, and of the one that is being rolled out. Default: none. */
+  readonly runningCreates?: readonly CreateSpec[];
+  /** The nodes that can't enforce `reachableFrom`. Default: none. */
+  readonly withoutFirewall?: readonly NodePlace[];
+  /** It is an earlier revision. A check that is newer than it must not prevent an undo. Default: false. */
+  readonly isStored?: boolean;
+}
+
+type Report = (path: DocumentPath, message: string, part?: 'key' | 'value', missing?: string) => void;
+
+/**
+ * Checks everything in a spec that depends on blueprints and nodes. Throws `invalid_input` with the first
+ * problems and their positions in `source`, the parsed document: unknown names and versions, dependency cycles, invalid
+ * values, missing parameters, and unusable certificates. Returns warnings: about certificates that the running
+ * revision uses in the same way, and about references inside of texts.
+ */
+export function checkSpec(
+  spec: Spec,
+  blueprints: BlueprintSet,
+  present: SpecContext,
+  source: YamlDocument,
+): Problem[] {
+  const surroundings = withCreated(spec, present);
+  const problems: Problem[] = [];
+  const warnings: Problem[] = [];
+  const reportTo =
+    (list: Problem[]): Report =>
+    (path, message, part = 'value', missing) => {
+      const position = source.positionOf(path, part);
+      list.push({ message, path: pointer(path), position, ...(missing && { missing }) });
+      if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
+    };
+  const report = reportTo(problems);
+  const hasController = surroundings.certificates !== undefined;
+  for (const { path, message, part, isWarning } of createFindings(spec, present))
+    reportTo(isWarning ? warnings : problems)(path, message, part);
+  const { names = [], hidden } = surroundings.secrets ?? {};
+  const referable = {
+    secret: names.filter((name) => !hidden?.has(name)),
+    address: Object.keys(spec.services),
+  };
+  const { known = [], hidden: hiddenCertificates } = surroundings.certificates ?? {};
+  const stored = {
+    certificate: known.map(({ name }) => name).filter((name) => !hiddenCertificates?.has(name)),
+    secret: referable.secret,
+  };
+  for (const [name, service] of Object.entries(spec.services)) {
+    checkNeeds(service, ['services', name, 'needs'], spec, report);
+    checkNodes(service, ['services', name], surroundings, report);
+    const blueprint = blueprints.get(service.blueprint);
+    if (blueprint === undefined) {
+      report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
+      continue;
+    }
+    checkCount(service, blueprint, ['services', name], hasController, report);
+    if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
+    checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
+    checkSecrets(service, ['services', name], surroundings, report);
+    checkLogs(service, blueprint, ['services', name, 'logs'], hasController, report);
+    for (const { path, message } of [
+      ...addressMistakes(service, spec, blueprints),
+      ...taskMistakes(service, blueprint, spec),
+    ])
+      report(['services', name, ...path], message);
+    for (const { path, message } of literalReferences(service, referable))
+      reportTo(warnings)(['services', name, ...path], message);
+    checkMissing(service, blueprint, ['services', name], surroundings.nodes, report);
+    const placed = { name, service, blueprint, nodes: surroundings.nodes };
+    for (const { path, message, isWarning } of certificateFindings(placed, surroundings.certificates))
+      reportTo(isWarning ? warnings : problems)(['services', name, ...path], message);
+  }
+  for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
+  for (const { path, message } of loginMistakes(spec, blueprints, hasController))
+    report(path, `${formatPath(path)}: ${message}`);
+  for (const { service, message } of reachabilityMistakes(spec, blueprints, present.withoutFirewall ?? []))
+    report(['services', service, 'reachableFrom'], `services.${service}.reachableFrom: ${message}`);
+  checkCycle(withImpliedNeeds(spec, blueprints), report);
+  checkServicesOnNodes(spec, surroundings.nodes, report);
+  checkRollout(spec, surroundings, report);
+  if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
+  return warnings;
+}
+
+function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec, report: Report): void {
+  for (const [index, name] of (service.needs ?? []).entries()) {
+    if (Object.hasOwn(services, name)) continue;
+    report([...path, index], `unknown service "${name}"${meantOrKnown(name, Object.keys(services))}`);
+  }
+}
+
+function checkCount(
+  { count, placement = {} }: ServiceSpec,
+  { name, peers }: Blueprint,
+  path: DocumentPath,
+  hasController: boolean,
+  report: Report,
+): void {
+  if (count === undefined) {
+    for (const key of ['spread', 'moveAfter'].filter((one) => Object.hasOwn(placement, one)))
+      report([...path, 'placement', key], `"${key}" only applies to a service with a count`, 'key');
+  } else if (peers !== undefined) {
+    const why = 'its nodes share state, which would stay behind in a move';
+    report([...path, 'count'], `blueprint "${name}" needs a list of nodes instead of a count: ${why}`, 'key');
+  } else if (!hasController && count !== 1) {
+    report([...path, 'count'], `a standalone host runs exactly one instance, found ${count}`);
+  }
+}
+
+/** With `all` or a site, a host that joins the cluster would become a peer without anyone's decision. */
+function checkPeers(
+  { nodes }: ServiceSpec,
+  { name, peers }: Blueprint,
+  path: DocumentPath,
+  report: Report,
+): void {
+  if (peers === undefined) return;
+  if (!Array.isArray(nodes)) {
+    report(path, `blueprint "${name}" needs a list of node names, because its nodes share state`);
+    return;
+  }
+  const { counts } = peers;
+  if (counts === undefined || counts.includes(nodes.length)) return;
+  const allowed = counts.join(', ').replace(/, (\d+)$/, ' or $1');
+  report(path, `blueprint "${name}" needs ${allowed} nodes, found ${nodes.length}`);
+}
+
+/** Checks the names in the rollout's settings. */
+function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecContext, report: Report): void {
+  const names = nodes.map(({ name }) => name);
+  const sites = [...new Set(nodes.map(({ site }) => site))];
+  for (const [index, site] of (rollout?.order ?? []).entries()) {
+    if (sites.includes(site)) continue;
+    report(['rollout', 'order', index], `unknown location "${site}"${meantOrKnown(site, sites)}`);
+  }
+  const canary = rollout?.canary?.nodes;
+  for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
+    if (names.includes(name)) continue;
+    report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, former));
+  }
+}
+
+/** Reports the first node with too many services. Those with a count have no nodes yet. */
+function checkServicesOnNodes({ services }: Spec, nodes: readonly NodePlace[], report: Report): void {
+  const placed = Object.entries(services).filter(([, { count }]) => count === undefined);
+  for (const node of placed.length > mostServicesOnNode ? nodes : []) {
+    const own = placed.filter(([, service]) => runsOn(service, node));
+    const [name] = own[mostServicesOnNode] ?? [];
+    if (name === undefined) continue;
+    const found = `node "${node.name}" would run ${own.length} services, but the limit is ${mostServicesOnNode}`;
+    report(['services', name], `${found}; move some of them to other nodes`, 'key');
+    return;
+  }
+}
+
+/** Reports a cycle once, where its first service refers to the second. */
+function checkCycle({ services }: Spec, report: Report): void {
+  const cycle = needsCycle(services);
+  const [first = '', second = ''] = cycle ?? [];
+  if (cycle === undefined) return;
+  const index = services[first]?.needs?.indexOf(second) ?? 0;
+  report(['services', first, 'needs', index], `services need each other in a cycle: ${cycle.join(' -> ')}`);
+}
+
+function unknownName(
+  kind: string,
+  name: string,
+  known: readonly string[],
+  { removed = [], renamed }: Pick<SpecContext, 'removed' | 'renamed'>,
+): string {
+  if (kind === 'node' && renamed?.has(name))
+    return `node "${name}" was renamed to "${renamed.get(name)}"; change it here too`;
+  return kind === 'node' && removed.includes(name)
+    ? `node "${name}" was removed from the cluster; remove it here too, or enroll a host with that name`
+    : `unknown ${kind} "${name}"${meantOrKnown(name, known)}`;
+}
+
+function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
+  const [name = '', version] = wanted.split('@');
+  const known = blueprints.list();
+  const versions = known.filter((blueprint) => blueprint.name === name).map((blueprint) => blueprint.version);
+  if (versions.length > 0) {
+    return `blueprint "${name}" has no version ${version}; available: ${versions.join(', ')}`;
+  }
+  const names = [...new Set(known.map((blueprint) => blueprint.name))];
+  return `unknown blueprint "${name}"${meantOrKnown(name, names)}`;
+}
+
+function checkNodes(
+  service: ServiceSpec,
+  path: DocumentPath,
+  { nodes, ...former }: SpecContext,
+  report: Report,
+): void {
+  const names = nodes.map(({ name }) => name);
+  const sites = [...new Set(nodes.map(({ site }) => site))];
+  const check = (
+    kind: string,
+    name: string,
+    known: readonly string[],
+    place: DocumentPath,
+    part: 'key' | 'value',
+  ) => {
+    if (!known.includes(name)) report(place, unknownName(kind, name, known, former), part);
+  };
+  if (Array.isArray(service.nodes)) {
+    for (const [i, name] of service.nodes.entries())
+      check('node', name, names, [...path, 'nodes', i], 'value');
+  } else if (typeof service.nodes === 'object' && 'site' in service.nodes) {
+    check('location', service.nodes.site, sites, [...path, 'nodes', 'site'], 'value');
+  }
+  for (const site of Object.keys(service.perSite ?? {}))
+    check('location', site, sites, [...path, 'perSite', site], 'key');
+  for (const name of Object.keys(service.perNode ?? {}))
+    check('node', name, names, [...path, 'perNode', name], 'key');
+}
+
+/** All places in a service that set parameters. */
+function layersOf(service: ServiceSpec, path: DocumentPath): ParamLayer[] {
+  return paramLayers(service).map((layer) => ({ ...layer, path: [...path, ...layer.path] }));
+}
+
+/** The names of certificates and secrets that may be suggested. */
+type StoredNames = Readonly<Record<'certificate' | 'secret', readonly string[]>>;
+
+/** Advice if a refused text is the name of a certificate or a secret; otherwise empty. */
+function meantReference(schema: JsonSchema | undefined, value: unknown, stored: StoredNames): string {
+  if (schema?.['type'] !== 'string' || schema['enum'] !== undefined || typeof value !== 'string') return '';
+  const kinds = schema['secret'] === true ? (['secret'] as const) : (['certificate', 'secret'] as const);
+  const kind = kinds.find((one) => stored[one].includes(value));
+  return kind === undefined ? '' : `; to use the stored ${kind}, write { ${kind}: ${value} }`;
+}
+
+function checkParams(
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  stored: StoredNames,
+  report: Report,
+  isStored = false,
+): void {
+  const parameters = Object.entries(blueprint.parameters);
+  for (const { params, path: layer } of layersOf(service, path)) {
+    for (const [key, value] of Object.entries(params)) {
+      const [name = key, schema] =
+        parameters.find(([own, { formerName }]) => key === own || key === formerName) ?? [];
+      const place = [...layer, key];
+      if (schema === undefined) {
+        const meant = meantOrKnown(key, Object.keys(blueprint.parameters));
+        report(place, `unknown parameter "${key}" of blueprint "${blueprint.name}"${meant}`, 'key');
+      } else if (Object.hasOwn(params, name) && !isDeepStrictEqual(params[name], value)) {
+        const conflict = `"${key}" is the former name of "${name}", and the two have different values`;
+        report(place, `${formatPath(layer)}: ${conflict}; remove "${key}"`, 'key');
+      } else {
+        const mistakes = parameterMistakes(schema, coerceQuoted(schema, value), place);
+        for (const mistake of mistakes.length > 0 || isStored
+          ? mistakes
+          : joinedMistakes(schema, value, place)) {
+          const within = mistake.path.slice(place.length);
+          const advice = meantReference(schemaAt(schema, within), valueAt(value, within), stored);
+          report(mistake.path, mistake.message + advice, mistake.part);
+        }
+      }
+    }
+  }
+}
+
+function checkLogs(
+  { logs = {} }: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  hasController: boolean,
+  report: Report,
+): void {
+  for (const [below, message] of logPolicyMistakes(logs, blueprint, hasController))
+    report([...path, ...below], `${formatPath([...path, ...below])}: ${message}`);
+}
+
+function checkSecrets(
+  service: ServiceSpec,
+  path: DocumentPath,
+  { secrets }: SpecContext,
+  report: Report,
+): void {
+  const known = secrets?.names ?? [];
+  for (const layer of [...layersOf(service, path), { params: service.logs, path: [...path, 'logs'] }]) {
+    for (const reference of secretReferences(layer.params, layer.path)) {
+      if (known.includes(reference.name)) continue;
+      const near = didYouMean(
+        reference.name,
+        known.filter((name) => !secrets?.hidden?.has(name)),
+      );
+      const hint = near === '' ? `; ${secrets?.howToSet(reference.name) ?? 'no secrets exist here'}` : near;
+      report([...reference.path, 'secret'], `unknown secret "${reference.name}"${hint}`);
+    }
+  }
+}
+
+function checkMissing(
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  nodes: readonly NodePlace[],
+  report: Report,
+): void {
+  const [shared] = resolveOnNodes(blueprint, service, []);
+  // Overrides can't take a value away.
+  if (Object.keys(blueprint.parameters).every((name) => shared?.params[name] !== undefined)) return;
+  const placed = nodes.filter((node) => runsOn(service, node));
+  const resolved = placed.map((node) => ({ node, params: resolveParams(blueprint, service, node) }));
+  for (const [name, schema] of Object.entries(blueprint.parameters)) {
+    if (schema.default !== undefined) continue;
+    const without = resolved.filter(({ params }) => params[name] === undefined).map(({ node }) => node.name);
+    if (without.length === 0) continue;
+    const where = without.length === placed.length ? '' : ` on ${without.join(', ')}`;
+    const what = `missing parameter "${name}" of blueprint "${blueprint.name}"${where}`;
+    report(path, `${what}: ${schema.description}`, 'key', name);
+  }
+}
