@@ -3,13 +3,18 @@ import { soleLeadership } from './base/roster/leadership.js';
 import type { Roster } from './base/roster/roster.js';
 import { type ControllerConfig, readControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
-import { openDataDirectory, openEmbeddedStore, openFoundation, type Setup } from './foundation.js';
-import { type Leading, lead } from './lead.js';
+import { type RunningLeader, startLeader } from './leader.js';
+import {
+  openDataDirectory,
+  openEmbeddedStore,
+  openProcessModules,
+  type StartContext,
+} from './process-modules.js';
 
 export type { ControllerOptions };
 
 /** A running controller. `parts` throws unless it leads. */
-export interface RunningController extends Leading {
+export interface RunningController extends RunningLeader {
   readonly config: ControllerConfig;
   readonly cluster: { readonly id: string; readonly name: string };
   readonly isLeading: boolean;
@@ -21,13 +26,13 @@ export interface RunningController extends Leading {
   stop(): Promise<void>;
 }
 
-async function startSoleController(setup: Setup, stops: ShutdownStack): Promise<RunningController> {
-  const stored = await openEmbeddedStore(setup, stops);
-  const foundation = await openFoundation({ ...setup, ...stored }, stops);
-  const leading = await lead(foundation, soleLeadership(stored.store), stops);
+async function startSoleController(context: StartContext, stops: ShutdownStack): Promise<RunningController> {
+  const stored = await openEmbeddedStore(context, stops);
+  const modules = await openProcessModules({ ...context, ...stored }, stops);
+  const leading = await startLeader(modules, soleLeadership(stored.store), stops);
   return {
     ...leading,
-    config: setup.config,
+    config: context.config,
     cluster: stored.cluster,
     isLeading: true,
     stop: () => stops.stop(),
@@ -46,13 +51,13 @@ export async function startController(options: ControllerOptions = {}): Promise<
   const now = options.now ?? Date.now;
   const stops = new ShutdownStack(logger);
   try {
-    const setup = { config, options, logger, now };
-    await openDataDirectory(setup, stops);
+    const context = { config, options, logger, now };
+    await openDataDirectory(context, stops);
     const etcd = config.store?.etcd;
     const running =
       etcd === undefined
-        ? await startSoleController(setup, stops)
-        : await (await import('./shared-controller.js')).startSharedController(setup, etcd, stops);
+        ? await startSoleController(context, stops)
+        : await (await import('./etcd-controller.js')).startEtcdController(context, etcd, stops);
     const { addresses, firstRunUrl } = running;
     const { id: clusterId, name: clusterName } = running.cluster;
     logger.info(

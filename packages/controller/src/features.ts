@@ -8,11 +8,11 @@ import { acme } from './edge/acme/feature.js';
 import { bans } from './edge/bans/feature.js';
 import { certificates } from './edge/certificates/feature.js';
 import { underAttack } from './edge/under-attack/feature.js';
+import type { FeatureContext } from './feature-context.js';
 import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
 import { fetchingAhead, oldRevisions } from './fleet/rollout/feature.js';
-import type { FeatureContext } from './given.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
 import { overload } from './observe/overload/feature.js';
@@ -96,15 +96,15 @@ export const features = new FeatureList<FeatureContext>()
 type Types = NonNullable<typeof features.types>;
 
 /** Everything that a leader works with. */
-export type FeatureParts = Types['all'];
+export type FeatureModules = Types['all'];
 /** The features' settings, as written and as read. */
 export type FeatureFile = Types['file'];
 export type FeatureConfig = Types['config'];
 /** What all operations work with. */
-export type TableParts = CoreOperationDeps & Types['used'];
+export type AllOperationDeps = CoreOperationDeps & Types['operationDeps'];
 
 /** All operations of the controller. */
-export const operations: readonly AnyOperation<TableParts>[] = createTable<TableParts>(
+export const operations: readonly AnyOperation<AllOperationDeps>[] = createTable<AllOperationDeps>(
   { ...coreRows, ...features.operations },
   (parts, reach) => features.scoped(parts, reach),
 );

@@ -7,8 +7,8 @@ import t, { type Test } from 'tap';
 import { type RunningController, startController } from './controller.js';
 import { admin, fixture, options, start } from './controller.test.support.js';
 import { startControllers } from './controllers.test.support.js';
+import { restoreBackup } from './host-commands.js';
 import { startWebServer } from './observe/alerts/delivery/servers.test.support.js';
-import { restoreBackup } from './on-host.js';
 import { startOidcProvider } from './people/sso/oidc-provider.test.support.js';
 import { publicUrl, Visitor } from './people/sso.test.support.js';
 

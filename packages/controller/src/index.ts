@@ -6,6 +6,6 @@ export {
   readControllerConfig,
 } from './config.js';
 export { type ControllerOptions, type RunningController, startController } from './controller.js';
-export * from './on-host.js';
+export * from './host-commands.js';
 export { type EtcdReport, examineStore } from './recovery/moving/examine-store.js';
 export { runController } from './run.js';

@@ -1,12 +1,12 @@
 import { parseAddress } from '@shoal/common';
-import type { Core } from './open-core.js';
-import type { Servers } from './open-servers.js';
+import type { LeaderApi } from './leader-features.js';
+import type { Servers } from './process-ports.js';
 import { type ApiServer, createApiServer } from './serve/api/server.js';
 import { consoleDirectory } from './surroundings.js';
 
 /** Serves console and API on the HTTP port, until it is closed. */
 export async function openHttpServer(
-  { parts, dispatcher, metrics }: Core,
+  { parts, dispatcher, metrics }: LeaderApi,
   servers: Servers,
 ): Promise<ApiServer> {
   const { config } = parts;

@@ -3,8 +3,8 @@ import type { Actor } from './base/callers/actor.js';
 import type { RunningController } from './controller.js';
 import { logger } from './controller.test.support.js';
 import { operations } from './features.js';
+import type { CoreModules } from './leader-core.js';
 import { createDispatcher } from './serve/operations/dispatcher.js';
-import type { ControllerState } from './state.js';
 
 /** Calls an operation with all checks, and with the controller's own audit log. */
 export type Call = <N extends OperationName>(
@@ -14,7 +14,7 @@ export type Call = <N extends OperationName>(
 ) => Promise<OperationOutput<N>>;
 
 export function callerOf({ parts }: RunningController): Call {
-  const { store } = parts as unknown as ControllerState;
+  const { store } = parts as unknown as CoreModules;
   const dispatcher = createDispatcher({ operations, parts, store, logger, now: Date.now });
   return (actor, name, input) => dispatcher.call(name, input, actor, new AbortController().signal) as never;
 }

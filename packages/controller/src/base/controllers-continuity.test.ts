@@ -9,10 +9,10 @@ import { loggedIn, password } from '../callers.test.support.js';
 import type { RunningController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, specOf } from '../controller.test.support.js';
 import { startControllers } from '../controllers.test.support.js';
+import type { CoreModules } from '../leader-core.js';
 import { startWebServer } from '../observe/alerts/delivery/servers.test.support.js';
 import { completeFirstRun } from '../people/access/first-run.js';
 import { FakeAgent } from '../serve/link/fake-agent.test.support.js';
-import type { ControllerState } from '../state.js';
 import { startEtcd, type TestEtcd } from './etcd/etcd.test.support.js';
 
 t.setTimeout(300_000);
@@ -100,7 +100,7 @@ t.test(
     const { firstRunUrl = '', credentialsFile } = await cluster.leader();
     const { parts } = await cluster.changeLeader();
     const input = { token: firstRunUrl.replace(/.*=/, ''), name: 'ann', password, address: '' };
-    t.match(await completeFirstRun((parts as unknown as ControllerState).store, input, Date.now()), {
+    t.match(await completeFirstRun((parts as unknown as CoreModules).store, input, Date.now()), {
       name: 'ann',
     });
     const certificate = async () => JSON.parse(await readFile(credentialsFile, 'utf8')).certificatePem;

@@ -4,8 +4,8 @@ import t from 'tap';
 import type { Actor } from '../base/callers/actor.js';
 import { startController } from '../controller.js';
 import { admin, agents, blueprint, ended, options } from '../controller.test.support.js';
+import type { CoreModules } from '../leader-core.js';
 import { createAuditLog } from '../records/audit/audit.js';
-import type { ControllerState } from '../state.js';
 
 const withKeys = blueprint.replace(
   'steps:',
@@ -28,7 +28,7 @@ const controller = await startController({ ...options(directory), logger });
 t.teardown(() => controller.stop());
 const [agent] = await agents(t, controller, ['a'], true);
 const { specChanges, planner, certificates, certificateDelivery, secrets } = controller.parts;
-const { vault, store } = controller.parts as unknown as ControllerState;
+const { vault, store } = controller.parts as unknown as CoreModules;
 
 /** `create` is on line 2. */
 function specOf(create: string, services: Readonly<Record<string, string>>): { spec: string; file: string } {

@@ -5,11 +5,11 @@ import { numberKey } from '../base/store/json.js';
 import type { RunningController } from '../controller.js';
 import { admin, agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
 import { startControllers } from '../controllers.test.support.js';
-import type { ControllerState } from '../state.js';
+import type { CoreModules } from '../leader-core.js';
 
 const config = { retention: { revisions: { count: 10 } } };
 const range = (first: number, last: number) => Array.from({ length: last - first + 1 }, (_, i) => first + i);
-const stateOf = ({ parts }: RunningController) => parts as unknown as ControllerState;
+const stateOf = ({ parts }: RunningController) => parts as unknown as CoreModules;
 const specAt = (revision: number) =>
   specOf('{secret: key}', `  other: {blueprint: web, nodes: [], params: {body: v${revision}}}\n`);
 

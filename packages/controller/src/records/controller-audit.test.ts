@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import t from 'tap';
 import { readControllerConfig } from '../config.js';
 import { admin, apply, fixture, options, specOf, start } from '../controller.test.support.js';
-import { restoreBackup } from '../on-host.js';
+import { restoreBackup } from '../host-commands.js';
 
 t.test('a restore continues the chain, and only a later head is missed', async (t) => {
   const home = fixture(t);

@@ -4,8 +4,8 @@ import { until } from '@shoal/common/testing/until';
 import type { Test } from 'tap';
 import { type RunningController, startController } from '../controller.js';
 import { apply, ended, fixture, options, specOf } from '../controller.test.support.js';
+import type { CoreModules } from '../leader-core.js';
 import { enroll, FakeAgent } from '../serve/link/fake-agent.test.support.js';
-import type { ControllerState } from '../state.js';
 import { readOutline } from './snapshot.js';
 
 /** A controller whose data directory is copied and restored, and fake agents that outlive it. */
@@ -33,8 +33,8 @@ export class Scene {
     return scene;
   }
 
-  get parts(): RunningController['parts'] & ControllerState {
-    return this.#controller.parts as RunningController['parts'] & ControllerState;
+  get parts(): RunningController['parts'] & CoreModules {
+    return this.#controller.parts as RunningController['parts'] & CoreModules;
   }
 
   agent(name: string): FakeAgent {

@@ -28,7 +28,7 @@ export function addExportMetrics(registry: Registry, exports: Pick<Exports, 'sta
   );
 }
 
-/** Every controller exports, so `foundation.ts` opens it. */
+/** Every controller exports, so `process-modules.ts` opens it. */
 export const exporting = feature({
   name: 'export',
   settings: exportSection,

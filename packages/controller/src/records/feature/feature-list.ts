@@ -22,17 +22,17 @@ export interface OpenFeatures<All> {
   serve(): Promise<void>;
 }
 
-/** Features in their order. The types are those of `Feature`, added up; `All` also has what is `Given`. */
+/** Features in their order. The types are those of `Feature`, added up; `All` also has what is `Context`. */
 export class FeatureList<
-  Given extends object,
-  All = Given,
-  Used = unknown,
+  Context extends object,
+  All = Context,
+  OperationDeps = unknown,
   Group = unknown,
   File = unknown,
   Config = unknown,
 > {
   /** Only for `typeof`. */
-  declare readonly types?: { all: All; used: Used; file: File; config: Config };
+  declare readonly types?: { all: All; operationDeps: OperationDeps; file: File; config: Config };
   readonly #features: readonly Listed[];
 
   constructor(features: readonly Listed[] = []) {
@@ -45,7 +45,14 @@ export class FeatureList<
    */
   add<P, U, G, F, C>(
     feature: Feature<All & { readonly config: NoInfer<C> }, P, U, G, F, C>,
-  ): FeatureList<Given, All & P & { readonly config: C }, Used & U, Group & G, File & F, Config & C> {
+  ): FeatureList<
+    Context,
+    All & P & { readonly config: C },
+    OperationDeps & U,
+    Group & G,
+    File & F,
+    Config & C
+  > {
     const rows = Object.entries<{ readonly scope?: string }>(feature.operations ?? {});
     const [name] = rows.find(([, { scope = 'open' }]) => scope !== 'open') ?? [];
     if (name !== undefined && feature.scoped === undefined)
@@ -59,21 +66,21 @@ export class FeatureList<
     return this.#features.flatMap(({ settings }) => settings ?? []) as unknown as Section<File, Config>[];
   }
 
-  get operations(): Rows<Group, Used> {
+  get operations(): Rows<Group, OperationDeps> {
     return Object.assign({}, ...this.#features.map(({ operations }) => operations));
   }
 
   /** What replaces their parts for a caller with a scope. */
-  scoped(parts: Used, scope: ResolvedScope): Partial<Used> {
+  scoped(parts: OperationDeps, scope: ResolvedScope): Partial<OperationDeps> {
     return Object.assign({}, ...this.#features.map(({ scoped }) => scoped?.(parts as object, scope)));
   }
 
   /** Opens and starts them in order. They end with `stops`. */
   async open(
-    given: Given & { readonly config: Config; readonly logger: Logger },
+    context: Context & { readonly config: Config; readonly logger: Logger },
     stops: ShutdownStack,
   ): Promise<OpenFeatures<All>> {
-    let parts: object = given;
+    let parts: object = context;
     const all: (OpenedFeature<object> & { readonly name: string })[] = [];
     for (const { name, open } of this.#features) {
       const opened = await open(parts);
@@ -81,7 +88,7 @@ export class FeatureList<
       all.push({ ...opened, name });
       if (opened.running !== undefined) await stops.start(name, opened.running);
     }
-    const failures = new ContainedFailures(given.logger);
+    const failures = new ContainedFailures(context.logger);
     // After a failure the last conditions stay, or their alerts would be sent as resolved.
     const conditions = new Map<string, readonly Condition[]>();
     const failedAlerts = new Map<string, Notice[]>();

@@ -8,9 +8,9 @@ import type { Rows } from './rows.js';
 type Notices = readonly Notice[] | Promise<readonly Notice[]>;
 
 /** What a feature offers during one term of a leader. */
-export interface OpenedFeature<Parts> {
+export interface OpenedFeature<Modules> {
   /** For its operations, and for the features after it. */
-  readonly parts: Parts;
+  readonly parts: Modules;
   /** Started before the next feature opens, and stopped in reverse order. */
   readonly running?: Lifecycle;
   /** Started once both ports serve, and stopped before they close. */
@@ -26,24 +26,24 @@ export interface OpenedFeature<Parts> {
 
 /**
  * Everything about one feature. `features.ts` lists them.
- * - `Needs`: what it takes from the controller and from earlier features
- * - `Parts`: what it builds, and `Used`: as much of that as its operations get
+ * - `Deps`: what it takes from the controller and from earlier features
+ * - `Modules`: what it builds, and `OperationDeps`: as much of that as its operations get
  * - `Group`: its operations in `@shoal/common`
  * - `File` and `Config`: its settings as written, and as read
  */
-export interface Feature<Needs, Parts, Used, Group, File, Config> {
+export interface Feature<Deps, Modules, OperationDeps, Group, File, Config> {
   /** For logs. */
   readonly name: string;
   readonly settings?: Section<File, Config>;
-  readonly operations?: Rows<Group, Used>;
+  readonly operations?: Rows<Group, OperationDeps>;
   /** What its operations get instead for a caller with a scope. Required if a row limits itself to the scope. */
-  readonly scoped?: (parts: NoInfer<Needs & Parts>, scope: ResolvedScope) => NoInfer<Used>;
-  readonly open: (needs: Needs) => OpenedFeature<Parts> | Promise<OpenedFeature<Parts>>;
+  readonly scoped?: (parts: NoInfer<Deps & Modules>, scope: ResolvedScope) => NoInfer<OperationDeps>;
+  readonly open: (deps: Deps) => OpenedFeature<Modules> | Promise<OpenedFeature<Modules>>;
 }
 
 /** Declares a feature. It only serves to infer the types. */
-export function feature<Needs, Parts extends Used, Used, Group, File, Config>(
-  declared: Feature<Needs, Parts, Used, Group, File, Config>,
-): Feature<Needs, Parts, Used, Group, File, Config> {
+export function feature<Deps, Modules extends OperationDeps, OperationDeps, Group, File, Config>(
+  declared: Feature<Deps, Modules, OperationDeps, Group, File, Config>,
+): Feature<Deps, Modules, OperationDeps, Group, File, Config> {
   return declared;
 }

@@ -13,7 +13,7 @@ const logger = createLogger({ name: 'test', level: 'silent' });
 const notice = (code: string) =>
   createNotice({ code, subject: { kind: 'controller', name: '' }, text: code });
 
-interface Given {
+interface Context {
   readonly log: string[];
 }
 
@@ -30,7 +30,7 @@ const kettle = feature({
     read: (file: { kettle: string }) => ({ degrees: Number(file.kettle) }),
     shared: ({ degrees }: { degrees: number }) => ({ kettle: degrees }),
   },
-  open: ({ log, config }: Given & { config: { degrees: number } }) => ({
+  open: ({ log, config }: Context & { config: { degrees: number } }) => ({
     parts: { water: config.degrees },
     running: logged(log, 'kettle'),
     serving: logged(log, 'whistle'),
@@ -41,7 +41,7 @@ const kettle = feature({
 
 const tea = feature({
   name: 'tea',
-  open: ({ log, water }: Given & { water: number }) => ({
+  open: ({ log, water }: Context & { water: number }) => ({
     parts: { tea: `at ${water}` },
     running: logged(log, 'tea'),
     notices: async () => [notice('ready'), notice('private')],
@@ -49,7 +49,7 @@ const tea = feature({
   }),
 });
 
-const list = new FeatureList<Given>().add(kettle).add(tea);
+const list = new FeatureList<Context>().add(kettle).add(tea);
 
 async function open(flags = {}) {
   const [log, stops] = [[] as string[], new ShutdownStack(logger)];
@@ -68,7 +68,7 @@ t.test('features open in order with their settings and the earlier parts, and st
 
 t.test("a feature that needs a later one doesn't compile, and would lack its part", async (t) => {
   // @ts-expect-error: nothing before it builds `water`
-  const wrong = new FeatureList<Given>().add(tea);
+  const wrong = new FeatureList<Context>().add(tea);
   t.has((await wrong.open({ log: [], config: {}, logger }, new ShutdownStack(logger))).parts, {
     tea: 'at undefined',
   });

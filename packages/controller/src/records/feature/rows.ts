@@ -10,8 +10,8 @@ import type {
 import type { Actor } from '../../base/callers/actor.js';
 
 /** What an operation gets besides its input. */
-export interface OperationContext<Parts> {
-  readonly parts: Parts;
+export interface OperationContext<Deps> {
+  readonly parts: Deps;
   readonly actor: Actor;
   /** Aborts when the caller disconnects. */
   readonly signal: AbortSignal;
@@ -52,38 +52,38 @@ interface Listing {
 }
 
 /** An operation with one response. `audit` marks it as one that changes something. */
-interface UnaryRow<N extends OperationName, Parts> extends Listing {
+interface UnaryRow<N extends OperationName, Deps> extends Listing {
   readonly audit?: AuditRule<N>;
-  readonly run: (input: OperationInput<N>, context: OperationContext<Parts>) => Promise<OperationOutput<N>>;
+  readonly run: (input: OperationInput<N>, context: OperationContext<Deps>) => Promise<OperationOutput<N>>;
 }
 
 /** An operation that returns a stream until the caller disconnects or the subject ends. Streams change nothing. */
-interface StreamRow<N extends OperationName, Parts> extends Listing {
+interface StreamRow<N extends OperationName, Deps> extends Listing {
   readonly watch: (
     input: OperationInput<N>,
-    context: OperationContext<Parts>,
+    context: OperationContext<Deps>,
   ) => AsyncIterable<OperationOutput<N>>;
 }
 
 /** A row for each operation of a group, by name. Their schemas are generated from `OperationTypes`. */
-export type Rows<Group, Parts> = {
+export type Rows<Group, Deps> = {
   readonly [N in keyof Group & OperationName]: N extends StreamOperationName
-    ? StreamRow<N, Parts>
-    : UnaryRow<N, Parts>;
+    ? StreamRow<N, Deps>
+    : UnaryRow<N, Deps>;
 };
 
 /** Any row, with its name. Its input and output are unknown here. */
-export type AnyOperation<Parts = never> = Listing & { readonly name: OperationName } & (
+export type AnyOperation<Deps = never> = Listing & { readonly name: OperationName } & (
     | {
         readonly stream: false;
         readonly audit?: {
           readonly input: (input: never) => unknown;
           readonly writtenByPart?: (output: never) => boolean;
         };
-        readonly run: (input: never, context: OperationContext<Parts>) => Promise<unknown>;
+        readonly run: (input: never, context: OperationContext<Deps>) => Promise<unknown>;
       }
     | {
         readonly stream: true;
-        readonly watch: (input: never, context: OperationContext<Parts>) => AsyncIterable<unknown>;
+        readonly watch: (input: never, context: OperationContext<Deps>) => AsyncIterable<unknown>;
       }
   );

@@ -7,7 +7,7 @@ import t from 'tap';
 import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { type Program, thisProgram } from '../../base/store/store-version.js';
 import { admin, fixture, logger } from '../../controller.test.support.js';
-import { addController, restoreBackup } from '../../on-host.js';
+import { addController, restoreBackup } from '../../host-commands.js';
 import { requireSealingKey } from '../../records/vault/sealing-key.js';
 import { installed, type TestHost } from '../moving/moving.test.support.js';
 import { killedAt } from './backup.test.support.js';
@@ -71,7 +71,10 @@ t.test('a restore applies to all controllers, and can be undone or repeated', { 
   const options = JSON.stringify({ configFile: second.configFile, backup: replaced, by: 'ann' });
   // In the exchange of files, after the data was written to etcd.
   t.ok(
-    killedAt(14, `await (await import('../../on-host.js')).restoreBackup({ ...${options}, confirm() {} })`),
+    killedAt(
+      14,
+      `await (await import('../../host-commands.js')).restoreBackup({ ...${options}, confirm() {} })`,
+    ),
   );
   await t.rejects(first.start(), { message: /isn't completely copied/, hint: /shoal restore/ });
   await restore(second, replaced);

@@ -9,9 +9,9 @@ import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { startController } from '../../controller.js';
 import { admin, apply, fixture, logger, options, specOf, start } from '../../controller.test.support.js';
-import { restoreBackup, verifyBackup } from '../../on-host.js';
+import { restoreBackup, verifyBackup } from '../../host-commands.js';
+import type { CoreModules } from '../../leader-core.js';
 import { createAuditLog } from '../../records/audit/audit.js';
-import type { ControllerState } from '../../state.js';
 import { writeArchive } from './archive.js';
 import { fillDisk, killedAt, smallDisk } from './backup.test.support.js';
 import { ensureBackupKey } from './backup-key.js';
@@ -38,7 +38,7 @@ const first = await startController({
 await first.parts.secrets.set('password', 'hunter2hunter2', admin);
 await apply(first, `${specOf('grüße')}\nsigningKeys: { login: { algorithm: ES256 } }`);
 const keysOf = (parts: unknown) => {
-  const { keySetStore } = parts as ControllerState;
+  const { keySetStore } = parts as CoreModules;
   return keySetStore.contentOf(keySetStore.require('login'), false).keys;
 };
 const signingKeys = keysOf(first.parts);
@@ -210,7 +210,10 @@ t.test('after SIGKILL at any step, all data is old or all is restored', async (t
     await writeFile(join(dataDir, 'admin-credentials.json'), JSON.stringify({ clusterId: made.clusterId }));
     const given = JSON.stringify({ config: { dataDir }, backup, keyFile, by: 'ann' });
     if (
-      !killedAt(step, `await (await import('../../on-host.js')).restoreBackup({ ...${given}, confirm() {} })`)
+      !killedAt(
+        step,
+        `await (await import('../../host-commands.js')).restoreBackup({ ...${given}, confirm() {} })`,
+      )
     )
       break;
     await (await openStore(dataDir, logger, 0)).close();

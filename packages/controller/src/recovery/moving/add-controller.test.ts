@@ -5,7 +5,7 @@ import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
 import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { admin, agents, fixture } from '../../controller.test.support.js';
-import { addController } from '../../on-host.js';
+import { addController } from '../../host-commands.js';
 import { enroll } from '../../serve/link/fake-agent.test.support.js';
 import { readClusterFiles } from '../backup/records.js';
 import type { AddOptions } from './add-controller.js';

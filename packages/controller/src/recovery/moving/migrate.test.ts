@@ -6,8 +6,8 @@ import { startEtcd, type TestEtcd } from '../../base/etcd/etcd.test.support.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { admin, agents, fixture } from '../../controller.test.support.js';
-import { restoreBackup } from '../../on-host.js';
-import type { ControllerState } from '../../state.js';
+import { restoreBackup } from '../../host-commands.js';
+import type { CoreModules } from '../../leader-core.js';
 import { killedAt } from '../backup/backup.test.support.js';
 import { readClusterFiles } from '../backup/records.js';
 import { withStore } from '../backup/store-copies.js';
@@ -25,7 +25,7 @@ async function cluster(t: Test) {
   const controller = await host.start();
   await agents(t, controller, ['web1']);
   await controller.parts.secrets.set('password', secret, admin);
-  const { store, keySetStore } = controller.parts as unknown as ControllerState;
+  const { store, keySetStore } = controller.parts as unknown as CoreModules;
   await store.transact(await keySetStore.stage({ signingKeys: { login: { algorithm: 'ES256' } } }, 'ann'));
   await t.rejects(host.migrate('etcd'), /store.etcd isn't set/);
   await host.configure({ store: { etcd: settings } });
@@ -41,7 +41,7 @@ async function expectWhole(t: Test, host: TestHost): Promise<void> {
     [takeover.view().role, nodes.views().length, (await auditKeeper.verify()).problems],
     ['active', 1, []],
   );
-  const { keySetStore } = controller.parts as unknown as ControllerState;
+  const { keySetStore } = controller.parts as unknown as CoreModules;
   t.match(keySetStore.contentOf(keySetStore.require('login'), false).keys, [{ privateKey: /PRIVATE KEY/ }]);
   await controller.stop();
 }
@@ -95,7 +95,7 @@ t.test('a killed move can be repeated, and nothing starts before that', { skip }
       t.ok(
         killedAt(
           step,
-          `const { migrateCluster } = await import('../../on-host.js');
+          `const { migrateCluster } = await import('../../host-commands.js');
         await migrateCluster({ ...${options}, progress: (what) => what === 'copy' && step() });`,
         ),
       );

@@ -5,7 +5,7 @@ import type { Test } from 'tap';
 import type { EtcdSettings } from '../../base/config/store-settings.js';
 import { type RunningController, startController } from '../../controller.js';
 import { logger } from '../../controller.test.support.js';
-import { migrateCluster } from '../../on-host.js';
+import { migrateCluster } from '../../host-commands.js';
 import type { MigrateOptions, MigrateResult } from './migrate.js';
 
 /** A controller's configuration file and data directory. */

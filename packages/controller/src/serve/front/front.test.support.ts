@@ -16,7 +16,7 @@ import type { Test } from 'tap';
 import type { Roster } from '../../base/roster/roster.js';
 import { readControllerConfig } from '../../config.js';
 import { logger, options } from '../../controller.test.support.js';
-import { openServers, type Servers } from '../../open-servers.js';
+import { openServers, type Servers } from '../../process-ports.js';
 import { ServerCertificate } from '../../records/cluster/server-certificate.js';
 
 const now = Date.now;

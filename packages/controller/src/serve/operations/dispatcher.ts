@@ -24,9 +24,9 @@ export interface OperationObservation {
 }
 
 /** What a dispatcher needs. */
-export interface DispatcherDeps<Parts> {
-  readonly operations: readonly AnyOperation<Parts>[];
-  readonly parts: Parts;
+export interface DispatcherDeps<Deps> {
+  readonly operations: readonly AnyOperation<Deps>[];
+  readonly parts: Deps;
   readonly store: Store;
   /** Default: never on hold. */
   readonly holds?: PauseReasons;
@@ -101,7 +101,7 @@ function rowOf(operations: readonly AnyOperation[], name: string, stream: boolea
   return row;
 }
 
-export function createDispatcher<Parts>(deps: DispatcherDeps<Parts>): Dispatcher {
+export function createDispatcher<Deps>(deps: DispatcherDeps<Deps>): Dispatcher {
   const { operations, parts, store, logger, observe, advise = (_, result) => result } = deps;
   const audit = createAuditLog(store);
   const recording = { ...deps, audit, refusedChanges: new RefusedChanges(deps.now) };

@@ -1,7 +1,7 @@
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 /** Orders that contact no CA. */
-export const fakeAcme: TableParts['acme'] = {
+export const fakeAcme: AllOperationDeps['acme'] = {
   order: async () => undefined,
   async *follow() {
     yield { text: 'Contacting the CA at ca.example' };

@@ -1,5 +1,5 @@
 import type { AdditionView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const summary = {
   id: 1,
@@ -13,7 +13,7 @@ const summary = {
 const view: AdditionView = { ...summary, hosts: [], allowCommand: null, denyCommand: 'sed', keyExpiresAt: 3 };
 
 /** Additions with fixed answers. */
-export const fakeAdditions: TableParts['additions'] = {
+export const fakeAdditions: AllOperationDeps['additions'] = {
   list: () => [summary],
   get: () => view,
   output: async () => [{ at: 1, step: 'copy', kind: 'done', text: '' }],

@@ -1,5 +1,5 @@
 import type { ApiTokenView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const view: ApiTokenView = {
   name: 'ci',
@@ -13,7 +13,7 @@ const view: ApiTokenView = {
 };
 
 /** API tokens with fixed answers. */
-export const fakeApiTokens: TableParts['apiTokens'] = {
+export const fakeApiTokens: AllOperationDeps['apiTokens'] = {
   create: async () => ({ ...view, token: 'shoal_api_a' }),
   list: async () => [view],
   rotate: async () => ({ ...view, token: 'shoal_api_b' }),

@@ -1,5 +1,5 @@
 import type { CertificateView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 export const certificate: CertificateView = {
   name: 'shop',
@@ -17,7 +17,7 @@ export const certificate: CertificateView = {
 };
 
 /** A cluster with one certificate, which never changes. */
-export const fakeCertificates: TableParts['certificates'] = {
+export const fakeCertificates: AllOperationDeps['certificates'] = {
   list: async () => [certificate],
   get: async () => certificate,
   add: async () => certificate,

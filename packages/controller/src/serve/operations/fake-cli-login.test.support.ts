@@ -1,4 +1,4 @@
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const request = {
   code: 'BCDF-GHJK',
@@ -9,7 +9,7 @@ const request = {
 };
 
 /** Fixed responses about the credentials of the `shoal` command. */
-export const fakeCliLogin: Pick<TableParts, 'cliLogins' | 'adminCredentials'> = {
+export const fakeCliLogin: Pick<AllOperationDeps, 'cliLogins' | 'adminCredentials'> = {
   cliLogins: {
     fingerprint: '0'.repeat(64),
     get: async () => request,

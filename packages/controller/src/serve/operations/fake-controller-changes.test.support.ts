@@ -1,7 +1,7 @@
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 /** A cluster in which `c1` leads. */
-export const fakeControllerChanges: TableParts['controllerChanges'] = {
+export const fakeControllerChanges: AllOperationDeps['controllerChanges'] = {
   createToken: async ({ name: createdBy }) => ({
     id: 't1',
     token: 'shoal1.a.b',

@@ -1,5 +1,5 @@
 import type { GitSourceView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const commit = { id: '1'.repeat(40), author: 'Ann', subject: 'Begin' };
 const hostKey = { type: 'ssh-ed25519', fingerprint: 'SHA256:a' };
@@ -19,7 +19,7 @@ const source: GitSourceView = {
 const view = async () => source;
 
 /** A Git source with fixed responses. */
-export const fakeGitSource: TableParts['gitSource'] = {
+export const fakeGitSource: AllOperationDeps['gitSource'] = {
   ...{ view, follow: view, sync: view, approve: view, retry: view, pause: view, resume: view },
   scan: async () => [hostKey],
   patch: async () => ({ commit, patch: '', missing: [] }),

@@ -1,7 +1,7 @@
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 /** An empty cluster that probes nothing. */
-export const fakeHostChecks: TableParts['hostChecks'] = {
+export const fakeHostChecks: AllOperationDeps['hostChecks'] = {
   requirements: async () => ({
     clusterId: 'c1',
     now: 1,

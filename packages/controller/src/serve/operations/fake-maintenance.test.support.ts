@@ -1,5 +1,5 @@
 import type { MaintenanceRunView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const run: MaintenanceRunView = {
   id: 1,
@@ -29,7 +29,7 @@ const taskRun = {
 
 /** Parts that always answer with the same run. */
 export const fakeMaintenance: Pick<
-  TableParts,
+  AllOperationDeps,
   'maintenance' | 'systemUpdates' | 'serviceControl' | 'servicePurge' | 'tasks'
 > = {
   tasks: {

@@ -3,7 +3,7 @@ import { ShoalError } from '@shoal/common';
 import { BoundedQueue } from '../../base/store/bounded-queue.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 import { createAuditLog } from '../../records/audit/audit.js';
 import { soleController } from '../status/controllers.js';
 import { fakeAcme } from './fake-acme.test.support.js';
@@ -44,7 +44,7 @@ import {
 } from './fake-views.test.support.js';
 
 /** Fake parts that record their calls and can be controlled. */
-export interface FakeParts extends TableParts {
+export interface FakeParts extends AllOperationDeps {
   readonly asked: { readonly what: string; readonly input: unknown }[];
   /** Sends an event to all subscribers. */
   emit(event: ClusterEvent): void;
@@ -68,7 +68,7 @@ const member: MemberView = {
 function fakeCluster(
   note: Note,
 ): Pick<
-  TableParts,
+  AllOperationDeps,
   | 'status'
   | 'license'
   | 'tokens'
@@ -164,7 +164,7 @@ function fakeCluster(
   };
 }
 
-function fakeGossipKeys(note: Note): Pick<TableParts, 'gossipKeys'> {
+function fakeGossipKeys(note: Note): Pick<AllOperationDeps, 'gossipKeys'> {
   const changed = (what: string) => async (fingerprint: string, ignored: readonly string[]) => {
     note(`gossipKeys.${what}`, { fingerprint, ignored });
     return { ...gossipKeys, fingerprint };
@@ -190,7 +190,7 @@ function fakeGossipKeys(note: Note): Pick<TableParts, 'gossipKeys'> {
 
 function fakeChanges(
   note: Note,
-): Pick<TableParts, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
+): Pick<AllOperationDeps, 'adoptions' | 'planner' | 'specChanges' | 'revisions' | 'rollouts' | 'driver'> {
   return {
     planner: {
       removalWarnings: async () => [],
@@ -286,7 +286,7 @@ function fakeChanges(
   };
 }
 
-function fakeSecrets(note: Note): Pick<TableParts, 'secrets'> {
+function fakeSecrets(note: Note): Pick<AllOperationDeps, 'secrets'> {
   return {
     secrets: {
       set: async (name, value, actor) => {
@@ -303,7 +303,7 @@ function fakeSecrets(note: Note): Pick<TableParts, 'secrets'> {
   };
 }
 
-function fakeBlueprints(note: Note): Pick<TableParts, 'library'> {
+function fakeBlueprints(note: Note): Pick<AllOperationDeps, 'library'> {
   const { directory: _, ...definition } = blueprint;
   return {
     library: {
@@ -341,7 +341,7 @@ function queueIn<T>(set: Set<BoundedQueue<T>>, signal: AbortSignal): BoundedQueu
 function fakeTelemetry(
   note: Note,
   followers: Set<BoundedQueue<LogLine>>,
-): Pick<TableParts, 'logs' | 'stats'> {
+): Pick<AllOperationDeps, 'logs' | 'stats'> {
   return {
     logs: {
       search: async (query) => {
@@ -384,7 +384,7 @@ const event: EventView = {
   link: '/nodes/web1',
 };
 
-function fakeTimeline(note: Note): Pick<TableParts, 'timeline'> {
+function fakeTimeline(note: Note): Pick<AllOperationDeps, 'timeline'> {
   return {
     timeline: {
       list: async (filter, limit) => {

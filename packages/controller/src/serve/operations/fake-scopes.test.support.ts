@@ -1,9 +1,9 @@
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 import { node } from './fake-views.test.support.js';
 
 /** Scopes in a cluster with one site, which allow all changes. */
-export const fakeScopes: TableParts['scopes'] = {
+export const fakeScopes: AllOperationDeps['scopes'] = {
   reach: (caller) => new ResolvedScope(caller, { siteOf: () => node.site, runs: () => true }),
   admit: async ({ secrets }) => secrets,
   settableSecrets: async (names) => names,

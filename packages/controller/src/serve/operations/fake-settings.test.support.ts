@@ -1,5 +1,5 @@
 import type { SettingsView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const view: SettingsView = {
   name: 'backup',
@@ -15,7 +15,7 @@ const view: SettingsView = {
 };
 
 /** Settings that never change. */
-export const fakeSettings: TableParts['settingsSection'] = () => ({
+export const fakeSettings: AllOperationDeps['settingsSection'] = () => ({
   view: () => view,
   set: async () => view,
 });

@@ -1,5 +1,5 @@
 import type { KeySetView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const set: KeySetView = {
   name: 'login',
@@ -18,7 +18,7 @@ const set: KeySetView = {
 };
 
 /** A cluster with one set of signing keys, which never changes. */
-export const fakeSigningKeys: TableParts['signingKeys'] = {
+export const fakeSigningKeys: AllOperationDeps['signingKeys'] = {
   list: () => [set],
   get: () => set,
   rotate: async () => set,

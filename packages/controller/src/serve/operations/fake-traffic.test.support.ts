@@ -1,5 +1,5 @@
 import type { ServiceView, TrafficFigures, TrafficView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const figures: TrafficFigures = {
   requests: 120,
@@ -44,7 +44,7 @@ export const traffic: TrafficView = {
 /** Parts with fixed traffic. */
 export function fakeTraffic(
   note: (what: string, input: unknown) => void,
-): Pick<TableParts, 'traffic' | 'liveTraffic' | 'services'> {
+): Pick<AllOperationDeps, 'traffic' | 'liveTraffic' | 'services'> {
   const { nodes: _nodes, backends: _backends, ...summary } = service;
   return {
     traffic: {

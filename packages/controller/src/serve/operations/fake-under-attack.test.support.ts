@@ -1,5 +1,5 @@
 import type { UnderAttackView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const view: UnderAttackView = {
   attack: { since: 1000, by: 'ann', until: 2000 },
@@ -10,6 +10,6 @@ const view: UnderAttackView = {
 };
 
 /** A part that always answers with the same state. */
-export const fakeUnderAttack: Pick<TableParts, 'underAttack'> = {
+export const fakeUnderAttack: Pick<AllOperationDeps, 'underAttack'> = {
   underAttack: { view: () => view, switchOn: async () => view, switchOff: async () => view },
 };

@@ -1,8 +1,8 @@
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 import { upgradeView } from '../../upkeep/upgrade/upgrade.test.support.js';
 
 /** Always answers with the same upgrade. */
-export const fakeUpgrades: TableParts['upgrades'] = {
+export const fakeUpgrades: AllOperationDeps['upgrades'] = {
   versions: async () => ({
     controller: '1.0.0',
     hostname: 'main',

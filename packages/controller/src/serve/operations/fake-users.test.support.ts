@@ -1,5 +1,5 @@
 import type { SessionView, UserView } from '@shoal/common';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 
 const user: UserView = {
   name: 'bo',
@@ -19,7 +19,7 @@ const change = async () => user;
 const end = async () => ({ ended: 1 });
 
 /** Users and accounts with fixed answers. */
-export const fakeUsers: Pick<TableParts, 'people' | 'account'> = {
+export const fakeUsers: Pick<AllOperationDeps, 'people' | 'account'> = {
   people: {
     list: async () => [user],
     add: invite,

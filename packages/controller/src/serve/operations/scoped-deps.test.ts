@@ -1,6 +1,6 @@
 import type { Scope } from '@shoal/common';
 import t from 'tap';
-import type { TableParts } from '../../features.js';
+import type { AllOperationDeps } from '../../features.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import { fakeScopes } from './fake-scopes.test.support.js';
 import { node } from './fake-views.test.support.js';
@@ -12,9 +12,9 @@ async function change(action: 'drain' | 'undrain', scope: Scope, service?: strin
     {
       scope: 'checked',
       stream: false,
-      run: (_input: unknown, { parts, actor }: OperationContext<TableParts>) =>
+      run: (_input: unknown, { parts, actor }: OperationContext<AllOperationDeps>) =>
         parts.nodeChanges[action](node.name, service, actor),
-    } as unknown as AnyOperation<TableParts>,
+    } as unknown as AnyOperation<AllOperationDeps>,
     () => ({}),
   );
   const parts = {
@@ -22,7 +22,7 @@ async function change(action: 'drain' | 'undrain', scope: Scope, service?: strin
     nodes: { view: () => node },
     nodeChanges: { drain: async () => node, undrain: async () => node },
   };
-  const context = { parts, actor: { name: 'wim', scope } } as unknown as OperationContext<TableParts>;
+  const context = { parts, actor: { name: 'wim', scope } } as unknown as OperationContext<AllOperationDeps>;
   return row.stream ? undefined : row.run({} as never, context);
 }
 

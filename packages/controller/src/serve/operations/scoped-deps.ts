@@ -13,15 +13,15 @@ import type { CoreOperationDeps } from './deps.js';
 import { withScopedHint } from './scoped-hints.js';
 
 /** What replaces the parts of features for a caller with a scope. */
-export type ScopeFeatures<Parts> = (parts: Parts, scope: ResolvedScope) => object;
+export type ScopeFeatures<Deps> = (parts: Deps, scope: ResolvedScope) => object;
 
 /** Makes a row work with parts that are limited to the caller's scope, so that it needs no checks of its own. */
-export function withScopedDeps<Parts extends CoreOperationDeps>(
-  row: AnyOperation<Parts>,
-  scopeFeatures: ScopeFeatures<Parts>,
-): AnyOperation<Parts> {
+export function withScopedDeps<Deps extends CoreOperationDeps>(
+  row: AnyOperation<Deps>,
+  scopeFeatures: ScopeFeatures<Deps>,
+): AnyOperation<Deps> {
   if (row.scope === undefined || row.scope === 'open') return row;
-  const limit = (input: unknown, context: OperationContext<Parts>) => {
+  const limit = (input: unknown, context: OperationContext<Deps>) => {
     const scoped = scopedContext(context, scopeFeatures);
     const fail = async (thrown: unknown): Promise<never> => {
       throw scoped === context ? thrown : await withScopedHint(thrown, input, scoped.parts);
@@ -51,10 +51,10 @@ export function withScopedDeps<Parts extends CoreOperationDeps>(
 }
 
 /** `SpecChanges` isn't replaced: it checks the scope of the author in each commit. */
-function scopedContext<Parts extends CoreOperationDeps>(
-  context: OperationContext<Parts>,
-  scopeFeatures: ScopeFeatures<Parts>,
-): OperationContext<Parts> {
+function scopedContext<Deps extends CoreOperationDeps>(
+  context: OperationContext<Deps>,
+  scopeFeatures: ScopeFeatures<Deps>,
+): OperationContext<Deps> {
   const { parts, actor } = context;
   if (actor.scope === undefined) return context;
   const reach = parts.scopes.reach(actor);

@@ -54,14 +54,14 @@ export const coreRows: Rows<
 };
 
 /** Makes the table from a row for every operation. REST routes, OpenAPI, gRPC, roles and the audit log follow from it. */
-export function createTable<Parts extends CoreOperationDeps>(
-  rows: Rows<OperationTypes, Parts>,
-  scopeFeatures: ScopeFeatures<Parts>,
-): readonly AnyOperation<Parts>[] {
+export function createTable<Deps extends CoreOperationDeps>(
+  rows: Rows<OperationTypes, Deps>,
+  scopeFeatures: ScopeFeatures<Deps>,
+): readonly AnyOperation<Deps>[] {
   // In the order of `OperationTypes`, so that it doesn't depend on that of the features.
   return (Object.keys(operationSchemas) as OperationName[]).map((name) => {
     const row = rows[name];
-    return withScopedDeps({ ...row, name, stream: 'watch' in row } as AnyOperation<Parts>, scopeFeatures);
+    return withScopedDeps({ ...row, name, stream: 'watch' in row } as AnyOperation<Deps>, scopeFeatures);
   });
 }
 

@@ -1,14 +1,14 @@
 import type { ShutdownStack } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
-import type { Foundation } from './foundation.js';
-import { type LeaderParts, openCore } from './open-core.js';
-import { openGrpcServer } from './open-grpc-server.js';
+import { type LeaderModules, openFeatures } from './leader-features.js';
+import { openGrpcServer } from './leader-grpc.js';
 import { openHttpServer } from './open-http-server.js';
+import type { ProcessModules } from './process-modules.js';
 
 /** A controller that leads. */
-export interface Leading {
+export interface RunningLeader {
   /** For tests. */
-  readonly parts: LeaderParts;
+  readonly parts: LeaderModules;
   /** One-time link for creating the console's first administrator; undefined if there are users. Secret. */
   readonly firstRunUrl?: string | undefined;
   /** The listen addresses with the actual ports, host:port. */
@@ -20,22 +20,22 @@ export interface Leading {
 }
 
 /** Opens the core and serves it, until `stops` is stopped. */
-export async function lead(
-  foundation: Foundation,
+export async function startLeader(
+  modules: ProcessModules,
   leadership: Leadership,
   stops: ShutdownStack,
-): Promise<Leading> {
-  const { servers } = foundation;
-  const core = await openCore(foundation, leadership, stops);
-  const { parts } = core;
-  const grpc = await openGrpcServer(core, servers, leadership);
+): Promise<RunningLeader> {
+  const { servers } = modules;
+  const api = await openFeatures(modules, leadership, stops);
+  const { parts } = api;
+  const grpc = await openGrpcServer(api, servers, leadership);
   stops.add('grpc', () => grpc.stop());
   await parts.takeover.start(grpc.address);
   parts.commandAddresses.listening(grpc.address);
   const credentialsFile = await parts.adminCredentials.keep();
-  const http = await openHttpServer(core, servers);
+  const http = await openHttpServer(api, servers);
   stops.add('http', () => http.close());
-  await core.serve();
+  await api.serve();
   stops.add('followers of events', () => parts.timeline.endFollowers());
   const addresses = { ...servers.addresses, gossip: parts.membership.address };
   const reload = (): Promise<void> => parts.consoleCertificate.reload().then(() => parts.license.reload());

@@ -1,10 +1,10 @@
 import type { ShutdownStack } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
-import { type FeatureParts, features, operations, type TableParts } from './features.js';
+import { type AllOperationDeps, type FeatureModules, features, operations } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
-import type { Foundation } from './foundation.js';
+import { openFeatureContext } from './leader-context.js';
 import { CanaryComparison } from './observe/watch/canary-traffic.js';
-import { openGiven } from './open-given.js';
+import type { ProcessModules } from './process-modules.js';
 import { ContainedFailures } from './records/feature/contained-failures.js';
 import type { OpenFeatures } from './records/feature/feature-list.js';
 import { addControllersMetrics } from './serve/api/controllers-metrics.js';
@@ -18,8 +18,8 @@ import { hostConditions } from './serve/status/host-conditions.js';
 import { Services } from './serve/status/services.js';
 
 /** The controller without its servers. */
-export interface Core {
-  readonly parts: LeaderParts;
+export interface LeaderApi {
+  readonly parts: LeaderModules;
   readonly dispatcher: Dispatcher;
   readonly metrics: Metrics;
   /** Starts what needs both servers. */
@@ -27,39 +27,39 @@ export interface Core {
 }
 
 /** All parts of a leader. */
-export type LeaderParts = FeatureParts & Views;
+export type LeaderModules = FeatureModules & Views;
 
 type Views = Pick<CoreOperationDeps, 'status' | 'services' | 'canary' | 'liveTraffic' | 'listControllers'>;
 
 /** Opens the state, the features and the operations on them, from what is in the store. */
-export async function openCore(
-  foundation: Foundation,
+export async function openFeatures(
+  modules: ProcessModules,
   leadership: Leadership,
   stops: ShutdownStack,
-): Promise<Core> {
-  const given = await openGiven(foundation, leadership, stops);
-  const opened: OpenFeatures<FeatureParts> = await features.open(
-    { ...given, conditions: () => opened.conditions(), operations: () => dispatcher },
+): Promise<LeaderApi> {
+  const context = await openFeatureContext(modules, leadership, stops);
+  const opened: OpenFeatures<FeatureModules> = await features.open(
+    { ...context, conditions: () => opened.conditions(), operations: () => dispatcher },
     stops,
   );
-  const parts = { ...opened.parts, ...createViews(foundation, opened) };
-  const metrics = openMetrics(foundation, opened, stops);
-  const dispatcher: Dispatcher = createDispatcher<TableParts>({
-    ...given,
+  const parts = { ...opened.parts, ...createViews(modules, opened) };
+  const metrics = openMetrics(modules, opened, stops);
+  const dispatcher: Dispatcher = createDispatcher<AllOperationDeps>({
+    ...context,
     operations,
     parts,
     idempotency: parts.idempotency,
     advise: (operation, result) => parts.gitSource.advise(operation, result),
     observe: metrics.observeOperation,
-    requested: (request) => given.timeline.requested(request),
+    requested: (request) => context.timeline.requested(request),
   });
   return { parts, dispatcher, metrics, serve: opened.serve };
 }
 
 /** What joins several parts for people to look at. */
 function createViews(
-  { roster, etcdHealth }: Foundation,
-  { parts, notices }: OpenFeatures<FeatureParts>,
+  { roster, etcdHealth }: ProcessModules,
+  { parts, notices }: OpenFeatures<FeatureModules>,
 ): Views {
   const { config, takeover, nodes, startedAt, now } = parts;
   const list = () =>
@@ -82,8 +82,8 @@ function createViews(
 }
 
 function openMetrics(
-  { roster, etcdHealth, history, exports }: Foundation,
-  { parts, addMetrics }: OpenFeatures<FeatureParts>,
+  { roster, etcdHealth, history, exports }: ProcessModules,
+  { parts, addMetrics }: OpenFeatures<FeatureModules>,
   stops: ShutdownStack,
 ): Metrics {
   const metrics = createMetrics({ ...parts, ...history.own, allStats: parts.stats });

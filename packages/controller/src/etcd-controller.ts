@@ -10,14 +10,14 @@ import type { Leadership } from './base/roster/leadership.js';
 import type { ControllerConfig } from './config.js';
 import { configFormat } from './config.js';
 import type { RunningController } from './controller.js';
+import { joinCluster, waitForEtcd } from './etcd-join.js';
 import { addressesOf } from './fleet/takeover/own-place.js';
-import { type Foundation, openFoundation, type Setup } from './foundation.js';
-import { joinCluster, waitForEtcd } from './join-cluster.js';
-import { type Leading, lead } from './lead.js';
-import type { Servers } from './open-servers.js';
+import { type RunningLeader, startLeader } from './leader.js';
 import { ConsoleAddress } from './people/access/console-address.js';
 import { AdminCredentialsKeeper } from './people/cli-login/admin-credentials.js';
 import { CommandAddresses } from './people/cli-login/command-addresses.js';
+import { openProcessModules, type ProcessModules, type StartContext } from './process-modules.js';
+import type { Servers } from './process-ports.js';
 import { preloadBlueprints } from './records/blueprints/blueprint-library.js';
 import { loadCaRenewal } from './records/cluster/ca-renewal.js';
 import { prepareSharedStore } from './recovery/backup/shared-store.js';
@@ -41,7 +41,7 @@ function addressesOfSelf(
   };
 }
 
-function describeSelf({ config, now }: Setup, name: string, id: string): MemberRecord {
+function describeSelf({ config, now }: StartContext, name: string, id: string): MemberRecord {
   const addresses = addressesOfSelf(config, { grpc: config.grpc.listen, http: config.http.listen });
   return {
     name,
@@ -57,18 +57,18 @@ function describeSelf({ config, now }: Setup, name: string, id: string): MemberR
 
 /** Keeps the CA and `admin-credentials.json` valid while another controller leads. Returns its path. */
 async function keepCredentials(
-  foundation: Foundation,
+  modules: ProcessModules,
   election: Election,
   stops: ShutdownStack,
 ): Promise<string> {
-  const { config, servers, logger } = foundation;
+  const { config, servers, logger } = modules;
   const commandAddresses = new CommandAddresses({ ...config.grpc, listen: servers.addresses.grpc }, election);
-  const keeper = new AdminCredentialsKeeper({ ...foundation, commandAddresses });
-  const path = await waitForEtcd(foundation, () => keeper.keep());
+  const keeper = new AdminCredentialsKeeper({ ...modules, commandAddresses });
+  const path = await waitForEtcd(modules, () => keeper.keep());
   let keeping: Promise<unknown> | undefined;
   const timer = setInterval(() => {
     if (election.isLeading() || election.storeProblem() !== undefined) return;
-    keeping = loadCaRenewal(foundation)
+    keeping = loadCaRenewal(modules)
       .then(() => keeper.keep())
       .catch((err: unknown) => logger.error({ err }, 'admin credentials not renewed'));
   }, credentialsMs);
@@ -92,22 +92,22 @@ function settled(election: Election, signal: AbortSignal | undefined): Promise<v
 }
 
 /** Starts a controller on etcd. Resolves when it leads or follows. */
-export async function startSharedController(
-  given: Setup,
+export async function startEtcdController(
+  initial: StartContext,
   settings: EtcdSettings,
   stops: ShutdownStack,
 ): Promise<RunningController> {
-  const { config, options, logger } = given;
+  const { config, options, logger } = initial;
   const name = config.name ?? hostname();
   const clock = new ClusterClock(name, options.hostClock ?? Date.now);
-  const setup = { ...given, now: options.now ?? (() => clock.now()) };
-  const { id, client, store, cluster, checkCluster } = await joinCluster(setup, settings, stops);
-  const self = describeSelf(setup, name, id);
-  let leading: Leading | undefined;
+  const context = { ...initial, now: options.now ?? (() => clock.now()) };
+  const { id, client, store, cluster, checkCluster } = await joinCluster(context, settings, stops);
+  const self = describeSelf(context, name, id);
+  let leading: RunningLeader | undefined;
   const startLeading = async (leadership: Leadership, termStops: ShutdownStack): Promise<void> => {
     await checkCluster();
-    await prepareSharedStore(leadership.store, config.dataDir, logger, setup.now());
-    leading = await lead(foundation, leadership, termStops);
+    await prepareSharedStore(leadership.store, config.dataDir, logger, context.now());
+    leading = await startLeader(modules, leadership, termStops);
     termStops.add('leading', () => {
       leading = undefined;
     });
@@ -117,22 +117,22 @@ export async function startSharedController(
   const electionKeys = new ElectionKeys(client);
   const ttlS = options.electionLeaseS ?? leaseS;
   const election = new Election({ electionKeys, self, ttlS, checkCluster, lead: startLeading, logger });
-  await waitForEtcd(setup, () => election.look());
+  await waitForEtcd(context, () => election.look());
   const shared = {
     roster: election,
-    etcdHealth: watchEtcd(() => health(client, setup.now()), election, stops),
+    etcdHealth: watchEtcd(() => health(client, context.now()), election, stops),
   };
   const etcdId = async () => (await client.read({ from: client.keys.full('') }, 0)).header.cluster;
-  const foundation = await openFoundation({ ...setup, ...shared, etcdId, store, cluster }, stops);
-  serveAsFollower(foundation, shared);
-  const { peers, addresses, consoleCertificate } = foundation.servers;
+  const modules = await openProcessModules({ ...context, ...shared, etcdId, store, cluster }, stops);
+  serveAsFollower(modules, shared);
+  const { peers, addresses, consoleCertificate } = modules.servers;
   if (peers !== undefined) await stops.start('greetings', new Heartbeats({ peers, election, clock, logger }));
-  election.describe({ ...addressesOfSelf(config, addresses), startedAt: setup.now() });
-  const credentialsFile = await keepCredentials(foundation, election, stops);
+  election.describe({ ...addressesOfSelf(config, addresses), startedAt: context.now() });
+  const credentialsFile = await keepCredentials(modules, election, stops);
   stops.add('election', () => election.stop());
   const ended = election.run().finally(() => void stops.stop());
   await Promise.race([settled(election, options.signal), ended]);
-  const led = (): Leading => {
+  const led = (): RunningLeader => {
     if (leading === undefined) throw new ShoalError('internal', `Controller ${name} doesn't lead`);
     return leading;
   };

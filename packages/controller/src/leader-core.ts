@@ -68,7 +68,7 @@ import { type SecretsInUse, Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 import { checkNameFree } from './upkeep/names/check-name-free.js';
 
-export interface StateDeps {
+export interface CoreDeps {
   readonly config: BaseConfig;
   /** Undefined with the embedded store. */
   readonly roster?: Pick<Roster, 'members'> | undefined;
@@ -91,7 +91,7 @@ export interface StateDeps {
 }
 
 /** The controller without its servers: the stored state and the logic on it. */
-export interface ControllerState {
+export interface CoreModules {
   readonly events: EventBus;
   readonly revisions: Revisions;
   readonly manifests: Manifests;
@@ -136,11 +136,8 @@ export interface ControllerState {
 }
 
 function createEnrolment(
-  deps: StateDeps,
-  rest: Pick<
-    ControllerState,
-    'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'
-  >,
+  deps: CoreDeps,
+  rest: Pick<CoreModules, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'>,
 ): Enrolment {
   const { config, store, cluster, logger, now } = deps;
   const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
@@ -163,7 +160,7 @@ function createEnrolment(
 }
 
 /** Reads the state from the store and continues from there. */
-export async function openState(deps: StateDeps, stops: ShutdownStack): Promise<ControllerState> {
+export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<CoreModules> {
   const { config, store, cluster, membership, sealingKey, logger, now } = deps;
   const events: EventBus = new EventBus(() => nodes.places().length);
   stops.add('events', () => events.close());

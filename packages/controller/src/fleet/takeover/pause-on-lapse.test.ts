@@ -1,6 +1,6 @@
 import { t } from 'tap';
-import { type LeadershipGuard, unconfirmedError } from './base/roster/leadership.js';
-import { PauseReasons } from './fleet/nodes/pause-reasons.js';
+import { type LeadershipGuard, unconfirmedError } from '../../base/roster/leadership.js';
+import { PauseReasons } from '../nodes/pause-reasons.js';
 import { pauseOnLapse } from './pause-on-lapse.js';
 
 t.test("a lapse that ends while the leader stops doesn't start the gossip again", async (t) => {

@@ -6,8 +6,8 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { LeadershipGuard } from './base/roster/leadership.js';
-import type { Core, LeaderParts } from './open-core.js';
-import type { Servers } from './open-servers.js';
+import type { LeaderApi, LeaderModules } from './leader-features.js';
+import type { Servers } from './process-ports.js';
 import { Admission } from './serve/link/admission.js';
 import { Callers } from './serve/link/callers.js';
 import { type GrpcService, type RunningGrpcServer, unary } from './serve/link/grpc-server.js';
@@ -22,7 +22,7 @@ const linksPerSecond = 500;
  * Addresses for joining the gossip: this controller's own first, then those of other members. If the
  * controller listens on all addresses, its own is the host that the caller used.
  */
-function gossipSeeds({ config, membership }: LeaderParts, authority: string): string[] {
+function gossipSeeds({ config, membership }: LeaderModules, authority: string): string[] {
   const bound = parseAddress(membership.address);
   const advertised = config.gossip.advertise;
   const isWildcard = ['0.0.0.0', '::'].includes(parseAddress(config.gossip.listen).host);
@@ -41,7 +41,7 @@ function hostOf(authority: string): string {
   }
 }
 
-function enrollment(parts: LeaderParts, callers: Callers): GrpcService {
+function enrollment(parts: LeaderModules, callers: Callers): GrpcService {
   const { enrolment } = parts;
   return {
     definition: proto().Enrollment.service,
@@ -73,7 +73,7 @@ function enrollment(parts: LeaderParts, callers: Callers): GrpcService {
  * reconnect later.
  */
 export async function openGrpcServer(
-  { parts, dispatcher }: Core,
+  { parts, dispatcher }: LeaderApi,
   servers: Servers,
   permit: LeadershipGuard,
 ): Promise<RunningGrpcServer> {
@@ -101,12 +101,12 @@ export async function openGrpcServer(
     siteSeen: (node, site) => void parts.moves.seen(node, site),
   });
   const operators = new Operators({ ...parts, callers });
-  const doors = { dispatcher, identify: operators.identify.bind(operators) };
+  const transport = { dispatcher, identify: operators.identify.bind(operators) };
   const detach = servers.grpc.attach([
     enrollment(parts, callers),
     { definition: proto().Link.service, handlers: link },
-    { definition: proto().Operations.service, handlers: createOperationsHandlers(doors) },
-    servers.typed.service(doors),
+    { definition: proto().Operations.service, handlers: createOperationsHandlers(transport) },
+    servers.typed.service(transport),
   ]);
   return {
     address: servers.addresses.grpc,

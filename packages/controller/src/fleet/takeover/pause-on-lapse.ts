@@ -1,8 +1,8 @@
 import { createNotice } from '@shoal/common';
-import type { LeadershipGuard } from './base/roster/leadership.js';
-import type { PauseReasons } from './fleet/nodes/pause-reasons.js';
-import type { Takeover } from './fleet/takeover/takeover.js';
-import type { GossipMembership } from './records/cluster/gossip-membership.js';
+import type { LeadershipGuard } from '../../base/roster/leadership.js';
+import type { GossipMembership } from '../../records/cluster/gossip-membership.js';
+import type { PauseReasons } from '../nodes/pause-reasons.js';
+import type { Takeover } from './takeover.js';
 
 const code = 'controller-read-only';
 

@@ -9,7 +9,7 @@ import type { ControllerConfig } from './config.js';
 import type { ControllerOptions } from './controller-options.js';
 import { type Exports, openExports } from './observe/export/exports.js';
 import { type History, openHistory } from './observe/history/history.js';
-import { openServers, type Servers } from './open-servers.js';
+import { openServers, type Servers } from './process-ports.js';
 import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
 import { hostsOf, ServerCertificate } from './records/cluster/server-certificate.js';
 import { openStore } from './recovery/backup/store-copies.js';
@@ -17,7 +17,7 @@ import type { SharedControllers } from './serve/status/controllers.js';
 import { undoMigration } from './upkeep/upgrade/after-rollback.js';
 
 /** What a controller has before it opens anything. */
-export interface Setup {
+export interface StartContext {
   readonly config: ControllerConfig;
   readonly options: ControllerOptions;
   readonly logger: Logger;
@@ -37,7 +37,7 @@ export interface StoredCluster {
 }
 
 /** What lives as long as the process, whether it leads or not. */
-export interface Foundation extends Setup, StoredCluster {
+export interface ProcessModules extends StartContext, StoredCluster {
   readonly servers: Servers;
   readonly serverCertificate: ServerCertificate;
   readonly history: History;
@@ -48,7 +48,7 @@ export interface Foundation extends Setup, StoredCluster {
 }
 
 /** Creates and locks the data directory. */
-export async function openDataDirectory({ config }: Setup, stops: ShutdownStack): Promise<void> {
+export async function openDataDirectory({ config }: StartContext, stops: ShutdownStack): Promise<void> {
   await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
   const lock = await lockDirectory(config.dataDir);
   stops.add('lock', () => lock.release());
@@ -57,7 +57,7 @@ export async function openDataDirectory({ config }: Setup, stops: ShutdownStack)
 
 /** Opens the store in the data directory. The first start creates the cluster's identity. */
 export async function openEmbeddedStore(
-  { config, logger, now }: Setup,
+  { config, logger, now }: StartContext,
   stops: ShutdownStack,
 ): Promise<StoredCluster> {
   await undoMigration(config.dataDir, logger, now());
@@ -67,7 +67,10 @@ export async function openEmbeddedStore(
 }
 
 /** Opens the parts that every controller needs. */
-export async function openFoundation(base: Setup & StoredCluster, stops: ShutdownStack): Promise<Foundation> {
+export async function openProcessModules(
+  base: StartContext & StoredCluster,
+  stops: ShutdownStack,
+): Promise<ProcessModules> {
   const { config, cluster, logger, now } = base;
   const { publicUrl } = config.http;
   const certificate = await ServerCertificate.issue({
@@ -85,7 +88,7 @@ export async function openFoundation(base: Setup & StoredCluster, stops: Shutdow
     logger,
   });
   stops.add('certificate', () => certificate.stop());
-  const sites: Foundation['sites'] = { of: () => undefined };
+  const sites: ProcessModules['sites'] = { of: () => undefined };
   const servers = await openServers({ ...base, certificate }, stops);
   const { roster } = base;
   const { peers } = servers;

@@ -1,27 +1,27 @@
 import type { BaseConfig } from './base/config/base-config.js';
 import type { Takeover } from './fleet/takeover/takeover.js';
-import type { Foundation } from './foundation.js';
-import type { LeaderBase } from './leader-base.js';
+import type { CoreModules } from './leader-core.js';
+import type { LeaderGossip } from './leader-gossip.js';
 import type { Balancing } from './observe/alerts/conditions/silent-logs.js';
 import type { RecentTraffic } from './observe/telemetry/storage.js';
 import type { Timeline } from './observe/timeline/timeline.js';
 import type { ConsoleAddress } from './people/access/console-address.js';
+import type { ProcessModules } from './process-modules.js';
 import type { ConsoleCertificate } from './records/cluster/console-certificate.js';
 import type { Condition } from './records/feature/condition.js';
 import type { NodePlace, RevisionContent } from './records/manifests/manifests.js';
 import type { Dispatcher } from './serve/operations/dispatcher.js';
-import type { ControllerState } from './state.js';
 import type { PackageDirectories } from './upkeep/packages/catalog.js';
 
 /** What every feature can need, besides its settings and the parts of the features before it. */
 export interface FeatureContext
-  extends ControllerState,
-    Omit<LeaderBase, 'store'>,
+  extends CoreModules,
+    Omit<LeaderGossip, 'store'>,
     Pick<
-      Foundation,
+      ProcessModules,
       'cluster' | 'serverCertificate' | 'roster' | 'history' | 'exports' | 'uploadReplicas' | 'logger' | 'now'
     >,
-    ReturnType<Foundation['history']['lead']> {
+    ReturnType<ProcessModules['history']['lead']> {
   readonly config: BaseConfig;
   readonly proxy: BaseConfig['proxy'];
   /** Undefined: the settings come from a caller in the same process. */

@@ -2,55 +2,55 @@ import { type ClockReading, loadTrustedLicenseKeys, readClock, type ShutdownStac
 import { configFileOf } from './base/config/config-reader.js';
 import type { Leadership } from './base/roster/leadership.js';
 import { configFormat } from './config.js';
-import { createTakeover } from './create-takeover.js';
+import type { FeatureContext } from './feature-context.js';
 import { revisionsInUse } from './fleet/rollout/revisions-in-use.js';
-import type { Foundation } from './foundation.js';
-import type { FeatureContext } from './given.js';
-import { openLeaderBase } from './leader-base.js';
+import { pauseOnLapse } from './fleet/takeover/pause-on-lapse.js';
+import { openCore } from './leader-core.js';
+import { openLeaderGossip } from './leader-gossip.js';
+import { createTakeover } from './leader-takeover.js';
 import { Timeline } from './observe/timeline/timeline.js';
-import { pauseOnLapse } from './pause-on-lapse.js';
+import type { ProcessModules } from './process-modules.js';
 import { balancingOf } from './serve/status/service-backends.js';
-import { openState } from './state.js';
 import { consoleAddressOf } from './surroundings.js';
 
 /** Opens what is wired by hand: gossip, state, timeline and the controller's role. */
-export async function openGiven(
-  foundation: Foundation,
+export async function openFeatureContext(
+  modules: ProcessModules,
   leadership: Leadership,
   stops: ShutdownStack,
-): Promise<Omit<FeatureContext, 'conditions' | 'operations'> & Pick<Foundation, 'config'>> {
-  const { config, options, cluster, roster, history, exports, etcdId, logger, now } = foundation;
+): Promise<Omit<FeatureContext, 'conditions' | 'operations'> & Pick<ProcessModules, 'config'>> {
+  const { config, options, cluster, roster, history, exports, etcdId, logger, now } = modules;
   const base = {
     config,
     cluster,
     roster,
     logger,
     now,
-    uploadReplicas: foundation.uploadReplicas,
-    ...(await openLeaderBase(foundation, leadership, stops)),
+    uploadReplicas: modules.uploadReplicas,
+    ...(await openLeaderGossip(modules, leadership, stops)),
   };
   const startedAt = now();
   const telemetry = history.lead();
-  const state = await openState(
+  const core = await openCore(
     {
       ...base,
       repository: options.packageDirectories?.repository,
       gossipKeySettleMs: options.gossipKeySettleMs,
       trustedLicenseKeys: options.trustedLicenseKeys ?? (await loadTrustedLicenseKeys()),
-      readClock: clockOf(foundation),
+      readClock: clockOf(modules),
     },
     stops,
   );
-  const { nodes, holds, rollouts, manifests } = state;
-  const parts = { ...base, ...state, ...telemetry };
-  foundation.sites.of = (node) => nodes.place(node)?.site;
+  const { nodes, holds, rollouts, manifests } = core;
+  const parts = { ...base, ...core, ...telemetry };
+  modules.sites.of = (node) => nodes.place(node)?.site;
   const timeline = await Timeline.open({
     ...parts,
     leader: roster?.self.name,
     retention: config.retention.events,
   });
   stops.add('timeline', () => timeline.stop());
-  state.maintenance.onEvent((event) => timeline.add(event));
+  core.maintenance.onEvent((event) => timeline.add(event));
   const takeover = await createTakeover({ ...parts, etcdId, timeline });
   stops.add('takeover', () => takeover.stop());
   const unsubscribe = roster?.onChange(() => takeover.followersChanged());
@@ -66,8 +66,8 @@ export async function openGiven(
     readSettings: () => configFormat.written(options),
     packageDirectories: options.packageDirectories,
     consoleAddress: consoleAddressOf(config),
-    serverCertificate: foundation.serverCertificate,
-    consoleCertificate: foundation.servers.consoleCertificate,
+    serverCertificate: modules.serverCertificate,
+    consoleCertificate: modules.servers.consoleCertificate,
     startedAt,
     timeline,
     takeover,
@@ -84,7 +84,7 @@ export async function openGiven(
 }
 
 /** A wall clock from a test is assumed to be correct. */
-function clockOf({ options, now }: Foundation): () => ClockReading {
+function clockOf({ options, now }: ProcessModules): () => ClockReading {
   return options.now === undefined
     ? () => ({ ...readClock(), wall: now() })
     : () => ({ wall: now(), bootId: 'test', bootTime: now() });

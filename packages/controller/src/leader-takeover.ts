@@ -5,15 +5,15 @@ import type { ControllerConfig } from './config.js';
 import { placeText, standbyError, standbyNotice } from './fleet/takeover/notices.js';
 import { addressesOf, holderOf } from './fleet/takeover/own-place.js';
 import { type RoleChange, Takeover } from './fleet/takeover/takeover.js';
-import type { Foundation } from './foundation.js';
-import type { LeaderBase } from './leader-base.js';
+import type { CoreModules } from './leader-core.js';
+import type { LeaderGossip } from './leader-gossip.js';
 import type { Timeline } from './observe/timeline/timeline.js';
-import type { ControllerState } from './state.js';
+import type { ProcessModules } from './process-modules.js';
 
 interface Deps
-  extends Pick<Foundation, 'cluster'>,
-    Pick<LeaderBase, 'store' | 'membership'>,
-    Pick<ControllerState, 'nodes' | 'holds'> {
+  extends Pick<ProcessModules, 'cluster'>,
+    Pick<LeaderGossip, 'store' | 'membership'>,
+    Pick<CoreModules, 'nodes' | 'holds'> {
   readonly config: ControllerConfig;
   readonly roster: Roster | undefined;
   readonly etcdId: (() => Promise<number>) | undefined;

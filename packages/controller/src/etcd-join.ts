@@ -10,7 +10,7 @@ import { getJson } from './base/store/json.js';
 import { keys } from './base/store/keys.js';
 import type { Store } from './base/store/store.js';
 import { migrateStore, thisProgram } from './base/store/store-version.js';
-import type { Setup } from './foundation.js';
+import type { StartContext } from './process-modules.js';
 import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
 import { keyFile, readKey, writeKey } from './records/vault/sealing-key.js';
 import { prepareDirectoryForEtcd, refuseMovedStore } from './recovery/backup/shared-store.js';
@@ -61,7 +61,7 @@ async function readPlace(path: string): Promise<Place | undefined> {
 
 /** Repeats a step of the start until etcd is usable, or the signal aborts. */
 export async function waitForEtcd<T>(
-  { logger, options: { signal } }: Setup,
+  { logger, options: { signal } }: StartContext,
   step: () => Promise<T>,
 ): Promise<T> {
   let logged = { reason: '', at: 0 };
@@ -103,11 +103,11 @@ async function requireCluster(client: EtcdClient, store: Store, expected: string
  * @throws ShoalError `store-not-migrated`, `etcd-cluster-missing`, `etcd-prefix-taken`, `secrets-key-missing`
  */
 export async function joinCluster(
-  setup: Setup,
+  context: StartContext,
   settings: EtcdSettings,
   stops: ShutdownStack,
 ): Promise<JoinedCluster> {
-  const { config, options, now } = setup;
+  const { config, options, now } = context;
   await prepareDirectoryForEtcd(config.dataDir);
   const [placePath, keyPath] = [join(config.dataDir, placeFile), join(config.dataDir, keyFile)];
   const [place, found] = [await readPlace(placePath), await readKey(keyPath)];
@@ -122,7 +122,7 @@ export async function joinCluster(
     writeFileAtomic(placePath, `${JSON.stringify({ id, clusterId })}\n`);
   const client = await EtcdClient.open(settings, key);
   stops.add('etcd', () => client.close());
-  return waitForEtcd(setup, async () => {
+  return waitForEtcd(context, async () => {
     const isClaimed = await checkPrefix(client, {
       timeoutMs: 4000,
       ...(options.signal && { signal: options.signal }),

@@ -1,13 +1,13 @@
 import { BanGossip, BanStore, type ShoalError, type ShutdownStack, version } from '@shoal/common';
 import type { Leadership } from './base/roster/leadership.js';
 import { KeyStore } from './fleet/gossip-keys/key-store.js';
-import type { Foundation } from './foundation.js';
+import type { ProcessModules } from './process-modules.js';
 import { type ChainedStore, openChainedStore } from './records/audit/chained-store.js';
 import { GossipMembership } from './records/cluster/gossip-membership.js';
 import { openSealingKey } from './records/vault/sealing-key.js';
 
 /** What a leader's state builds on. */
-export interface LeaderBase extends ChainedStore {
+export interface LeaderGossip extends ChainedStore {
   readonly membership: GossipMembership;
   readonly keyStore: KeyStore;
   readonly banStore: BanStore;
@@ -16,11 +16,11 @@ export interface LeaderBase extends ChainedStore {
 }
 
 /** Continues the audit chain and joins the gossip. */
-export async function openLeaderBase(
-  { config, cluster, roster, logger, now }: Foundation,
+export async function openLeaderGossip(
+  { config, cluster, roster, logger, now }: ProcessModules,
   { store: plain }: Leadership,
   stops: ShutdownStack,
-): Promise<LeaderBase> {
+): Promise<LeaderGossip> {
   const sealingKey = await openSealingKey(config.dataDir, plain);
   const { store, chain } = await openChainedStore(plain, sealingKey);
   stops.add('audit chain', () => store.close());
