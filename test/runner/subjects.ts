@@ -391,7 +391,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
-      agent('cluster/host-state. cluster/link/answers.'),
+      agent('cluster/host-state. cluster/link/request-handlers.'),
       ['packages/cli/src/commands/fleet/drain.'],
     ],
     [lab('together/together-reports.')],

@@ -12,10 +12,10 @@ import { EnrollAgain } from './enroll-again.js';
 import { findController } from './find-controller.js';
 import { HostMaintenance } from './host-maintenance.js';
 import { hostState } from './host-state.js';
-import { answerPool } from './link/answers.js';
 import type { ControllerAddresses } from './link/controller-addresses.js';
 import { createShippers } from './link/create-shippers.js';
 import { ControllerLink, type LinkOptions } from './link/link.js';
+import { answerPool } from './link/request-handlers.js';
 import type { ClusterOptions } from './options.js';
 import { withWarnings } from './service-warnings.js';
 

@@ -38,8 +38,8 @@ t.test('reports are merged, events stay in order, and one message contains every
   outbox.report({ full: true, runningRevision: 2 });
   outbox.report({ full: true, runningRevision: 3 });
   outbox.stepEvent(event('b'));
-  outbox.answer({ checkResult: { id: '1' } });
-  outbox.answer({ checkResult: { id: '2' } });
+  outbox.response({ checkResult: { id: '1' } });
+  outbox.response({ checkResult: { id: '2' } });
   t.equal(outbox.take(), undefined, 'nothing more is sent before the welcome');
   outbox.welcomed();
   t.match(outbox.take(), {
@@ -58,7 +58,7 @@ t.test('reports are merged, events stay in order, and one message contains every
   });
   t.equal(outbox.take(), undefined);
   outbox.stepEvent(event('c'));
-  outbox.answer({ membersResult: { id: '3', membersJson: '[]' } });
+  outbox.response({ membersResult: { id: '3', membersJson: '[]' } });
   outbox.open({ instanceId: 'i' }, { full: true });
   t.match(outbox.take(), { sequence: 1, hello: {}, stepEvents: [] });
   outbox.open({ instanceId: 'i' }, { full: true });

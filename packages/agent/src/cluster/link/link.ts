@@ -27,6 +27,11 @@ import { openSupply } from '../../trust/certificates/supply.js';
 import { explainConnection, linkClient } from '../../trust/enrol/channel.js';
 import type { CheckpointFiles } from '../../trust/enrol/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import { ControlStream, type StreamEnd } from './control-stream.js';
+import type { ControllerAddresses } from './controller-addresses.js';
+import { Offers } from './offers.js';
+import { Outbox, type ResponseMessage } from './outbox.js';
+import { ReconnectWindow } from './reconnect-window.js';
 import {
   answerCheck,
   answerLeftovers,
@@ -35,12 +40,7 @@ import {
   answerRepair,
   answerServiceFiles,
   answerServiceReport,
-} from './answers.js';
-import { ControlStream, type StreamEnd } from './control-stream.js';
-import type { ControllerAddresses } from './controller-addresses.js';
-import { Offers } from './offers.js';
-import { type Answer, Outbox } from './outbox.js';
-import { ReconnectWindow } from './reconnect-window.js';
+} from './request-handlers.js';
 
 /** The controller's error code for a second host with the same identity. */
 const isCopyCode: ErrorCode = 'conflict';
@@ -386,7 +386,7 @@ export class ControllerLink {
     if (repair) void this.#answer('repairResult', answerRepair(repair, converger));
     if (message.members !== null) {
       const membersJson = JSON.stringify(this.#options.members());
-      this.#outbox.answer({ membersResult: { id: message.members.id, membersJson } });
+      this.#outbox.response({ membersResult: { id: message.members.id, membersJson } });
       this.#flush();
     }
   }
@@ -426,11 +426,14 @@ export class ControllerLink {
   }
 
   /** Sends an answer when it is known, unless the connection that asked was closed meanwhile. */
-  async #answer<Kind extends keyof Answer>(kind: Kind, answer: Promise<Answer[Kind]>): Promise<void> {
+  async #answer<Kind extends keyof ResponseMessage>(
+    kind: Kind,
+    answer: Promise<ResponseMessage[Kind]>,
+  ): Promise<void> {
     const dialed = this.#dialed;
     const known = await answer;
     if (dialed === undefined || dialed !== this.#dialed) return;
-    this.#outbox.answer({ [kind]: known });
+    this.#outbox.response({ [kind]: known });
     this.#flush();
   }
 

@@ -1,7 +1,10 @@
 import type { AgentMessage, FullOfferRequest, Hello, NodeReport, StepEvent } from '@shoal/common';
 
-/** The answer to one request of the controller. */
-export type Answer = Omit<AgentMessage, 'sequence' | 'hello' | 'report' | 'stepEvents' | 'fullOffer'>;
+/** The response to one request of the controller. */
+export type ResponseMessage = Omit<
+  AgentMessage,
+  'sequence' | 'hello' | 'report' | 'stepEvents' | 'fullOffer'
+>;
 
 /** Most waiting step events; the oldest are dropped first and counted. */
 const defaultMaxEvents = 2000;
@@ -21,7 +24,7 @@ export class Outbox {
   #report: NodeReport | undefined;
   #events: StepEvent[] = [];
   #droppedEvents = 0;
-  #answers: Answer[] = [];
+  #responses: ResponseMessage[] = [];
   /** Only for the newest offer. */
   #fullOffer: FullOfferRequest | undefined;
 
@@ -30,7 +33,7 @@ export class Outbox {
   }
 
   /**
-   * A new stream starts with `hello` and a full report. Answers for the earlier stream are dropped; step
+   * A new stream starts with `hello` and a full report. Responses for the earlier stream are dropped; step
    * events stay.
    */
   open(hello: Hello, report: NodeReport): void {
@@ -38,7 +41,7 @@ export class Outbox {
     this.#hello = hello;
     this.#isWelcome = false;
     this.#report = report;
-    this.#answers = [];
+    this.#responses = [];
     this.#fullOffer = undefined;
   }
 
@@ -59,9 +62,9 @@ export class Outbox {
     this.#droppedEvents += 1;
   }
 
-  /** Each message carries one answer. */
-  answer(answer: Answer): void {
-    this.#answers.push(answer);
+  /** Each message carries one response. */
+  response(response: ResponseMessage): void {
+    this.#responses.push(response);
   }
 
   fullOffer(request: FullOfferRequest): void {
@@ -75,7 +78,7 @@ export class Outbox {
       this.#hello === undefined &&
       this.#report === undefined &&
       this.#events.length === 0 &&
-      this.#answers.length === 0 &&
+      this.#responses.length === 0 &&
       this.#fullOffer === undefined
     );
   }
@@ -89,7 +92,7 @@ export class Outbox {
       hello: this.#hello ?? null,
       report: this.#report ?? null,
       stepEvents: this.#takeEvents(),
-      ...this.#answers.shift(),
+      ...this.#responses.shift(),
       fullOffer: this.#fullOffer ?? null,
     };
     this.#fullOffer = undefined;

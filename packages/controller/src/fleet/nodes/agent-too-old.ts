@@ -28,7 +28,7 @@ export function agentTooOld(
   vault: Pick<Vault, 'sealedBytes'>,
 ): ShoalError | undefined {
   if (!session?.begun) return undefined;
-  if (needed.every((ability) => session.can(ability))) return undefined;
+  if (needed.every((capability) => session.can(capability))) return undefined;
   if (compiled === undefined || ShoalError.is(compiled)) return undefined;
   const text = (what: string, service: string): string =>
     `The agent on ${session.node} is too old for the ${what} of service "${service}". Upgrade it first: shoal upgrade`;

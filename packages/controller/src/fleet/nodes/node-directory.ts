@@ -5,6 +5,7 @@ import type { Membership } from '../../records/cluster/membership.js';
 import type { NodeRecord } from '../../records/cluster/node-record.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { Vault } from '../../records/vault/vault.js';
+import type { AgentClient } from './agent-client.js';
 import type { DrainRequests } from './drain-requests.js';
 import type { EventBus } from './event-bus.js';
 import { HostReports } from './host-reports.js';
@@ -17,7 +18,6 @@ import type { ObservedNode, Presence } from './observed-node.js';
 import { Offers } from './offers.js';
 import { PlaceIndex } from './place-index.js';
 import { presenceOf } from './presence.js';
-import type { Questions } from './questions.js';
 import type { MeasuredState } from './report.js';
 import type { Session } from './session.js';
 import type { Targets } from './targets.js';
@@ -115,7 +115,7 @@ export abstract class NodeDirectory {
   }
 
   /** Throws like `session`. */
-  ask(name: string): Questions {
+  ask(name: string): AgentClient {
     return this.session(name).ask;
   }
 

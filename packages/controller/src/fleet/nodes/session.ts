@@ -8,9 +8,9 @@ import {
   ShoalError,
   type StepEvent__Output,
 } from '@shoal/common';
+import { AgentClient, type Capability } from './agent-client.js';
 import { type MessageSink, Outbox } from './outbox.js';
-import { PendingAnswers } from './pending-answers.js';
-import { type Capability, Questions } from './questions.js';
+import { PendingRequests } from './pending-requests.js';
 
 /** Receives what an agent sends. Calls must not throw. */
 export interface SessionListener {
@@ -27,13 +27,13 @@ export interface SessionListener {
 export class Session {
   readonly node: string;
   readonly outbox: Outbox;
-  readonly ask: Questions;
+  readonly ask: AgentClient;
   readonly #certificate: Buffer | undefined;
   #publicKey: KeyObject | undefined;
   readonly #listener: SessionListener;
   readonly #end: (reason: ShoalError | undefined) => void;
-  readonly #pending: PendingAnswers;
-  readonly #abilities = new Set<Capability>();
+  readonly #pending: PendingRequests;
+  readonly #capabilities = new Set<Capability>();
   #received = 0;
   #begun = false;
   #awaitsFull = false;
@@ -55,8 +55,8 @@ export class Session {
     this.node = node;
     this.#certificate = certificate;
     this.outbox = new Outbox(sink);
-    this.#pending = new PendingAnswers(node, this.outbox);
-    this.ask = new Questions(node, this.#abilities, this.#pending);
+    this.#pending = new PendingRequests(node, this.outbox);
+    this.ask = new AgentClient(node, this.#capabilities, this.#pending);
     this.#listener = listener;
     this.#end = end;
   }
@@ -72,9 +72,9 @@ export class Session {
     return this.#begun;
   }
 
-  /** Whether the agent has an ability. None before its hello. */
-  can(ability: Capability): boolean {
-    return this.#abilities.has(ability);
+  /** Whether the agent has a capability. None before its hello. */
+  can(capability: Capability): boolean {
+    return this.#capabilities.has(capability);
   }
 
   /** The last event of a step on this connection. */
@@ -108,14 +108,14 @@ export class Session {
     }
     this.#begun = true;
     for (const [name, value] of Object.entries(hello))
-      if (value === true) this.#abilities.add(name as Capability);
-    if (!hello.manifestDeltas) this.#abilities.delete('compressedManifests');
+      if (value === true) this.#capabilities.add(name as Capability);
+    if (!hello.manifestDeltas) this.#capabilities.delete('compressedManifests');
   }
 
   /** Sends only plain, complete manifests on this connection from now on, because it isn't known what failed. */
   #offerWhole(request: FullOfferRequest__Output): void {
-    if (!this.#abilities.delete('manifestDeltas')) return;
-    this.#abilities.delete('compressedManifests');
+    if (!this.#capabilities.delete('manifestDeltas')) return;
+    this.#capabilities.delete('compressedManifests');
     this.#offered = '';
     this.#listener.fullOfferAsked(request);
   }

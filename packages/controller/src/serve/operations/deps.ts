@@ -5,10 +5,10 @@ import type { Scopes } from '../../changes/scopes/scopes.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
 import type { SpecPlanner } from '../../changes/spec-planner.js';
 import type { Certificates } from '../../edge/certificates/certificates.js';
+import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import type { EventBus } from '../../fleet/nodes/event-bus.js';
 import type { LiveTraffic } from '../../fleet/nodes/live-traffic.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Questions } from '../../fleet/nodes/questions.js';
 import type { RolloutDriver } from '../../fleet/rollout/driver.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
@@ -30,7 +30,7 @@ export interface CoreOperationDeps {
   readonly status: Pick<ClusterStatus, 'view'>;
   readonly tokens: Pick<Tokens, 'create' | 'list' | 'revoke'>;
   readonly nodes: Pick<Nodes, 'view' | 'views'> & {
-    ask(name: string): Pick<Questions, 'members' | 'repair'>;
+    ask(name: string): Pick<AgentClient, 'members' | 'repair'>;
   };
   readonly nodeChanges: Pick<NodeChanges, 'drain' | 'undrain' | 'remove'>;
   readonly readmissions: Pick<Readmissions, 'approve'>;

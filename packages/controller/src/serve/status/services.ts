@@ -14,8 +14,8 @@ import {
 } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import type { Questions } from '../../fleet/nodes/questions.js';
 import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
@@ -32,7 +32,7 @@ import { type KnownServices, serviceView } from './service-view.js';
 export interface ServicesDeps {
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest'>>;
-  readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<Questions, 'serviceReport'> };
+  readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<AgentClient, 'serviceReport'> };
   readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;

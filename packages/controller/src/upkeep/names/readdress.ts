@@ -1,6 +1,6 @@
 import { isIP, isIPv4, SocketAddress } from 'node:net';
 import { listed, type NodeView, type OperationOutput, plainText, ShoalError } from '@shoal/common';
-import type { Questions } from '../../fleet/nodes/questions.js';
+import type { AgentClient } from '../../fleet/nodes/agent-client.js';
 import { waitUntil } from './wait-until.js';
 
 /** So many nodes try the new address, besides the load balancers that use the node. */
@@ -8,7 +8,7 @@ const witnesses = 16;
 /** The node must work at its new address for `forMs`. Its agent ends the trial by itself after a minute. */
 const trial = { withinMs: 30_000, forMs: 3000 };
 
-type Agent = Pick<Questions, 'address'>;
+type Agent = Pick<AgentClient, 'address'>;
 type Seen = Pick<NodeView, 'address' | 'connected' | 'services' | 'status'>;
 
 /** What `readdress` needs. */

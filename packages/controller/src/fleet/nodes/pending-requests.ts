@@ -23,7 +23,7 @@ type Kind = (typeof kinds)[number];
 type Answer<K extends Kind = Kind> = NonNullable<AgentMessage__Output[K]>;
 
 /** Matches the answers of one agent with the requests that wait for them. */
-export class PendingAnswers {
+export class PendingRequests {
   readonly #node: string;
   readonly #outbox: Outbox;
   readonly #waiting = new Map<string, { kind: Kind; settle(outcome: Answer | ShoalError): void }>();

@@ -23,7 +23,7 @@ import {
   type StepFailure__Output,
 } from '@shoal/common';
 import { parseMembers } from './members-result.js';
-import type { PendingAnswers } from './pending-answers.js';
+import type { PendingRequests } from './pending-requests.js';
 
 /** What an agent understands, according to its hello. Older agents lack some. */
 export type Capability = {
@@ -48,14 +48,14 @@ const poolTimeoutMs = 2500;
 const repairTimeoutMs = 600_000;
 
 /** What the controller can ask a connected agent. All throw ShoalError `deadline_exceeded` and `unavailable`. */
-export class Questions {
+export class AgentClient {
   readonly #node: string;
-  readonly #abilities: ReadonlySet<Capability>;
-  readonly #pending: PendingAnswers;
+  readonly #capabilities: ReadonlySet<Capability>;
+  readonly #pending: PendingRequests;
 
-  constructor(node: string, abilities: ReadonlySet<Capability>, pending: PendingAnswers) {
+  constructor(node: string, capabilities: ReadonlySet<Capability>, pending: PendingRequests) {
     this.#node = node;
-    this.#abilities = abilities;
+    this.#capabilities = capabilities;
     this.#pending = pending;
   }
 
@@ -69,7 +69,7 @@ export class Questions {
 
   /** Returns whether the node reaches a new host. With an older agent, that is unknown. */
   async probe(address: string): Promise<ProbeView> {
-    if (!this.#abilities.has('probes')) return notProbed;
+    if (!this.#capabilities.has('probes')) return notProbed;
     const { tcp, udp } = await this.#pending.request('probeResult', 2 * probeTimeoutMs, (id) => ({
       probe: { id, address },
     }));
@@ -118,7 +118,7 @@ export class Questions {
    * @throws ShoalError `failed_precondition`
    */
   async findPrograms(): Promise<readonly FoundProgram[]> {
-    if (!this.#abilities.has('adopts')) {
+    if (!this.#capabilities.has('adopts')) {
       throw new ShoalError(
         'adoption-agent-too-old',
         `The agent on ${this.#node} is too old to adopt programs`,
@@ -137,7 +137,7 @@ export class Questions {
    * @throws ShoalError `step_failed`
    */
   async serviceReport(service: string, report: string, timeoutMs: number): Promise<readonly ReportValues[]> {
-    if (!this.#abilities.has('makesReports'))
+    if (!this.#capabilities.has('makesReports'))
       throw new ShoalError('report-failed', 'its agent is too old for reports; upgrade it: shoal upgrade');
     const rows = await this.#pending.request('serviceReportResult', timeoutMs, (id) => ({
       serviceReport: { id, service, report },
@@ -190,8 +190,8 @@ export class Questions {
     throw new ShoalError('service-request-failed', `Can't purge ${service} on ${this.#node}: ${error}`);
   }
 
-  #require(ability: Capability): void {
-    if (this.#abilities.has(ability)) return;
+  #require(capability: Capability): void {
+    if (this.#capabilities.has(capability)) return;
     throw new ShoalError('application-agent-too-old', `The agent on ${this.#node} is too old for this`, {
       hint: 'Upgrade it first: shoal upgrade',
     });
