@@ -11,10 +11,10 @@ const mostLayers = 10;
 /** As formatted: `from './x.js'`, `import './x.js'`, `import('./x.js')`. Types count too. */
 const relativeImport = /\b(?:from |import |import\()'(\.[^']+)'/g;
 
-/** `a/b/c.ts` is in the layer `a` and its folder `b`; `.` where there is none. */
+/** `a/b/c.ts` is in the layer `a` and its folder `b`; `.` where there is none. A file at the root counts as a folder. */
 function place(path: string): { layer: string; folder: string } {
   const [layer = '.', folder = '.'] = path.split('/').slice(0, -1);
-  return { layer, folder };
+  return { layer, folder: layer === '.' ? posix.parse(path).name : folder };
 }
 
 /** What breaks the rules of a package, one sentence each. */
@@ -25,7 +25,7 @@ export function violations({ layers, circles = [] }: Package, sources: Sources):
       .map(([, specifier = '']) => ({ from, to: posix.join(from, '..', specifier) }))
       .filter(({ to }) => !to.startsWith('../')),
   );
-  const found = layers.flatMap((layer) => findCircles(layer, imports));
+  const found = order.flatMap((layer) => findCircles(layer, imports));
   const present = new Set([...sources.keys()].map((path) => place(path).layer));
   return [
     ...(layers.length > mostLayers ? [`${layers.length} layers are more than ${mostLayers}`] : []),

@@ -1,43 +1,14 @@
-import { createLogger, ShutdownStack, version } from '@shoal/common';
+import { chmod, mkdir } from 'node:fs/promises';
+import { createLogger, lockDirectory, ShutdownStack, version } from '@shoal/common';
 import { soleLeadership } from './base/roster/leadership.js';
-import type { Roster } from './base/roster/roster.js';
-import { type ControllerConfig, readControllerConfig } from './config.js';
-import type { ControllerOptions } from './controller-options.js';
-import { type RunningLeader, startLeader } from './leader.js';
-import {
-  openDataDirectory,
-  openEmbeddedStore,
-  openProcessModules,
-  type StartContext,
-} from './process-modules.js';
+import { type ControllerOptions, readControllerConfig, type StartContext } from './config.js';
+import { type RunningController, startLeader } from './leader.js';
+import { openProcessModules, type StoredCluster } from './process-modules.js';
+import { openClusterIdentity } from './records/cluster/cluster-identity.js';
+import { openStore } from './recovery/backup/store-copies.js';
+import { undoMigration } from './upkeep/upgrade/after-rollback.js';
 
-export type { ControllerOptions };
-
-/** A running controller. `parts` throws unless it leads. */
-export interface RunningController extends RunningLeader {
-  readonly config: ControllerConfig;
-  readonly cluster: { readonly id: string; readonly name: string };
-  readonly isLeading: boolean;
-  /** Absent with the embedded store. */
-  readonly roster?: Roster;
-  /** On etcd: resolves when it is stopped, and rejects when it stops by itself, for example after its removal. */
-  readonly ended?: Promise<void>;
-  /** Stops gracefully: first the servers, then the state. Safe to call twice. */
-  stop(): Promise<void>;
-}
-
-async function startSoleController(context: StartContext, stops: ShutdownStack): Promise<RunningController> {
-  const stored = await openEmbeddedStore(context, stops);
-  const modules = await openProcessModules({ ...context, ...stored }, stops);
-  const leading = await startLeader(modules, soleLeadership(stored.store), stops);
-  return {
-    ...leading,
-    config: context.config,
-    cluster: stored.cluster,
-    isLeading: true,
-    stop: () => stops.stop(),
-  };
-}
+export type { ControllerOptions, RunningController };
 
 /**
  * Starts a controller. The first start creates the cluster's identity.
@@ -76,4 +47,36 @@ export async function startController(options: ControllerOptions = {}): Promise<
     await stops.stop();
     throw error;
   }
+}
+
+async function startSoleController(context: StartContext, stops: ShutdownStack): Promise<RunningController> {
+  const stored = await openEmbeddedStore(context, stops);
+  const modules = await openProcessModules({ ...context, ...stored }, stops);
+  const leading = await startLeader(modules, soleLeadership(stored.store), stops);
+  return {
+    ...leading,
+    config: context.config,
+    cluster: stored.cluster,
+    isLeading: true,
+    stop: () => stops.stop(),
+  };
+}
+
+/** Creates and locks the data directory. */
+async function openDataDirectory({ config }: StartContext, stops: ShutdownStack): Promise<void> {
+  await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
+  const lock = await lockDirectory(config.dataDir);
+  stops.add('lock', () => lock.release());
+  await chmod(config.dataDir, 0o700);
+}
+
+/** Opens the store in the data directory. The first start creates the cluster's identity. */
+async function openEmbeddedStore(
+  { config, logger, now }: StartContext,
+  stops: ShutdownStack,
+): Promise<StoredCluster> {
+  await undoMigration(config.dataDir, logger, now());
+  const store = await openStore(config.dataDir, logger, now());
+  stops.add('store', () => store.close());
+  return { store, cluster: await openClusterIdentity(store, config.cluster.name, now()) };
 }

@@ -10,7 +10,7 @@ import { getJson } from './base/store/json.js';
 import { keys } from './base/store/keys.js';
 import type { Store } from './base/store/store.js';
 import { migrateStore, thisProgram } from './base/store/store-version.js';
-import type { StartContext } from './process-modules.js';
+import type { StartContext } from './config.js';
 import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
 import { keyFile, readKey, writeKey } from './records/vault/sealing-key.js';
 import { prepareDirectoryForEtcd, refuseMovedStore } from './recovery/backup/shared-store.js';

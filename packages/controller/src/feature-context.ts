@@ -1,13 +1,16 @@
 import type { BaseConfig } from './base/config/base-config.js';
+import type { UploadReplicas } from './changes/uploads/replicas.js';
 import type { Takeover } from './fleet/takeover/takeover.js';
 import type { CoreModules } from './leader-core.js';
-import type { LeaderGossip } from './leader-gossip.js';
+import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import type { Balancing } from './observe/alerts/conditions/silent-logs.js';
+import type { Exports } from './observe/export/exports.js';
+import type { History } from './observe/history/history.js';
 import type { RecentTraffic } from './observe/telemetry/storage.js';
 import type { Timeline } from './observe/timeline/timeline.js';
 import type { ConsoleAddress } from './people/access/console-address.js';
-import type { ProcessModules } from './process-modules.js';
 import type { ConsoleCertificate } from './records/cluster/console-certificate.js';
+import type { ServerCertificate } from './records/cluster/server-certificate.js';
 import type { Condition } from './records/feature/condition.js';
 import type { NodePlace, RevisionContent } from './records/manifests/manifests.js';
 import type { Dispatcher } from './serve/operations/dispatcher.js';
@@ -17,12 +20,12 @@ import type { PackageDirectories } from './upkeep/packages/catalog.js';
 export interface FeatureContext
   extends CoreModules,
     Omit<LeaderGossip, 'store'>,
-    Pick<
-      ProcessModules,
-      'cluster' | 'serverCertificate' | 'roster' | 'history' | 'exports' | 'uploadReplicas' | 'logger' | 'now'
-    >,
-    ReturnType<ProcessModules['history']['lead']> {
-  readonly config: BaseConfig;
+    GossipDeps,
+    ReturnType<History['lead']> {
+  readonly serverCertificate: ServerCertificate;
+  readonly history: History;
+  readonly exports: Exports;
+  readonly uploadReplicas: UploadReplicas;
   readonly proxy: BaseConfig['proxy'];
   /** Undefined: the settings come from a caller in the same process. */
   readonly configFile: string | undefined;

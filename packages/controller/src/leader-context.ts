@@ -9,16 +9,20 @@ import { openCore } from './leader-core.js';
 import { openLeaderGossip } from './leader-gossip.js';
 import { createTakeover } from './leader-takeover.js';
 import { Timeline } from './observe/timeline/timeline.js';
+import { consoleAddressOf } from './people/access/console-address.js';
 import type { ProcessModules } from './process-modules.js';
 import { balancingOf } from './serve/status/service-backends.js';
-import { consoleAddressOf } from './surroundings.js';
 
-/** Opens what is wired by hand: gossip, state, timeline and the controller's role. */
-export async function openFeatureContext(
+/** The context of features, without what needs all of them. */
+export type LeaderContext = Omit<FeatureContext, 'conditions' | 'operations'> &
+  Pick<ProcessModules, 'config'>;
+
+/** Opens what is wired by hand: gossip, core, timeline and the controller's role. */
+export async function openLeaderContext(
   modules: ProcessModules,
   leadership: Leadership,
   stops: ShutdownStack,
-): Promise<Omit<FeatureContext, 'conditions' | 'operations'> & Pick<ProcessModules, 'config'>> {
+): Promise<LeaderContext> {
   const { config, options, cluster, roster, history, exports, etcdId, logger, now } = modules;
   const base = {
     config,

@@ -2,14 +2,10 @@ import {
   builtinBlueprintsDir,
   type ClockReading,
   ignoreDiskFull,
-  type Logger,
   SerialQueue,
-  type ShoalError,
   type ShutdownStack,
   type TrustedLicenseKeys,
 } from '@shoal/common';
-import type { BaseConfig } from './base/config/base-config.js';
-import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
 import { Commits } from './changes/commits.js';
@@ -31,7 +27,6 @@ import { Releases } from './changes/uploads/releases.js';
 import type { UploadReplicas } from './changes/uploads/replicas.js';
 import { CertificateDelivery } from './fleet/certificate-delivery/certificate-delivery.js';
 import { GossipKeys } from './fleet/gossip-keys/gossip-keys.js';
-import type { KeyStore } from './fleet/gossip-keys/key-store.js';
 import { openClusterLicense } from './fleet/license/cluster-license.js';
 import type { GrowthGate } from './fleet/license/growth-gate.js';
 import type { Leases } from './fleet/license/leases.js';
@@ -49,6 +44,7 @@ import { wantedRevision } from './fleet/rollout/wanted-revision.js';
 import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
+import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import { Watcher } from './observe/watch/watcher.js';
 import { Enrolment } from './people/enrol/enrolment.js';
 import { NodeMoves } from './people/enrol/node-moves.js';
@@ -57,8 +53,6 @@ import { Tokens } from './people/enrol/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
-import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
-import type { Membership } from './records/cluster/membership.js';
 import { Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
@@ -68,10 +62,7 @@ import { type SecretsInUse, Vault } from './records/vault/vault.js';
 import { Maintenance } from './upkeep/maintenance/maintenance.js';
 import { checkNameFree } from './upkeep/names/check-name-free.js';
 
-export interface CoreDeps {
-  readonly config: BaseConfig;
-  /** Undefined with the embedded store. */
-  readonly roster?: Pick<Roster, 'members'> | undefined;
+export interface CoreDeps extends GossipDeps, LeaderGossip {
   /** Keys of trusted vendors. */
   readonly trustedLicenseKeys: TrustedLicenseKeys;
   /** Reads the host's clocks. */
@@ -81,16 +72,9 @@ export interface CoreDeps {
   /** Where root adds packages and images. Default: the installation's. */
   readonly repository?: string | undefined;
   readonly uploadReplicas: UploadReplicas;
-  readonly store: Store;
-  readonly cluster: ClusterIdentity;
-  readonly membership: Membership;
-  readonly keyStore: KeyStore;
-  readonly sealingKey: Buffer | ShoalError;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
-/** The controller without its servers: the stored state and the logic on it. */
+/** Nodes, revisions and rollouts. They need each other, so they are wired by hand. */
 export interface CoreModules {
   readonly events: EventBus;
   readonly revisions: Revisions;
@@ -133,30 +117,6 @@ export interface CoreModules {
   readonly disclose: Disclose;
   readonly archives: ImageArchives;
   readonly uploadCatalog: UploadCatalog;
-}
-
-function createEnrolment(
-  deps: CoreDeps,
-  rest: Pick<CoreModules, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'>,
-): Enrolment {
-  const { config, store, cluster, logger, now } = deps;
-  const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
-  const { id, name, authority, signingKey } = cluster;
-  return new Enrolment(
-    {
-      store,
-      tokens,
-      leases,
-      growth,
-      logger,
-      cluster: { id, name, authority, manifestPublicKeyPem: signingKey.publicKeyPem },
-      gossipKeys: () => gossipKeys.current(),
-      checkName: (node) =>
-        checkNameFree(node, { nodes: nodes.places(), active: rollouts.head.active }, manifests),
-      stored: (record) => nodes.stored(record),
-    },
-    { certificateTtlMs: config.certificateTtlMs, now },
-  );
 }
 
 /** Reads the state from the store and continues from there. */
@@ -429,4 +389,28 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     archives,
     uploadCatalog,
   };
+}
+
+function createEnrolment(
+  deps: CoreDeps,
+  rest: Pick<CoreModules, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'>,
+): Enrolment {
+  const { config, store, cluster, logger, now } = deps;
+  const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
+  const { id, name, authority, signingKey } = cluster;
+  return new Enrolment(
+    {
+      store,
+      tokens,
+      leases,
+      growth,
+      logger,
+      cluster: { id, name, authority, manifestPublicKeyPem: signingKey.publicKeyPem },
+      gossipKeys: () => gossipKeys.current(),
+      checkName: (node) =>
+        checkNameFree(node, { nodes: nodes.places(), active: rollouts.head.active }, manifests),
+      stored: (record) => nodes.stored(record),
+    },
+    { certificateTtlMs: config.certificateTtlMs, now },
+  );
 }

@@ -1,8 +1,7 @@
 import type { ShutdownStack } from '@shoal/common';
-import type { Leadership } from './base/roster/leadership.js';
 import { type AllOperationDeps, type FeatureModules, features, operations } from './features.js';
 import { LiveTraffic } from './fleet/nodes/live-traffic.js';
-import { openFeatureContext } from './leader-context.js';
+import type { LeaderContext } from './leader-context.js';
 import { CanaryComparison } from './observe/watch/canary-traffic.js';
 import type { ProcessModules } from './process-modules.js';
 import { ContainedFailures } from './records/feature/contained-failures.js';
@@ -17,7 +16,7 @@ import { listControllers, soleController } from './serve/status/controllers.js';
 import { hostConditions } from './serve/status/host-conditions.js';
 import { Services } from './serve/status/services.js';
 
-/** The controller without its servers. */
+/** What a leader serves on both ports. */
 export interface LeaderApi {
   readonly parts: LeaderModules;
   readonly dispatcher: Dispatcher;
@@ -31,13 +30,12 @@ export type LeaderModules = FeatureModules & Views;
 
 type Views = Pick<CoreOperationDeps, 'status' | 'services' | 'canary' | 'liveTraffic' | 'listControllers'>;
 
-/** Opens the state, the features and the operations on them, from what is in the store. */
+/** Opens the features, and the operations and metrics on them. */
 export async function openFeatures(
   modules: ProcessModules,
-  leadership: Leadership,
+  context: LeaderContext,
   stops: ShutdownStack,
 ): Promise<LeaderApi> {
-  const context = await openFeatureContext(modules, leadership, stops);
   const opened: OpenFeatures<FeatureModules> = await features.open(
     { ...context, conditions: () => opened.conditions(), operations: () => dispatcher },
     stops,

@@ -1,12 +1,30 @@
-import { BanGossip, BanStore, type ShoalError, type ShutdownStack, version } from '@shoal/common';
+import {
+  BanGossip,
+  BanStore,
+  type Logger,
+  type ShoalError,
+  type ShutdownStack,
+  version,
+} from '@shoal/common';
+import type { BaseConfig } from './base/config/base-config.js';
 import type { Leadership } from './base/roster/leadership.js';
+import type { Roster } from './base/roster/roster.js';
 import { KeyStore } from './fleet/gossip-keys/key-store.js';
-import type { ProcessModules } from './process-modules.js';
 import { type ChainedStore, openChainedStore } from './records/audit/chained-store.js';
+import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
 import { GossipMembership } from './records/cluster/gossip-membership.js';
 import { openSealingKey } from './records/vault/sealing-key.js';
 
-/** What a leader's state builds on. */
+export interface GossipDeps {
+  readonly config: BaseConfig;
+  readonly cluster: ClusterIdentity;
+  /** Undefined with the embedded store. */
+  readonly roster?: Roster | undefined;
+  readonly logger: Logger;
+  readonly now: () => number;
+}
+
+/** What a leader's core builds on. */
 export interface LeaderGossip extends ChainedStore {
   readonly membership: GossipMembership;
   readonly keyStore: KeyStore;
@@ -17,7 +35,7 @@ export interface LeaderGossip extends ChainedStore {
 
 /** Continues the audit chain and joins the gossip. */
 export async function openLeaderGossip(
-  { config, cluster, roster, logger, now }: ProcessModules,
+  { config, cluster, roster, logger, now }: GossipDeps,
   { store: plain }: Leadership,
   stops: ShutdownStack,
 ): Promise<LeaderGossip> {

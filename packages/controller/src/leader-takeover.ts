@@ -1,25 +1,18 @@
 import { hostname } from 'node:os';
-import type { Logger } from '@shoal/common';
 import type { Roster } from './base/roster/roster.js';
-import type { ControllerConfig } from './config.js';
 import { placeText, standbyError, standbyNotice } from './fleet/takeover/notices.js';
 import { addressesOf, holderOf } from './fleet/takeover/own-place.js';
 import { type RoleChange, Takeover } from './fleet/takeover/takeover.js';
 import type { CoreModules } from './leader-core.js';
-import type { LeaderGossip } from './leader-gossip.js';
+import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import type { Timeline } from './observe/timeline/timeline.js';
-import type { ProcessModules } from './process-modules.js';
 
 interface Deps
-  extends Pick<ProcessModules, 'cluster'>,
+  extends GossipDeps,
     Pick<LeaderGossip, 'store' | 'membership'>,
     Pick<CoreModules, 'nodes' | 'holds'> {
-  readonly config: ControllerConfig;
-  readonly roster: Roster | undefined;
   readonly etcdId: (() => Promise<number>) | undefined;
   readonly timeline: Pick<Timeline, 'add'>;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
 /** Connects the controller's role with the parts that follow it. It isn't started yet. */

@@ -1,28 +1,16 @@
-import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Logger, lockDirectory, type ShutdownStack } from '@shoal/common';
+import type { ShutdownStack } from '@shoal/common';
 import type { Roster } from './base/roster/roster.js';
 import type { Store } from './base/store/store.js';
 import { UploadReplicas } from './changes/uploads/replicas.js';
 import { UploadFiles } from './changes/uploads/upload-files.js';
-import type { ControllerConfig } from './config.js';
-import type { ControllerOptions } from './controller-options.js';
+import type { StartContext } from './config.js';
 import { type Exports, openExports } from './observe/export/exports.js';
 import { type History, openHistory } from './observe/history/history.js';
 import { openServers, type Servers } from './process-ports.js';
-import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
+import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
 import { hostsOf, ServerCertificate } from './records/cluster/server-certificate.js';
-import { openStore } from './recovery/backup/store-copies.js';
 import type { SharedControllers } from './serve/status/controllers.js';
-import { undoMigration } from './upkeep/upgrade/after-rollback.js';
-
-/** What a controller has before it opens anything. */
-export interface StartContext {
-  readonly config: ControllerConfig;
-  readonly options: ControllerOptions;
-  readonly logger: Logger;
-  readonly now: () => number;
-}
 
 /** The cluster in its store. */
 export interface StoredCluster {
@@ -43,27 +31,8 @@ export interface ProcessModules extends StartContext, StoredCluster {
   readonly history: History;
   readonly exports: Exports;
   readonly uploadReplicas: UploadReplicas;
-  /** Finds a node's site. It is set once the state is open. */
+  /** Finds a node's site. It is set once the core is open. */
   readonly sites: { of: (node: string) => string | undefined };
-}
-
-/** Creates and locks the data directory. */
-export async function openDataDirectory({ config }: StartContext, stops: ShutdownStack): Promise<void> {
-  await mkdir(config.dataDir, { recursive: true, mode: 0o700 });
-  const lock = await lockDirectory(config.dataDir);
-  stops.add('lock', () => lock.release());
-  await chmod(config.dataDir, 0o700);
-}
-
-/** Opens the store in the data directory. The first start creates the cluster's identity. */
-export async function openEmbeddedStore(
-  { config, logger, now }: StartContext,
-  stops: ShutdownStack,
-): Promise<StoredCluster> {
-  await undoMigration(config.dataDir, logger, now());
-  const store = await openStore(config.dataDir, logger, now());
-  stops.add('store', () => store.close());
-  return { store, cluster: await openClusterIdentity(store, config.cluster.name, now()) };
 }
 
 /** Opens the parts that every controller needs. */

@@ -11,10 +11,11 @@ import type { Peers } from './base/peers/peers.js';
 import type { Roster } from './base/roster/roster.js';
 import type { ControllerConfig } from './config.js';
 import { operations } from './features.js';
+import { usesTls } from './people/access/console-address.js';
 import type { ClusterIdentity } from './records/cluster/cluster-identity.js';
 import { ConsoleCertificate } from './records/cluster/console-certificate.js';
 import type { ServerCertificate } from './records/cluster/server-certificate.js';
-import { addConsoleFiles } from './serve/api/console-files.js';
+import { addConsoleFiles, consoleDirectory } from './serve/api/console-files.js';
 import { listenHttp } from './serve/api/http-listener.js';
 import { readMetricsToken } from './serve/api/metrics-token.js';
 import { commonHeaders, createBareApp } from './serve/api/server.js';
@@ -32,7 +33,6 @@ import { healthService } from './serve/typed/health.js';
 import { apiPackage, methodName } from './serve/typed/names.js';
 import { reflectionService } from './serve/typed/reflection.js';
 import { TypedTransport } from './serve/typed/typed-transport.js';
-import { consoleDirectory, usesTls } from './surroundings.js';
 
 export interface ServersDeps {
   readonly config: Pick<ControllerConfig, 'http' | 'grpc' | 'dataDir'>;

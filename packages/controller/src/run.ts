@@ -1,5 +1,6 @@
 import { runUntilSignal, SerialQueue } from '@shoal/common';
-import { type ControllerOptions, startController } from './controller.js';
+import type { ControllerOptions } from './config.js';
+import { startController } from './controller.js';
 import { hasStagedData } from './recovery/backup/replace-data.js';
 import { saveMemory } from './save-memory.js';
 

@@ -1,7 +1,7 @@
 import { formatProblems, type ShoalError } from '@shoal/common';
 import t from 'tap';
 import { readControllerConfig } from '../../config.js';
-import { consoleAddressOf } from '../../surroundings.js';
+import { consoleAddressOf } from '../../people/access/console-address.js';
 
 t.test("the console's address is the configured one, or where it listens", async (t) => {
   const alerts = { console: 'https://old.example/' };

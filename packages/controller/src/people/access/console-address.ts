@@ -1,5 +1,7 @@
 import { hostname } from 'node:os';
 import { formatAddress, isWildcard, parseAddress } from '@shoal/common';
+import type { HttpSettings } from '../../base/config/http-settings.js';
+import type { AlertSettings } from '../../observe/alerts/settings.js';
 
 export interface ConsoleAddressOptions {
   /** The address from the configuration. Undefined: it is derived from the other options. */
@@ -32,4 +34,24 @@ export class ConsoleAddress {
   listensOn(port: number): void {
     this.#boundPort = port;
   }
+}
+
+/** Whether the address (host:port) can only be reached from this host. */
+function isLoopback(address: string): boolean {
+  const { host } = parseAddress(address);
+  return host === 'localhost' || host === '::1' || /^127\./.test(host);
+}
+
+/** Whether the HTTP server uses TLS: with the operator's certificate, or if other hosts can reach it. */
+export function usesTls({ tls, certificateFile, listen }: HttpSettings): boolean {
+  return tls === 'auto' && (certificateFile !== undefined || !isLoopback(listen));
+}
+
+/** The console's address according to the configuration. */
+export function consoleAddressOf(config: {
+  readonly alerts: AlertSettings;
+  readonly http: HttpSettings;
+}): ConsoleAddress {
+  const { alerts, http } = config;
+  return new ConsoleAddress({ ...http, configured: http.publicUrl ?? alerts.console, tls: usesTls(http) });
 }

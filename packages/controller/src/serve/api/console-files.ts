@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import staticFiles from '@fastify/static';
-import { ShoalError } from '@shoal/common';
+import { installedFiles, isCheckout, ShoalError } from '@shoal/common';
 import type { FastifyInstance } from 'fastify';
 import { noSuchRoute } from './operation-routes.js';
 
@@ -49,4 +50,12 @@ export async function addConsoleFiles(app: FastifyInstance, dir: string | undefi
       hint: 'Install the package shoal-controller. In a checkout, run: npm run build',
     });
   });
+}
+
+/** Directory of the built console, in the checkout or the installed package; undefined if there is none. */
+export function consoleDirectory(): string | undefined {
+  const directory = isCheckout
+    ? fileURLToPath(new URL('../../../../console/dist', import.meta.url))
+    : join(installedFiles(), 'console');
+  return existsSync(join(directory, 'index.html')) ? directory : undefined;
 }
