@@ -63,6 +63,7 @@ export * from './base/files/tar-header.js';
 export * from './base/files/write-file-atomic.js';
 export * from './base/installation.js';
 export * from './base/log/logger.js';
+export * from './base/maps.js';
 export { readNetwork } from './base/network.js';
 export * from './base/process/in-parallel.js';
 export { runUntilSignal, type Stoppable } from './base/process/run-until-signal.js';

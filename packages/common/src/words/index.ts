@@ -4,6 +4,7 @@
  */
 
 export * from '../base/config/is-mapping.js';
+export * from '../base/maps.js';
 export * from '../base/text/listed.js';
 export { schemaAt } from '../model/blueprint/schema-places.js';
 export * from './alike-nodes.js';

@@ -1,4 +1,5 @@
 import type { PlanPlacement } from '../api/views/revision-views.js';
+import { getOrAdd } from '../base/maps.js';
 import { listed } from '../base/text/listed.js';
 
 /** Instances that start or stop for the same reason. */
@@ -13,9 +14,7 @@ export interface PlacementRow {
 export function placementRows({ changes }: PlanPlacement): PlacementRow[] {
   const groups = new Map<string, Omit<PlacementRow, 'nodes'> & { readonly names: string[] }>();
   for (const { node, action, reason } of changes) {
-    const group = groups.get(`${action} ${reason}`) ?? { action, reason, names: [] };
-    group.names.push(node);
-    groups.set(`${action} ${reason}`, group);
+    getOrAdd(groups, `${action} ${reason}`, () => ({ action, reason, names: [] })).names.push(node);
   }
   return [...groups.values()].map(({ names, ...row }) => ({ ...row, nodes: listed(names.sort(), 10) }));
 }

@@ -1,6 +1,7 @@
 import {
   capitalized,
   escapeInvisible,
+  groupBy,
   type HostCheckTopic,
   type HostCheckView,
   type HostFinding,
@@ -31,14 +32,7 @@ const mostRows = 20;
 const mostListed = 8;
 
 function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): [T, ...T[]][] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = JSON.stringify(keyOf(item));
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  return [...groupBy(items, (item) => JSON.stringify(keyOf(item))).values()];
 }
 
 function namesOf(hosts: readonly { readonly name: string }[], most: number): string {

@@ -1,5 +1,6 @@
 import type { ErrorObject } from 'ajv/dist/2020.js';
 import { hasEnoughProblems } from '../errors/problems.js';
+import { groupBy } from '../maps.js';
 import { candidatesFor, describeMistake, duplicateIndex } from './describe-mistake.js';
 import { nearest } from './nearest.js';
 import type { Validator } from './validator.js';
@@ -64,13 +65,8 @@ function alternativesOf(errors: readonly ErrorObject[]): readonly string[] {
 }
 
 function unknownKeysByPlace(errors: readonly ErrorObject[]): ReadonlyMap<string, readonly ErrorObject[]> {
-  const byPlace = new Map<string, ErrorObject[]>();
-  for (const error of errors.filter(({ keyword }) => keyword === 'additionalProperties')) {
-    const here = byPlace.get(error.instancePath) ?? [];
-    here.push(error);
-    byPlace.set(error.instancePath, here);
-  }
-  return byPlace;
+  const unknown = errors.filter(({ keyword }) => keyword === 'additionalProperties');
+  return groupBy(unknown, ({ instancePath }) => instancePath);
 }
 
 function isShadowed(error: ErrorObject, alternatives: readonly string[]): boolean {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../base/maps.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { schemaAt } from '../blueprint/schema-places.js';
@@ -38,9 +39,7 @@ export function balancersOf({ spec, blueprints }: SpecContent, nodes: readonly N
     for (const node of nodes.filter((one) => runsOn(own, one))) {
       const layers = paramLayers(own, node);
       const key = JSON.stringify(layers.map(({ path }) => path));
-      const group = groups.get(key) ?? { layers, names: [] };
-      groups.set(key, group);
-      group.names.push(node.name);
+      getOrAdd(groups, key, () => ({ layers, names: [] })).names.push(node.name);
     }
     return [...groups.values()].flatMap(({ layers, names }) => {
       const params = readBalancerParams(resolveLayers(blueprint, layers).params);

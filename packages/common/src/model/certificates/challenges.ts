@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../base/maps.js';
 import type { ManifestService } from '../manifest/manifest.js';
 import { contentHash } from '../manifest/manifest-content.js';
 import { usesVariable } from '../template/uses-variable.js';
@@ -21,7 +22,5 @@ const known = new WeakMap<ManifestService, boolean>();
 /** Whether the service's templates use the variable `acme`. */
 export function answersChallenges(service: ManifestService): boolean {
   const { params: _, ...templates } = service;
-  const answers = known.get(service) ?? usesVariable(templates, 'acme');
-  known.set(service, answers);
-  return answers;
+  return getOrAdd(known, service, () => usesVariable(templates, 'acme'));
 }

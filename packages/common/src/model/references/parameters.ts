@@ -4,6 +4,7 @@ import { findMistakes, type Mistake } from '../../base/config/schema-mistakes.js
 import { pointer } from '../../base/config/validate.js';
 import { compileSchema, ownKeywords, schemaRules, type Validator } from '../../base/config/validator.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { getOrAdd } from '../../base/maps.js';
 import type { ParameterSchema } from '../blueprint/blueprint.js';
 import { type DescribedParams, parameterPlaces, schemaPlaces } from '../blueprint/schema-places.js';
 import {
@@ -113,11 +114,7 @@ function mistakesOf(
   base: DocumentPath,
   revise?: (mistake: Mistake) => Mistake[],
 ): Mistake[] {
-  let validator = validators.get(schema);
-  if (validator === undefined) {
-    validator = compileSchema(schema);
-    validators.set(schema, validator);
-  }
+  const validator = getOrAdd(validators, schema, () => compileSchema(schema));
   return findMistakes(validator, value, base, undefined, revise);
 }
 

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/maps.js';
 import { allEscapes, escapesOnlySlashes, sourceIndexes, unescaped } from './escapes.js';
 import { noteSecretChanges } from './secret-changes.js';
 import { indexSubstrings } from './substring-index.js';
@@ -73,14 +74,9 @@ type Form = readonly [text: string, secret: string];
  * private key alone has dozens of forms.
  */
 function indexForms(forms: readonly Form[]): (text: string) => readonly Form[] {
-  const byPart = new Map<string, Form[]>();
-  for (const form of forms) {
-    const part = form[0]
-      .split('/')
-      .reduce((longest, other) => (other.length > longest.length ? other : longest));
-    if (byPart.has(part)) byPart.get(part)?.push(form);
-    else byPart.set(part, [form]);
-  }
+  const byPart = groupBy(forms, ([text]) =>
+    text.split('/').reduce((longest, other) => (other.length > longest.length ? other : longest)),
+  );
   const partsIn = indexSubstrings([...byPart.keys()]);
   return (text) => [...partsIn(text)].flatMap((part) => byPart.get(part) ?? []);
 }

@@ -1,6 +1,7 @@
 import type { Context, Emitter, Liquid, Template } from 'liquidjs';
 import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { getOrAdd } from '../../base/maps.js';
 import { runYielding } from '../../base/time/coroutine.js';
 import { withinNetworksFilter } from './networks-filter.js';
 import { runInSlices } from './run-in-slices.js';
@@ -85,9 +86,7 @@ export function parseTemplate({ engine }: LiquidEngine, text: string, name: stri
     parsed = new WeakRef(known);
   }
   const key = `${name}\n${text}`;
-  const templates = known.get(key) ?? engine.parse(text, name);
-  known.set(key, templates);
-  return templates;
+  return getOrAdd(known, key, () => engine.parse(text, name));
 }
 
 /** Renders parsed templates. Unlike the library's `render`, it stops as soon as the output is too long. */

@@ -1,4 +1,5 @@
 import type { RolloutNodeView, RolloutView } from '@shoal/common';
+import { groupBy } from '@shoal/common/words';
 
 /** Nodes that change together. */
 export interface Batch {
@@ -9,12 +10,7 @@ export interface Batch {
 
 /** The batches in rollout order. Nodes that the change doesn't affect come last. */
 export function batchesOf(nodes: readonly RolloutNodeView[]): readonly Batch[] {
-  const byNumber = new Map<number, RolloutNodeView[]>();
-  for (const node of nodes) {
-    const others = byNumber.get(node.batch);
-    if (others === undefined) byNumber.set(node.batch, [node]);
-    else others.push(node);
-  }
+  const byNumber = groupBy(nodes, ({ batch }) => batch);
   const last = (number: number) => (number === 0 ? Number.POSITIVE_INFINITY : number);
   return [...byNumber]
     .sort(([a], [b]) => last(a) - last(b))

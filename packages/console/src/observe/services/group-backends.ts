@@ -1,5 +1,5 @@
 import type { BackendView, TrafficFigures } from '@shoal/common';
-import { addStatuses } from '@shoal/common/words';
+import { addStatuses, groupBy } from '@shoal/common/words';
 import { compareNames } from '../../data/lib/names.js';
 import { isFailing } from '../traffic/failing.js';
 
@@ -26,13 +26,7 @@ const rank = ({ state }: Pick<BackendView, 'state'>) => severity.indexOf(state);
 
 /** One group for each load balancer and address, those that are down or failing first. */
 export function groupBackends(backends: readonly BackendView[]): readonly BackendGroup[] {
-  const byAddress = new Map<string, BackendView[]>();
-  for (const backend of backends) {
-    const key = `${backend.balancer}\n${backend.address}`;
-    const others = byAddress.get(key);
-    if (others === undefined) byAddress.set(key, [backend]);
-    else others.push(backend);
-  }
+  const byAddress = groupBy(backends, ({ balancer, address }) => `${balancer}\n${address}`);
   return [...byAddress.values()]
     .flatMap(groupOf)
     .sort(

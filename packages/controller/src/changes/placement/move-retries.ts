@@ -1,4 +1,4 @@
-import { Backoff, type PlanPlacement } from '@shoal/common';
+import { Backoff, getOrAdd, type PlanPlacement } from '@shoal/common';
 import type { RolloutNode } from '../../fleet/rollout/state.js';
 
 interface Retry {
@@ -75,8 +75,6 @@ export class MoveRetries {
 
   #of(service: string): Retry {
     const backoff = new Backoff({ first: 10_000, longest: 3_600_000 });
-    const retry = this.#retries.get(service) ?? { backoff, nodes: new Set(), at: 0, why: '' };
-    this.#retries.set(service, retry);
-    return retry;
+    return getOrAdd(this.#retries, service, () => ({ backoff, nodes: new Set(), at: 0, why: '' }));
   }
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   type BlueprintSet,
   canonicalJson,
+  getOrAdd,
   type ListeningPort,
   type NodeWithAddress,
   type Placement,
@@ -167,9 +168,7 @@ export class Placer {
     const desired = new Map<string, string[]>();
     for (const { name } of nodes.places()) {
       for (const service of nodes.desiredServices(name)) {
-        const found = desired.get(service) ?? [];
-        found.push(name);
-        desired.set(service, found);
+        getOrAdd(desired, service, () => []).push(name);
       }
     }
     return desired;

@@ -1,4 +1,4 @@
-import { formatBytes, formatDuration, listed, type PlanPlacement } from '@shoal/common';
+import { formatBytes, formatDuration, getOrAdd, listed, type PlanPlacement } from '@shoal/common';
 import type { Criterion, Demand, Placed, Stop } from './model.js';
 
 /** How many nodes a sentence names. */
@@ -64,9 +64,7 @@ export function shortageText(
     ...refusals.filter(({ why }) => why.kind === 'not-allowed'),
   ]) {
     const reason = whyNot(why, demand);
-    const group = groups.get(reason) ?? [];
-    group.push(node);
-    groups.set(reason, group);
+    getOrAdd(groups, reason, () => []).push(node);
   }
   const reasons = [...groups].map(([reason, group]) => `${listed(group, named)}: ${reason}`);
   const why =

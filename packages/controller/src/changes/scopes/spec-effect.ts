@@ -3,6 +3,7 @@ import {
   blueprintHash,
   canonicalJson,
   firewallOf,
+  getOrAdd,
   inScope,
   mainPort,
   orderServices,
@@ -155,9 +156,7 @@ export function byPlacement<T>(
       own(service.perSite, place.site) && place.site,
       own(service.perNode, place.name) && place.name,
     ]);
-    const value = known.get(key) ?? compute(place);
-    known.set(key, value);
-    return value;
+    return getOrAdd(known, key, () => compute(place));
   };
 }
 

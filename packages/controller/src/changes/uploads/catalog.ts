@@ -1,4 +1,4 @@
-import { runsOn, type Scope, ShoalError, scopeListHas, uploadUses } from '@shoal/common';
+import { getOrAdd, runsOn, type Scope, ShoalError, scopeListHas, uploadUses } from '@shoal/common';
 import type { Caller } from '../../base/callers/outside-scope.js';
 import { listJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -101,8 +101,7 @@ export class UploadCatalog {
       const content = await manifests.content(revision).catch(() => undefined);
       const compiled = place && content && manifests.at(place, revision);
       if (compiled === undefined || compiled instanceof ShoalError) continue;
-      const found = this.#downloads.get(compiled.content) ?? manifestDownloads(compiled.manifest);
-      this.#downloads.set(compiled.content, found);
+      const found = getOrAdd(this.#downloads, compiled.content, () => manifestDownloads(compiled.manifest));
       all.push(...(await found).map((one) => ({ ...one, revision })));
     }
     return all;

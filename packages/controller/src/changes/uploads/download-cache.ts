@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   defaultDownloadBytes,
+  getOrAdd,
   sha256 as hashOf,
   messageOf,
   type ProxySettings,
@@ -95,9 +96,7 @@ export class DownloadCache {
         );
       }
     };
-    const job = this.#jobs.get(key) ?? run();
-    this.#jobs.set(key, job);
-    return job;
+    return getOrAdd(this.#jobs, key, run);
   }
 
   async #download({ service, sha256, url }: Download, sender: string): Promise<void> {

@@ -1,4 +1,4 @@
-import type { GossipKeyRotationView, GossipKeysView, GossipKeyView } from '@shoal/common';
+import { type GossipKeyRotationView, type GossipKeysView, type GossipKeyView, getOrAdd } from '@shoal/common';
 import type { KeyObservation, KeyRing, Rotation } from './ring.js';
 import { rotationWaits, type Wait } from './waits.js';
 
@@ -14,11 +14,7 @@ interface Counts {
 
 function countKeys({ members }: KeyObservation): Map<string, Counts> {
   const counts = new Map<string, Counts>();
-  const of = (fingerprint: string): Counts => {
-    const known = counts.get(fingerprint) ?? { heldBy: 0, usedBy: 0 };
-    counts.set(fingerprint, known);
-    return known;
-  };
+  const of = (fingerprint: string): Counts => getOrAdd(counts, fingerprint, () => ({ heldBy: 0, usedBy: 0 }));
   for (const { keys } of members.values()) {
     if (keys === null) continue;
     for (const fingerprint of keys.held) of(fingerprint).heldBy += 1;

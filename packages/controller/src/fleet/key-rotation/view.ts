@@ -1,4 +1,4 @@
-import { jwksOf, type KeyHolderView, type KeySetView } from '@shoal/common';
+import { getOrAdd, jwksOf, type KeyHolderView, type KeySetView } from '@shoal/common';
 import type { KeySet } from '../../records/signing-keys/key-set.js';
 import { dueAt, holdsUp, rotatesAt } from '../../records/signing-keys/machine.js';
 
@@ -6,15 +6,13 @@ import { dueAt, holdsUp, rotatesAt } from '../../records/signing-keys/machine.js
 const knownJwks = new WeakMap<object, string>();
 
 function cachedJwks(keys: KeySet['keys'] | KeySet['history']): string {
-  const jwks =
-    knownJwks.get(keys) ??
+  return getOrAdd(knownJwks, keys, () =>
     jwksOf(
       keys.flatMap(({ kid, algorithm, certificate }) =>
         certificate ? [{ kid, algorithm, certificate }] : [],
       ),
-    );
-  knownJwks.set(keys, jwks);
-  return jwks;
+    ),
+  );
 }
 
 /** A set as people and programs see it. */

@@ -1,4 +1,4 @@
-import { createNotice, lengthOfTime, listed, type NodeView, type Notice } from '@shoal/common';
+import { createNotice, getOrAdd, lengthOfTime, listed, type NodeView, type Notice } from '@shoal/common';
 
 /** Certificates are reported this long before they expire, ms. They are normally renewed 30 days before. */
 const warnMs = 21 * 24 * 3_600_000;
@@ -20,10 +20,9 @@ export function certificateNotices(nodes: readonly NodeView[], now: number): Not
     for (const { service, path, expiresAt } of certificates) {
       if (expiresAt - now > warnMs) continue;
       const key = `${service} ${path}`;
-      const ending = endings.get(key) ?? { service, path, expiresAt, nodes: [] };
+      const ending = getOrAdd(endings, key, () => ({ service, path, expiresAt, nodes: [] }));
       ending.expiresAt = Math.min(ending.expiresAt, expiresAt);
       ending.nodes.push(name);
-      endings.set(key, ending);
     }
   }
   return [...endings.values()]

@@ -1,4 +1,4 @@
-import { compileTasks, type ManifestTask, type PlannedTask } from '@shoal/common';
+import { compileTasks, getOrAdd, type ManifestTask, type PlannedTask } from '@shoal/common';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { lastMigration } from './decide-claim.js';
 import type { TaskRuns } from './task-runs.js';
@@ -11,9 +11,7 @@ const compiled = new WeakMap<RevisionContent, readonly ServiceTask[]>();
 
 /** The tasks of all services of a revision. */
 export function tasksIn(content: RevisionContent): readonly ServiceTask[] {
-  const tasks = compiled.get(content) ?? compile(content);
-  compiled.set(content, tasks);
-  return tasks;
+  return getOrAdd(compiled, content, () => compile(content));
 }
 
 function compile({ spec, blueprints, images }: RevisionContent): ServiceTask[] {

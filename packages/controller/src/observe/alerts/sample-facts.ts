@@ -1,3 +1,4 @@
+import { getOrAdd } from '@shoal/common';
 import { type ServerMetric, serverMetric } from '../telemetry/server-metric.js';
 
 type Values = Readonly<Record<string, number>>;
@@ -33,10 +34,5 @@ function read(values: Values): SampleFacts {
 const known = new WeakMap<Values, SampleFacts>();
 
 export function sampleFacts(values: Values): SampleFacts {
-  let facts = known.get(values);
-  if (facts === undefined) {
-    facts = read(values);
-    known.set(values, facts);
-  }
-  return facts;
+  return getOrAdd(known, values, () => read(values));
 }

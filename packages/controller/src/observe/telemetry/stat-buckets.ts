@@ -1,4 +1,4 @@
-import { ShoalError, type StatSeries } from '@shoal/common';
+import { getOrAdd, ShoalError, type StatSeries } from '@shoal/common';
 import type { StatQuery } from './storage.js';
 
 /** How many values a result can contain. */
@@ -57,11 +57,7 @@ export class StatBuckets {
 
   #bucket(node: string, metric: string, index: number): Bucket {
     const key = `${node} ${metric}`;
-    let series = this.#series.get(key);
-    if (series === undefined) {
-      series = { node, metric, buckets: new Map() };
-      this.#series.set(key, series);
-    }
+    const series = getOrAdd(this.#series, key, () => ({ node, metric, buckets: new Map() }));
     let bucket = series.buckets.get(index);
     if (bucket === undefined) {
       bucket = { index, count: 0, time: 0, value: 0 };

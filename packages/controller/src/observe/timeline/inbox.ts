@@ -1,4 +1,4 @@
-import type { EventKind } from '@shoal/common';
+import { type EventKind, getOrAdd } from '@shoal/common';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import type { EventDraft, Finding } from './event-draft.js';
 
@@ -17,8 +17,7 @@ export class Inbox {
   readonly #takenAt = new Map<EventKind, number>();
 
   add(draft: EventDraft): void {
-    const waiting = this.#waiting.get(draft.kind) ?? [];
-    this.#waiting.set(draft.kind, waiting);
+    const waiting = getOrAdd(this.#waiting, draft.kind, () => []);
     const last = waiting.at(-1);
     if (last === undefined || waiting.length < mostWaiting) waiting.push(draft);
     else waiting[waiting.length - 1] = { ...last, times: (last.times ?? 1) + (draft.times ?? 1) };

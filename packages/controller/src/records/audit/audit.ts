@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { AuditEntry, OperationInput, OperationOutput } from '@shoal/common';
+import { type AuditEntry, getOrAdd, type OperationInput, type OperationOutput } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -87,9 +87,7 @@ const logs = new WeakMap<Store, AuditLog>();
 
 /** The audit log of a store. All callers get the same one, so that they share the limits for floods. */
 export function createAuditLog(store: Store): AuditLog {
-  const log = logs.get(store) ?? newAuditLog(store);
-  logs.set(store, log);
-  return log;
+  return getOrAdd(logs, store, () => newAuditLog(store));
 }
 
 function newAuditLog(store: Store): AuditLog {

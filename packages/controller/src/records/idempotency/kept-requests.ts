@@ -1,4 +1,4 @@
-import { SerialQueue } from '@shoal/common';
+import { getOrAdd, SerialQueue } from '@shoal/common';
 import { decodeJson, pagesUnder, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
@@ -107,9 +107,8 @@ export class KeptRequests {
   }
 
   #remember(id: string, request: KeptRequest): void {
-    const own = this.#callers.get(callerPrefix(id)) ?? new Map<string, Sized>();
+    const own = getOrAdd(this.#callers, callerPrefix(id), () => new Map<string, Sized>());
     own.set(id, { request, bytes: id.length + JSON.stringify(request).length });
-    this.#callers.set(callerPrefix(id), own);
   }
 
   #forget(id: string): void {

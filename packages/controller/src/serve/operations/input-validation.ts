@@ -1,6 +1,7 @@
 import {
   compileSchema,
   documentOfValue,
+  getOrAdd,
   type Problem,
   ShoalError,
   type Validator,
@@ -14,9 +15,7 @@ const compiled = new Map<string, Validator<unknown>>();
 const mostProblems = 20;
 
 function validatorOf({ name }: AnyOperation): Validator<unknown> {
-  const known = compiled.get(name) ?? compileSchema<unknown>(operationSchemas[name].input);
-  compiled.set(name, known);
-  return known;
+  return getOrAdd(compiled, name, () => compileSchema<unknown>(operationSchemas[name].input));
 }
 
 /** Throws an error with every problem (path, found, expected) unless `input` fits the operation's schema. */

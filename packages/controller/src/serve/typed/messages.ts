@@ -1,4 +1,4 @@
-import { formatDuration } from '@shoal/common';
+import { formatDuration, getOrAdd } from '@shoal/common';
 import type { Enum, Field, FieldNumbers, FieldType, Message } from './model.js';
 import { shortName } from './model.js';
 import { pascalCase, snakeCase } from './names.js';
@@ -61,11 +61,9 @@ export class MessageMaker {
   }
 
   #view(name: string): Message {
-    const view =
-      this.views.get(name) ??
-      this.message(this.#schemas[name] ?? {}, this.#taken.has(name) ? `${name}View` : name, false);
-    this.views.set(name, view);
-    return view;
+    return getOrAdd(this.views, name, () =>
+      this.message(this.#schemas[name] ?? {}, this.#taken.has(name) ? `${name}View` : name, false),
+    );
   }
 
   #field(parent: string, key: string, whole: Schema, isRequired: boolean, isInput: boolean): Field {

@@ -1,13 +1,11 @@
-import { createNotice, listed, type NodeView, type Notice } from '@shoal/common';
+import { createNotice, getOrAdd, listed, type NodeView, type Notice } from '@shoal/common';
 
 /** A notice for each service that an operator has stopped on some of these nodes. */
 export function stoppedNotices(nodes: readonly NodeView[]): Notice[] {
   const byService = new Map<string, string[]>();
   for (const { name, services } of nodes)
     for (const { service } of services.filter(({ stopped }) => stopped)) {
-      const names = byService.get(service) ?? [];
-      names.push(name);
-      byService.set(service, names);
+      getOrAdd(byService, service, () => []).push(name);
     }
   return [...byService].map(([name, names]) =>
     createNotice({

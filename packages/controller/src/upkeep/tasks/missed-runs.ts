@@ -1,4 +1,4 @@
-import { dueTimes, parseSchedule, sha256 } from '@shoal/common';
+import { dueTimes, groupBy, parseSchedule, sha256 } from '@shoal/common';
 import type { ServiceTask } from '../../fleet/tasks/rollout-tasks.js';
 import type { RunRecord } from '../../fleet/tasks/run-record.js';
 
@@ -106,10 +106,7 @@ export function obsoleteRuns(
 
 /** The ids of runs that another node has also made for the same minute. */
 export function doubledRuns(runs: readonly RunRecord[]): ReadonlySet<string> {
-  const byMinute = new Map<number, RunRecord[]>();
-  for (const run of runs.filter(({ trigger, result }) => trigger === 'schedule' && result !== 'missed')) {
-    const minute = Math.floor(run.startedAt / 60_000);
-    byMinute.set(minute, [...(byMinute.get(minute) ?? []), run]);
-  }
+  const started = runs.filter(({ trigger, result }) => trigger === 'schedule' && result !== 'missed');
+  const byMinute = groupBy(started, ({ startedAt }) => Math.floor(startedAt / 60_000));
   return new Set([...byMinute.values()].flatMap((same) => (same.length > 1 ? same.map(({ id }) => id) : [])));
 }

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@shoal/common';
 import type { RecentCounts } from '../../telemetry/storage.js';
 
 export interface RequestCount {
@@ -15,8 +16,7 @@ export function byService(
   const services = new Map<string, RecentCounts[][]>();
   for (const [period, rows] of traffic.entries()) {
     for (const row of rows) {
-      const known = services.get(row.service) ?? traffic.map(() => []);
-      services.set(row.service, known);
+      const known = getOrAdd(services, row.service, () => traffic.map(() => []));
       known[period]?.push(row);
     }
   }
@@ -33,8 +33,7 @@ export function countBy(
     for (const row of rows) {
       const name = row.figures.requests === 0 ? undefined : nameOf(row);
       if (name === undefined) continue;
-      const known = counts.get(name) ?? traffic.map(() => ({ requests: 0, errors: 0 }));
-      counts.set(name, known);
+      const known = getOrAdd(counts, name, () => traffic.map(() => ({ requests: 0, errors: 0 })));
       const count = known[period];
       if (count === undefined) continue;
       count.requests += row.figures.requests;

@@ -1,4 +1,4 @@
-import { listed, type NodeView, plainText } from '@shoal/common';
+import { getOrAdd, listed, type NodeView, plainText } from '@shoal/common';
 import type { Condition } from '../../../records/feature/condition.js';
 
 /** Services whose health checks carry a warning. It quotes the first node, and names the others. */
@@ -7,9 +7,7 @@ export function serviceWarnings(nodes: readonly NodeView[]): readonly Condition[
   for (const { name, services } of nodes.filter(({ connected }) => connected)) {
     for (const { service, warning } of services) {
       if (warning === undefined) continue;
-      const known = found.get(service) ?? { warning, nodes: [] };
-      found.set(service, known);
-      known.nodes.push(name);
+      getOrAdd(found, service, () => ({ warning, nodes: [] })).nodes.push(name);
     }
   }
   return [...found].map(([service, { warning, nodes: warned }]) => {

@@ -1,3 +1,4 @@
+import { getOrAdd } from '@shoal/common';
 import { type Counts, type ReadCounts, Tally } from './counts.js';
 import { mergedLatencies } from './latency-sum.js';
 
@@ -85,15 +86,6 @@ export class PeriodCounts {
     }
     return rows;
   }
-}
-
-function getOrAdd<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  let value = map.get(key);
-  if (value === undefined) {
-    value = create();
-    map.set(key, value);
-  }
-  return value;
 }
 
 /**

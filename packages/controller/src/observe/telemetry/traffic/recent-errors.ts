@@ -1,3 +1,4 @@
+import { getOrAdd } from '@shoal/common';
 import type { RecentCounts } from '../storage.js';
 import { type RecentSlots, slotMs } from './recent-slots.js';
 
@@ -39,11 +40,7 @@ function addCounts(
   const sums = new Map<string, { requests: number; errors: number }[]>();
   const since = Math.min(...starts);
   slots.each(node, since, Number.POSITIVE_INFINITY, { by, service }, (at, _service, name, counts) => {
-    let sum = sums.get(name);
-    if (sum === undefined) {
-      sum = starts.map(() => ({ requests: 0, errors: 0 }));
-      sums.set(name, sum);
-    }
+    const sum = getOrAdd(sums, name, () => starts.map(() => ({ requests: 0, errors: 0 })));
     sum.forEach((of, period) => {
       if (at < (starts[period] ?? 0)) return;
       of.requests += counts.requests;

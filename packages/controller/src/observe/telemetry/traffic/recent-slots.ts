@@ -1,3 +1,4 @@
+import { getOrAdd } from '@shoal/common';
 import type { Counts } from './counts.js';
 import type { Dimension, PeriodRows, Selection, TakeCounts } from './period-counts.js';
 import { Periods } from './periods.js';
@@ -27,11 +28,7 @@ export class RecentSlots {
   add(table: string, [at, rows]: PeriodRows): void {
     const kept = rows.filter(([, by]) => this.#kept.has(by));
     if (kept.length === 0) return;
-    let periods = this.#tables.get(table);
-    if (periods === undefined) {
-      periods = new Periods(slotMs);
-      this.#tables.set(table, periods);
-    }
+    const periods = getOrAdd(this.#tables, table, () => new Periods(slotMs));
     periods.add([at, kept]);
   }
 

@@ -1,4 +1,4 @@
-import { inParallel, type Logger } from '@shoal/common';
+import { getOrAdd, inParallel, type Logger } from '@shoal/common';
 import { blocksOf, recordsOf } from '../block.js';
 import { JournalSet, type Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
@@ -94,11 +94,7 @@ export class StoredLevel {
   /** Adds counts. After a restart, those that are already on disk are offered again and ignored. */
   add(table: string, { upto, periods }: StoredCounts): void {
     if (upto <= this.storedUpto(table)) return;
-    let open = this.#open.get(table);
-    if (open === undefined) {
-      open = { upto, periods: new Periods(this.stepMs) };
-      this.#open.set(table, open);
-    }
+    const open = getOrAdd(this.#open, table, () => ({ upto, periods: new Periods(this.stepMs) }));
     open.upto = Math.max(open.upto, upto);
     for (const period of periods) open.periods.add(period);
   }

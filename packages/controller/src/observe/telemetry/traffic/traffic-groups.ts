@@ -1,4 +1,4 @@
-import type { TrafficGroup, TrafficPoint } from '@shoal/common';
+import { getOrAdd, type TrafficGroup, type TrafficPoint } from '@shoal/common';
 import { TimeSlicer } from '../time-slicer.js';
 import { CountTable } from './count-table.js';
 import { type Counts, figuresOf, type ReadCounts } from './counts.js';
@@ -41,11 +41,7 @@ export class TrafficGroups {
   }
 
   add(at: number, name: string, counts: ReadCounts): void {
-    let group = this.#groups.get(name);
-    if (group === undefined) {
-      group = { name, requests: 0, rows: [] };
-      this.#groups.set(name, group);
-    }
+    const group = getOrAdd(this.#groups, name, () => ({ name, requests: 0, rows: [] }));
     group.requests += counts.requests;
     group.rows.push(this.#table.add(this.#stepOf(at), counts));
   }
