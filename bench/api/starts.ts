@@ -10,10 +10,10 @@ import { median } from '../shared/report.js';
 const withoutTypedApi: Plugin = {
   name: 'without-typed-api',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /serve\/typed\/(typed-door|health|reflection)\.js$/ }, () => ({
+    onLoad({ filter: /serve\/typed\/(typed-transport|health|reflection)\.js$/ }, () => ({
       contents: `const none = (path) => ({ definition: { none: { path } }, handlers: { none() {} } });
         export const [healthService, reflectionService] = [() => none('/a/a'), () => none('/b/b')];
-        export class TypedDoor {
+        export class TypedTransport {
           definition = none('/c/c').definition;
           service = () => none('/c/c');
           interceptor = () => (_method, call) => call;

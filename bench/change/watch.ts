@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Lab } from '../../test/lab/machine/lab.js';
 
 /** How long a change may take, in milliseconds. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 /** Sees from inside the lab's network when hosts serve something new. */
 export class Watch {
@@ -28,8 +28,8 @@ export class Watch {
     const answer = once(this.#lines, 'line') as Promise<[string]>;
     this.#child.stdin?.write(`${JSON.stringify({ want: change })}\n`);
     const late = new AbortController();
-    const timeout = delay(patienceMs, undefined, { signal: late.signal }).then(() => {
-      throw new Error(`change ${change} was not served everywhere within ${patienceMs / 1000} s`);
+    const timeout = delay(timeoutMs, undefined, { signal: late.signal }).then(() => {
+      throw new Error(`change ${change} was not served everywhere within ${timeoutMs / 1000} s`);
     });
     timeout.catch(() => undefined);
     try {

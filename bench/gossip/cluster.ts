@@ -24,7 +24,7 @@ export interface Sighting {
 }
 
 /** Longest wait for anything that a cluster must do, ms. */
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 const port = 7946;
 
 /** A cluster of one implementation, each member a process, and what its members say of each other. */
@@ -94,8 +94,8 @@ export class Cluster {
       };
       const timer = setTimeout(() => {
         this.#waiting.delete(look);
-        reject(new Error(`${this.peer.name}: not in ${patienceMs / 1000} s: ${what}`));
-      }, patienceMs);
+        reject(new Error(`${this.peer.name}: not in ${timeoutMs / 1000} s: ${what}`));
+      }, timeoutMs);
       this.#waiting.add(look);
     });
   }

@@ -13,7 +13,7 @@ const tests = new URL('../../../test/dist/integration', import.meta.url).pathnam
 const { cases } = (await import(
   `${tests}/rights-cases.js`
 )) as typeof import('../../test/integration/rights-cases.js');
-const { restDoor } = (await import(
+const { restTransport } = (await import(
   `${tests}/rights-doors.js`
 )) as typeof import('../../test/integration/rights-doors.js');
 const { documentedRows } = (await import(
@@ -78,9 +78,9 @@ async function askAll(
     headers.cookie = `shoal_session=${(await loggedIn(world.controller, 'boss', { role: 'admin' })).cookie}`;
   };
   const ask = (name: string, input: Record<string, unknown>, isEnough?: () => boolean) => {
-    const door = restDoor(world.controller.addresses.http, headers);
+    const transport = restTransport(world.controller.addresses.http, headers);
     const row = rows.get(name) as never;
-    return door.ask({ row, input, ...(isEnough && { isEnough }) }).finally(door.close);
+    return transport.ask({ row, input, ...(isEnough && { isEnough }) }).finally(transport.close);
   };
   await logIn();
   const { operations } = (await ask('operations.list', {})).outputs[0] as OperationOutput<'operations.list'>;

@@ -70,18 +70,18 @@ test('invalid data from others is refused and does no harm', async (t) => {
       () => seal(key, Buffer.from([7, 255, 255, 255, 255])),
     ];
     const token = (await readFile(join(state, 'controller/metrics-token'), 'utf8')).trim();
-    const doors = [
+    const transports = [
       () => figures(`http://${network}.2:9899/metrics`),
       () => figures(`http://${network}.1:9897/metrics`, token),
     ];
-    const before = await Promise.all(doors.map((read) => read()));
+    const before = await Promise.all(transports.map((read) => read()));
     for (const kind of kinds) await sendUdp(Array.from({ length: 200 }, kind), hosts);
     const huge = Buffer.concat([Buffer.from([10, 0xff, 0xff, 0xff, 0xff]), randomBytes(100)]);
     for (const host of hosts) {
       for (const bytes of [huge, Buffer.from([6, 0x83]), randomBytes(3000), huge.subarray(0, 3)])
         await sendTcp(host, bytes);
     }
-    for (const [i, read] of doors.entries()) {
+    for (const [i, read] of transports.entries()) {
       await until('the counters', async () => {
         const now = await read();
         return ['packets_refused_total', 'streams_refused_total', 'malformed_total'].every(

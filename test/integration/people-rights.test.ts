@@ -5,7 +5,7 @@ import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/tes
 import t from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { type Case, cases } from './rights-cases.js';
-import { type Answer, type Door, grpcDoor, restDoor, typedDoor } from './rights-doors.js';
+import { type Answer, grpcTransport, restTransport, type Transport, typedTransport } from './rights-doors.js';
 import { type DocumentedRow, documentedRows, includes, isAllowed } from './rights-table.js';
 
 const scopes = {
@@ -15,16 +15,17 @@ const scopes = {
 };
 /** Inside all scopes, at another site, and another service. */
 const targets = cells.slice(0, 3);
-const allWays = [
+const allVariants = [
   ['http', 'cookie'],
   ['http', 'token'],
   ['grpc', 'certificate'],
   ['grpc', 'token'],
 ] as const;
-/** All of them take too long for `npm test`. people-doors.test.ts and api-rights.test.ts ask for the others. */
+/** All of them take too long for `npm test`. people-transports.test.ts and api-rights.test.ts ask for the others. */
 const { search } = new URL(import.meta.url);
 const isTyped = search === '?typed-methods';
-const ways = search === '?all-doors' ? allWays : isTyped ? allWays.slice(2) : allWays.slice(0, 1);
+const variants =
+  search === '?all-transports' ? allVariants : isTyped ? allVariants.slice(2) : allVariants.slice(0, 1);
 const everyone: readonly (readonly [string, Rights])[] = [
   ...(['viewer', 'operator'] as const).flatMap((role) => [
     [role, { role }] as const,
@@ -33,15 +34,15 @@ const everyone: readonly (readonly [string, Rights])[] = [
   ['boss', { role: 'admin' }],
 ];
 
-/** A user or a token at one door. */
+/** A user or a token at one transport. */
 interface Caller {
   /** As in the audit log. */
   readonly name: string;
   readonly rights: Rights;
-  readonly via: (typeof ways)[number][0];
-  readonly by: (typeof ways)[number][1];
+  readonly via: (typeof variants)[number][0];
+  readonly by: (typeof variants)[number][1];
   readonly headers: Record<string, string>;
-  door: Door;
+  transport: Transport;
   logInAgain(): Promise<void>;
 }
 
@@ -52,10 +53,10 @@ const { controller } = world;
 const rows = new Map(documentedRows().map((row) => [row.name, row]));
 const callers: Caller[] = [];
 for (const [name, rights] of everyone)
-  for (const [via, by] of ways) callers.push(await callerOf(`${name}-${via}`, rights, via, by));
+  for (const [via, by] of variants) callers.push(await callerOf(`${name}-${via}`, rights, via, by));
 const reader = await callerOf('reader', { role: 'admin' }, 'http', 'token');
 t.teardown(() => {
-  for (const { door } of [...callers, reader]) door.close();
+  for (const { transport } of [...callers, reader]) transport.close();
 });
 const { operations } = await asAdmin('operations.list', {});
 const counts = { succeeded: 0, passed: 0, filtered: 0 };
@@ -67,7 +68,7 @@ async function callerOf(name: string, rights: Rights, via: Caller['via'], by: Ca
   const token =
     by === 'token' ? (await controller.parts.apiTokens.create({ name, ...rights }, admin)).token : undefined;
   const headers: Record<string, string> = {};
-  const open = async (): Promise<Door> => {
+  const open = async (): Promise<Transport> => {
     const { cookie, certificate } = await loggedIn(controller, name, rights);
     Object.assign(
       headers,
@@ -76,8 +77,8 @@ async function callerOf(name: string, rights: Rights, via: Caller['via'], by: Ca
         : { authorization: `Bearer ${token}` },
     );
     return via === 'http'
-      ? restDoor(http, headers)
-      : (isTyped ? typedDoor : grpcDoor)(grpc, certificate, token);
+      ? restTransport(http, headers)
+      : (isTyped ? typedTransport : grpcTransport)(grpc, certificate, token);
   };
   return {
     name: token === undefined ? name : `token:${name}`,
@@ -85,10 +86,10 @@ async function callerOf(name: string, rights: Rights, via: Caller['via'], by: Ca
     via,
     by,
     headers,
-    door: await open(),
+    transport: await open(),
     async logInAgain(this: Caller) {
-      this.door.close();
-      this.door = await open();
+      this.transport.close();
+      this.transport = await open();
     },
   };
 }
@@ -97,7 +98,7 @@ async function asAdmin<N extends 'operations.list' | 'audit.list'>(
   name: N,
   input: Record<string, unknown>,
 ): Promise<OperationOutput<N>> {
-  const answer = await reader.door.ask({ row: rows.get(name) as DocumentedRow, input });
+  const answer = await reader.transport.ask({ row: rows.get(name) as DocumentedRow, input });
   if (answer.error !== undefined) throw new Error(answer.error.message);
   return answer.outputs[0] as OperationOutput<N>;
 }
@@ -158,7 +159,7 @@ async function tryAll(
   const ask = (caller: Caller): Promise<Answer> => {
     const isEnough = (outputs: readonly unknown[]) =>
       !isComplete || !marks(caller, true, outputs).includes(false);
-    return caller.door.ask({ row, input, ...(stream ? { isEnough } : {}) });
+    return caller.transport.ask({ row, input, ...(stream ? { isEnough } : {}) });
   };
   const allowed = callers.filter(({ rights, by }) => isAllowed(row, rights, by, named));
   await Promise.all(
@@ -246,7 +247,7 @@ t.test('every refusal is in the audit log', async (t) => {
   );
   const { succeeded, passed, filtered } = counts;
   t.comment(
-    `rights: ${operations.length} operations, ${everyone.length} roles and scopes, ${ways.length} doors: ${succeeded + passed + refusals.length} requests`,
+    `rights: ${operations.length} operations, ${everyone.length} roles and scopes, ${variants.length} transports: ${succeeded + passed + refusals.length} requests`,
   );
   t.comment(
     `rights: ${refusals.length} refused and audited; ${succeeded} succeeded (${filtered} compared with all data of their scope); ${passed} allowed, with an expected error`,

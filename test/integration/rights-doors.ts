@@ -20,16 +20,16 @@ export interface Request {
 }
 
 /** One way into the controller, with one caller's credentials. */
-export interface Door {
+export interface Transport {
   ask(request: Request): Promise<Answer>;
   close(): void;
 }
 
 /** A stream that stays silent fails the test after this time. */
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** REST, with these headers. `fetch` would cost several times the processor time. */
-export function restDoor(address: string, headers: Readonly<Record<string, string>>): Door {
+export function restTransport(address: string, headers: Readonly<Record<string, string>>): Transport {
   const agent = new Agent({ keepAlive: true });
   return {
     close: () => agent.destroy(),
@@ -46,7 +46,7 @@ export function restDoor(address: string, headers: Readonly<Record<string, strin
         method,
         agent,
         headers: { ...headers, 'content-type': 'application/json' },
-        signal: AbortSignal.timeout(patienceMs),
+        signal: AbortSignal.timeout(timeoutMs),
       });
       sent.end(method === 'GET' ? undefined : JSON.stringify(Object.fromEntries(rest)));
       const [response] = (await once(sent, 'response')) as [IncomingMessage];
@@ -81,14 +81,14 @@ function connect(address: string, { caPem, keyPem, certificatePem }: AdminCreden
 }
 
 /** `Call` and `Watch`, with the certificate, or with a token instead. */
-export function grpcDoor(address: string, certificate: AdminCredentials, token?: string): Door {
+export function grpcTransport(address: string, certificate: AdminCredentials, token?: string): Transport {
   const { client, metadata } = connect(address, certificate, token);
   return {
     close: () => client.close(),
     ask: ({ row, input, isEnough }) =>
       new Promise((resolve) => {
         const request = { operation: row.name, inputJson: Buffer.from(JSON.stringify(input)) };
-        const options = { deadline: Date.now() + patienceMs };
+        const options = { deadline: Date.now() + timeoutMs };
         const failed = (error: unknown) => resolve({ outputs: [], error: fromServiceError(error) });
         if (isEnough === undefined) {
           client.Call(request, metadata, options, (error, response) =>
@@ -112,13 +112,13 @@ export function grpcDoor(address: string, certificate: AdminCredentials, token?:
 }
 
 /** The typed methods, with the certificate, or with a token instead. Outputs have protobuf's names. */
-export function typedDoor(address: string, certificate: AdminCredentials, token?: string): Door {
+export function typedTransport(address: string, certificate: AdminCredentials, token?: string): Transport {
   const { client, metadata } = connect(address, certificate, token);
   return {
     close: () => client.close(),
     async ask({ row, input, isEnough }) {
       const { readTyped, startTyped } = await import('@shoal/controller/testing/typed-client');
-      return readTyped(startTyped(client, row.name, input, metadata, patienceMs), isEnough);
+      return readTyped(startTyped(client, row.name, input, metadata, timeoutMs), isEnough);
     },
   };
 }

@@ -2,7 +2,7 @@ import type { Profile } from '@shoal/gossip';
 import type { Test } from 'tap';
 import { Child } from './child.js';
 import { accusationOf, complaintsOf } from './go-log.js';
-import type { Accusation, Kind, Peer, Sight, View } from './peer.js';
+import type { Accusation, Kind, MemberSnapshot, Peer, View } from './peer.js';
 import { decodeTags, encodeTags } from './serf-payloads.js';
 
 /** How to run a controlled peer, and its options. */
@@ -36,7 +36,7 @@ export interface DrivenOptions {
 interface WrittenNode {
   readonly name: string;
   readonly address: string;
-  readonly state: Sight['state'];
+  readonly state: MemberSnapshot['state'];
   readonly incarnation: number;
   readonly meta?: string;
   readonly tags?: Record<string, string>;
@@ -114,7 +114,7 @@ export class DrivenPeer implements Peer {
 
   async view(): Promise<View> {
     const nodes = (await this.request('members')) as readonly WrittenNode[];
-    return new Map(nodes.map((node) => [node.name, sightOf(node)]));
+    return new Map(nodes.map((node) => [node.name, snapshotOf(node)]));
   }
 
   async setTags(tags: Readonly<Record<string, string>>): Promise<void> {
@@ -182,6 +182,6 @@ export class DrivenPeer implements Peer {
   }
 }
 
-function sightOf({ state, address, incarnation, tags, meta = '' }: WrittenNode): Sight {
+function snapshotOf({ state, address, incarnation, tags, meta = '' }: WrittenNode): MemberSnapshot {
   return { state, address, incarnation, tags: tags ?? decodeTags(Buffer.from(meta, 'base64')) };
 }

@@ -1,5 +1,5 @@
 /** A peer's view of one node. */
-export interface Sight {
+export interface MemberSnapshot {
   /** Serf shows suspected nodes as alive, and dead ones as `failed`. */
   readonly state: 'alive' | 'suspect' | 'dead' | 'left' | 'leaving' | 'none';
   readonly address: string;
@@ -9,7 +9,7 @@ export interface Sight {
 }
 
 /** Every node that a peer knows, including itself, by name. */
-export type View = ReadonlyMap<string, Sight>;
+export type View = ReadonlyMap<string, MemberSnapshot>;
 
 /** A peer's verdict about a node: it doesn't answer (`suspect`), or it is lost (`dead`). */
 export interface Accusation {

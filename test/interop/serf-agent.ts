@@ -4,7 +4,7 @@ import type { Test } from 'tap';
 import { waitFor } from '../lab/machine/wait-for.js';
 import { Child, inNamespace } from './child.js';
 import { accusationOf, complaintsOf } from './go-log.js';
-import type { Accusation, Peer, Sight, View } from './peer.js';
+import type { Accusation, MemberSnapshot, Peer, View } from './peer.js';
 
 const run = promisify(execFile);
 
@@ -30,7 +30,7 @@ interface SerfMember {
   readonly tags: Record<string, string>;
 }
 
-const STATES: Readonly<Record<string, Sight['state']>> = {
+const STATES: Readonly<Record<string, MemberSnapshot['state']>> = {
   alive: 'alive',
   failed: 'dead',
   left: 'left',

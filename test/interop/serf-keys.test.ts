@@ -50,7 +50,7 @@ async function cluster(t: Test): Promise<{ controller: RunningController; keys: 
 }
 
 /** How Serf and Shoal see each other. */
-async function sight({ parts }: RunningController, serf: SerfAgent): Promise<string> {
+async function memberStates({ parts }: RunningController, serf: SerfAgent): Promise<string> {
   const view = await serf.view();
   const ours = await parts.nodes.ask('n1').members();
   const judge = ours.find(({ name }) => name === serf.name)?.state;
@@ -70,7 +70,10 @@ t.test(
     const start = async (name: string, key: Buffer | undefined): Promise<SerfAgent> => {
       const serf = await SerfAgent.start(t, { name, host: `${network}.3`, port: 9896, profile: 'lan', key });
       await serf.join(`${network}.2:9896`);
-      await until('all members see each other', async () => (await sight(controller, serf)) === together);
+      await until(
+        'all members see each other',
+        async () => (await memberStates(controller, serf)) === together,
+      );
       return serf;
     };
     const serf = await start('judge', old);
@@ -93,12 +96,15 @@ t.test(
       const judge = (await controller.parts.nodes.ask('n1').members()).find(({ name }) => name === serf.name);
       return judge?.tags['after'] === 'rotation';
     });
-    await until('all members see each other', async () => (await sight(controller, serf)) === together);
+    await until(
+      'all members see each other',
+      async () => (await memberStates(controller, serf)) === together,
+    );
 
     await gossipKeys.rotate([], admin);
     await until('the rotation has ended', () => gossipKeys.view().rotation?.stage === 'done');
     await until('each side sees the other as dead', async () => {
-      return (await sight(controller, serf)) === 'controller dead, n1 dead, serf dead';
+      return (await memberStates(controller, serf)) === 'controller dead, n1 dead, serf dead';
     });
     await serf.kill();
     await start('judge', (await keys())[0]);

@@ -3,7 +3,7 @@ import { needs } from '@shoal/common/testing/needs';
 import { Gossip, type GossipOptions, type Member } from '@shoal/gossip';
 import { type Test, test } from 'tap';
 import { waitFor } from '../lab/machine/wait-for.js';
-import type { Sight } from './peer.js';
+import type { MemberSnapshot } from './peer.js';
 import { SerfAgent } from './serf-agent.js';
 
 /*
@@ -13,10 +13,10 @@ import { SerfAgent } from './serf-agent.js';
  */
 
 /** Waits until `serf` lists `name` with this state. */
-async function shows(serf: SerfAgent, name: string, state: Sight['state']): Promise<Sight> {
-  const find = async (): Promise<Sight | undefined> => {
-    const sight = (await serf.view()).get(name);
-    return sight?.state === state ? sight : undefined;
+async function shows(serf: SerfAgent, name: string, state: MemberSnapshot['state']): Promise<MemberSnapshot> {
+  const find = async (): Promise<MemberSnapshot | undefined> => {
+    const snapshot = (await serf.view()).get(name);
+    return snapshot?.state === state ? snapshot : undefined;
   };
   return waitFor(find, { what: `${serf.name} to show ${name} ${state}`, intervalMs: 100 });
 }

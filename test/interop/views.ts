@@ -1,4 +1,4 @@
-import type { Kind, Peer, Sight, View } from './peer.js';
+import type { Kind, MemberSnapshot, Peer, View } from './peer.js';
 
 /** The expected view of a node. */
 export interface Fact {
@@ -45,10 +45,10 @@ interface Cell {
   readonly incarnation: number | undefined;
 }
 
-function cellOf(viewer: Viewer, sight: Sight | undefined, fact: Fact): Cell {
-  const good = sight === undefined ? mayNotKnow(viewer, fact) : agrees(viewer, sight, fact);
-  const text = sight ? `${sight.state} ${sight.address} ${shown(sight.tags)}` : 'not known';
-  const incarnation = sight?.incarnation;
+function cellOf(viewer: Viewer, snapshot: MemberSnapshot | undefined, fact: Fact): Cell {
+  const good = snapshot === undefined ? mayNotKnow(viewer, fact) : agrees(viewer, snapshot, fact);
+  const text = snapshot ? `${snapshot.state} ${snapshot.address} ${shown(snapshot.tags)}` : 'not known';
+  const incarnation = snapshot?.incarnation;
   const suffix = incarnation === undefined ? '' : ` incarnation ${incarnation}`;
   return { good, text: `${good ? ' ' : '✗'} ${viewer.peer.name} says: ${text}${suffix}`, incarnation };
 }
@@ -58,11 +58,13 @@ function mayNotKnow(viewer: Viewer, fact: Fact): boolean {
   return fact.state !== 'alive' && fact.since < viewer.since;
 }
 
-function agrees({ peer }: Viewer, sight: Sight, fact: Fact): boolean {
+function agrees({ peer }: Viewer, snapshot: MemberSnapshot, fact: Fact): boolean {
   // Serf only shows nodes as left if they announce it like Serf, which plain memberlist programs can't.
   const unannounced = peer.kind === 'serf' && fact.kind === 'memberlist' && fact.state === 'left';
   const state = unannounced ? 'dead' : fact.state;
-  return sight.state === state && sight.address === fact.address && shown(sight.tags) === shown(fact.tags);
+  return (
+    snapshot.state === state && snapshot.address === fact.address && shown(snapshot.tags) === shown(fact.tags)
+  );
 }
 
 function strangers(facts: ReadonlyMap<string, Fact>, views: ReadonlyMap<Viewer, View | string>): string[] {

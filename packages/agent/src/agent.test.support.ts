@@ -48,7 +48,7 @@ export async function world(
   const start = async (flags: Record<string, unknown> = {}, yaml?: string) => {
     let converger: FakeConverger | undefined;
     let facts: (() => TemplateFacts) | undefined;
-    const seams: AgentTestHooks = {
+    const hooks: AgentTestHooks = {
       logger: createLogger({
         name: 'agent',
         level: 'debug',
@@ -76,7 +76,7 @@ export async function world(
         ...flags,
       },
     });
-    const agent = await Agent.start(config, seams);
+    const agent = await Agent.start(config, hooks);
     t.teardown(() => agent.stop());
     if (converger === undefined || facts === undefined) throw new Error('no converger was made');
     return { agent, converger, facts };

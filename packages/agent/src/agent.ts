@@ -45,7 +45,7 @@ export class Agent {
     this.#logger = logger;
     this.#modules = modules;
     this.#running = running;
-    const surroundings = (): BanContext => {
+    const banContext = (): BanContext => {
       const members = modules.membership.members();
       const services = modules.converger.inForce().manifest?.services ?? [];
       // Alone or outside the gossip, the last known nodes count.
@@ -58,7 +58,7 @@ export class Agent {
         'GET /status': () => this.status(),
         'GET /members': () => ({ members: modules.membership.members() }),
         'GET /inbound': ({ query }) => agentInbound(modules, query.get('address') ?? ''),
-        ...banRoutes(modules.bans, surroundings, () => modules.node.name),
+        ...banRoutes(modules.bans, banContext, () => modules.node.name),
       },
     });
     this.#health = new HealthAnswers(modules.converger);

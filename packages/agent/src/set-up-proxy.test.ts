@@ -90,11 +90,11 @@ t.test(
     await setUp({ ...settings, user: 'wrong' });
     await t.rejects(download(), {
       message: /answered 40\d \(through the proxy 127.*agent\.yaml$/,
-      passing: false,
+      transient: false,
     });
     await t.rejects(
       download(() => Promise.reject(new TransientError('it is away'))),
-      { message: /Also, it is away$/, passing: true },
+      { message: /Also, it is away$/, transient: true },
     );
     const serving = (text: string) =>
       download(async ({ offset }) => ({ data: Buffer.from(text.slice(offset)), bytes: 7 }));

@@ -96,7 +96,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const loop: ConvergeLoop = new ConvergeLoop({
     ...base,
     attempts,
-    followers: attempts.followers,
+    backgroundUpdates: attempts.backgroundUpdates,
     supply: supply.services,
     changedFacts: new ChangedFacts(parts),
     afterAttempt: (outcome, offered, postponed) =>

@@ -52,8 +52,8 @@ const inAttempt = (begin: object) => (one: DisruptionCase) => {
 };
 
 function forMembers(one: DisruptionCase): boolean {
-  const turns = new RestartScheduler();
-  return [0, hour].some((now) => turns.mayRestartNow({ ...viewOf(one), membersFrozen: false, now }));
+  const scheduler = new RestartScheduler();
+  return [0, hour].some((now) => scheduler.mayRestartNow({ ...viewOf(one), membersFrozen: false, now }));
 }
 
 const triggers: Record<string, (one: DisruptionCase) => boolean | Promise<boolean>> = {

@@ -10,7 +10,7 @@ export class StepError extends ShoalError {
   /** Empty if no command was involved. */
   readonly output: string;
   /** The cause is temporary, so a retry may succeed. */
-  readonly passing: boolean = false;
+  readonly transient: boolean = false;
 
   constructor(message: string, lines: readonly string[] = [], cause?: unknown) {
     super('host-step-failed', message, cause === undefined ? {} : { cause });
@@ -28,5 +28,5 @@ export class StepError extends ShoalError {
 
 /** A step failed for a temporary reason: a lock, the network, an overloaded server. */
 export class TransientError extends StepError {
-  override readonly passing: boolean = true;
+  override readonly transient: boolean = true;
 }

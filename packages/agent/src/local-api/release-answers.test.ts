@@ -20,8 +20,8 @@ import { answerRoute, asksForRoute } from './release-answers.js';
 t.setTimeout(600_000);
 const shop = { service: 'shop', port: 18400 };
 /** By `service`, `paths`, a backend, a route with a rewrite, a sticky backend, and one with TLS. */
-const ways = ['any', 'any/path', 'shop', 'shop/route', 'shop/sticky', 'shop/tls'].map(
-  (way) => `http://${way}`,
+const routeUrls = ['any', 'any/path', 'shop', 'shop/route', 'shop/sticky', 'shop/tls'].map(
+  (route) => `http://${route}`,
 );
 
 /** A load balancer before `count` instances. Instance 1 has the version "new", and the others "old". */
@@ -102,7 +102,7 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
   };
   /** The distinct answers to concurrent requests on all ways. */
   const answers = async (path: string, times = 1, options = {}): Promise<string[]> => {
-    const urls = ways.flatMap((way) => Array<string>(times).fill(way + path));
+    const urls = routeUrls.flatMap((route) => Array<string>(times).fill(route + path));
     const replies = await Promise.all(urls.map((url) => edge.ask(url, options)));
     return [...new Set(replies.map(({ status, body }) => `${status} ${body}`))].sort();
   };
@@ -130,7 +130,7 @@ for (const [index, balancer] of balancers.entries()) {
     await gossip([instance(1), ...old]);
     await Promise.all([answers('/'), answers('/post.js', 1, { method: 'POST' })]);
     t.equal(agent.questions, 0, 'nor do pages and POSTs');
-    t.equal(seen.filter((line) => line.includes('/post.js')).length, ways.length, 'a POST is sent once');
+    t.equal(seen.filter((line) => line.includes('/post.js')).length, routeUrls.length, 'a POST is sent once');
     for (const folder of ['', '/spa', '/get'])
       for (const version of ['new', 'old']) {
         const path = `${folder}/${version}.js?v=%2F`;
@@ -198,34 +198,37 @@ for (const [index, balancer] of balancers.entries()) {
     t.equal(router.holdAnswers?.get('shop'), true, 'it confirms');
     const body = 'x'.repeat(200_000);
     const [pages, posts] = [answers('/', 5), answers('/', 1, { method: 'POST', body })];
-    await waiting(6 * ways.length);
+    await waiting(6 * routeUrls.length);
     t.same(await answers('/new.js'), ['200 new /new.js'], 'the last pages get their assets');
     await gossip([instance(1, 'restarting')], true);
     const assets = answers('/new.js');
     const leaving = edge.connect(8080);
     leaving.write('POST /left/ HTTP/1.1\r\nHost: shop\r\nContent-Length: 0\r\n\r\n');
-    await waiting(7 * ways.length + 1);
+    await waiting(7 * routeUrls.length + 1);
     leaving.destroy();
     // Longer than the other timeouts.
     await pause(2500);
-    t.equal(seen.length, ways.length, 'nothing else arrives');
+    t.equal(seen.length, routeUrls.length, 'nothing else arrives');
     await gossip([instance(1, 'changing')]);
     t.same([await pages, await assets], [['200 new /'], ['200 new /new.js']]);
     t.ok(String(await posts) === `200 new / ${body}`, 'POSTs arrive whole');
     t.equal(
       seen.filter((line) => line.includes('POST')).length,
-      ways.length,
+      routeUrls.length,
       'and once, unless their client has left',
     );
     const log = () =>
       balancer === 'haproxy'
         ? edge.host.output.join()
         : readFileSync(join(edge.host.dataDir, 'services/lb/access.log'), 'utf8');
-    await until('the log to mark them', () => (log().match(/"held":"\d/g) ?? []).length >= 7 * ways.length);
+    await until(
+      'the log to mark them',
+      () => (log().match(/"held":"\d/g) ?? []).length >= 7 * routeUrls.length,
+    );
 
     await gossip([instance(1, 'restarting')]);
     const orphans = answers('/');
-    await waiting(ways.length);
+    await waiting(routeUrls.length);
     agent.server.close().closeAllConnections();
     t.same(await orphans, ['200 new /'], 'if the agent ends, they continue');
   });

@@ -51,7 +51,7 @@ export class Membership {
   #gossip: Gossip | undefined;
   #name: string;
   /** Published before this node leaves. */
-  #farewell: LeaveTags | undefined;
+  #leaveTags: LeaveTags | undefined;
   #advertise: string | undefined;
   /** The gossip still announces the previous address. */
   #isMoving = false;
@@ -82,7 +82,7 @@ export class Membership {
   async start(seeds: readonly string[], keys: readonly Uint8Array[]): Promise<void> {
     if (this.#gossip !== undefined) return;
     this.#seeds = seeds;
-    this.#farewell = undefined;
+    this.#leaveTags = undefined;
     const tags = this.#ownTags();
     const { bans } = this.#options;
     this.claims.portIsFree(false);
@@ -122,7 +122,7 @@ export class Membership {
     const gossip = this.#gossip;
     if (gossip === undefined) return;
     this.#search.stop();
-    if (options.publishFacts === true || (this.#farewell !== undefined && options.silently !== true)) {
+    if (options.publishFacts === true || (this.#leaveTags !== undefined && options.silently !== true)) {
       this.factsChanged();
       await gossip.tagsTold({ timeoutMs: reasonMs });
     }
@@ -169,8 +169,8 @@ export class Membership {
   }
 
   /** Sets the reason that other nodes see when this one next leaves. */
-  leaveWith(farewell: LeaveTags): void {
-    this.#farewell = farewell;
+  leaveWith(leaveTags: LeaveTags): void {
+    this.#leaveTags = leaveTags;
   }
 
   /** All members in the gossip's view. Empty outside the gossip. */
@@ -209,7 +209,7 @@ export class Membership {
     // A node that is alone only needs them for a load balancer of its own.
     const isAlone = this.#gossip === undefined && this.pool.known.members.length === 0;
     if (isAlone && this.#options.facts().holdAnswers === undefined) return;
-    const tags = this.#ownTags(this.#farewell);
+    const tags = this.#ownTags(this.#leaveTags);
     const text = JSON.stringify(tags);
     if (text === this.#tags) return;
     this.#tags = text;
@@ -217,9 +217,9 @@ export class Membership {
     this.pool.notifyIfChanged();
   }
 
-  #ownTags(farewell?: LeaveTags): MemberView['tags'] {
+  #ownTags(leaveTags?: LeaveTags): MemberView['tags'] {
     const facts = this.#options.facts();
-    const tags = nodeTags({ ...facts, farewell });
+    const tags = nodeTags({ ...facts, leaveTags });
     if (allServicesTag in tags) this.pool.serviceNames.add(facts.services.map(({ name }) => name));
     return tags;
   }

@@ -17,27 +17,27 @@ export interface PollInput {
  * The nodes to ask directly. While this node's lease is renewed, those are the ones in its pool that have none.
  * Otherwise any listed node may be running outside the gossip.
  */
-export function nodesToPoll(question: PoolInput, { pool, answers, lost, list }: PollInput): MemberView[] {
-  const { self, pools } = question;
+export function nodesToPoll(input: PoolInput, { pool, answers, lost, list }: PollInput): MemberView[] {
+  const { self, pools } = input;
   const nodes =
     pools === 'live'
       ? [...pool.filter(hasNoLease), ...answers.filter((node) => hasNoLease(node) || isServing(node))]
       : [...listedNodes(list, self), ...lost, ...pool, ...answers];
-  return nodes.length === 0 ? [] : lastOfEach(outsideGossip(nodes, question));
+  return nodes.length === 0 ? [] : lastOfEach(outsideGossip(nodes, input));
 }
 
 /** Puts the answers in the place of what the gossip would report, so that the same rules decide about the pool. */
-export function withAnswers(question: PoolInput, answers: readonly MemberView[]): PoolInput {
-  if (answers.length === 0) return question;
-  const { members, known, pools, frozen } = question;
-  const outside = outsideGossip(answers, question);
+export function withAnswers(input: PoolInput, answers: readonly MemberView[]): PoolInput {
+  if (answers.length === 0) return input;
+  const { members, known, pools, frozen } = input;
+  const outside = outsideGossip(answers, input);
   // A host that was off doubts its clock for an hour. Until then it may be the only one in the gossip.
-  if (frozen !== undefined || (pools === 'kept' && isRejoining(question)))
-    return { ...question, frozen: lastOfEach([...(frozen ?? known), ...outside]) };
+  if (frozen !== undefined || (pools === 'kept' && isRejoining(input)))
+    return { ...input, frozen: lastOfEach([...(frozen ?? known), ...outside]) };
   const reported = outside.map(
     (node): MemberView => (isServing(node) && hasNoLease(node) ? { ...node, state: 'left' } : node),
   );
-  return { ...question, members: members && lastOfEach([...members, ...reported]) };
+  return { ...input, members: members && lastOfEach([...members, ...reported]) };
 }
 
 /** Of nodes with the same name, only the last one. */

@@ -16,7 +16,7 @@ const list = (words: string): MemberView[] => (words === '' ? [] : words.split('
 
 type Row = readonly [
   why: string,
-  question: {
+  input: {
     readonly members?: string;
     readonly known?: string;
     readonly frozen?: string;
@@ -74,15 +74,15 @@ function questionOf({
 }
 
 t.test('who is in the pools', async (t) => {
-  for (const [why, question, expected] of table) {
-    const nodes = poolNodes(questionOf(question));
+  for (const [why, input, expected] of table) {
+    const nodes = poolNodes(questionOf(input));
     t.equal(nodes.map(({ name }) => name).join(' '), expected, why);
   }
 });
 
 t.test('a node that has started looks for the members that it knew', async (t) => {
   const known = 'a b';
-  const rejoining: readonly (readonly [why: string, question: Row[1], expected: boolean])[] = [
+  const rejoining: readonly (readonly [why: string, input: Row[1], expected: boolean])[] = [
     ['before it has joined', { known }, true],
     ['while it sees only itself', { members: 'a', known, hasMet: false }, true],
     ['not after it has met another member', { members: 'a', known }, false],
@@ -90,8 +90,7 @@ t.test('a node that has started looks for the members that it knew', async (t) =
     ['not at its first start', {}, false],
     ['not with frozen pools', { known, frozen: known }, false],
   ];
-  for (const [why, question, expected] of rejoining)
-    t.equal(isRejoining(questionOf(question)), expected, why);
+  for (const [why, input, expected] of rejoining) t.equal(isRejoining(questionOf(input)), expected, why);
 });
 
 t.test('a node is in the pool exactly once while it changes its name or address', async (t) => {
@@ -104,8 +103,8 @@ t.test('a node is in the pool exactly once while it changes its name or address'
     pools: 'live',
     frozen: undefined,
   } as const;
-  const names = (question: PoolInput) =>
-    poolNodes(question)
+  const names = (input: PoolInput) =>
+    poolNodes(input)
       .map(({ name }) => name)
       .join(' ');
   const pool = (...members: MemberView[]) => names({ ...base, members });

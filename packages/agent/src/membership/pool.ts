@@ -39,11 +39,11 @@ export interface PoolInput {
  *    - Nodes that left the gossip only for lack of a lease: all of them while this node's own lease is
  *      uncertain, otherwise those that the services need.
  */
-export function poolNodes(question: PoolInput): readonly PoolMember[] {
-  const { self, formerName } = question;
+export function poolNodes(input: PoolInput): readonly PoolMember[] {
+  const { self, formerName } = input;
   const isFormerSelf = (node: MemberView) =>
     node !== self && node.name === formerName && node.address === self.address;
-  return chosen(question)
+  return chosen(input)
     .filter((node) => !isFormerSelf(node))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -53,15 +53,15 @@ export function isRejoining({ members, hasMet, known, frozen }: PoolInput): bool
   return frozen === undefined && known.length > 1 && (members === undefined || !hasMet);
 }
 
-function chosen(question: PoolInput): readonly MemberView[] {
-  const { self, members, known, pools, frozen } = question;
+function chosen(input: PoolInput): readonly MemberView[] {
+  const { self, members, known, pools, frozen } = input;
   const offline = (): PoolMember[] =>
-    offlineNodes(question)
-      .filter(question.serves)
+    offlineNodes(input)
+      .filter(input.serves)
       .map((node) => ({ ...asAlive(node), isOffline: true }));
   if (frozen !== undefined)
     return withSelf([...frozen.filter(({ state }) => state !== 'dead'), ...offline()], self);
-  if (members === undefined || isRejoining(question)) return withSelf(known, self);
+  if (members === undefined || isRejoining(input)) return withSelf(known, self);
   const living = withSelf(
     members.filter((member) => isServing(member) && !hasSuccessor(member, members)).map(asAlive),
     self,

@@ -43,7 +43,7 @@ export interface NodeFacts {
   readonly versions?: ReadonlyMap<string, string> | undefined;
   /** See `holdTag`. Default: this node has no load balancer. */
   readonly holdAnswers?: ReadonlyMap<string, boolean> | undefined;
-  readonly farewell?: LeaveTags | undefined;
+  readonly leaveTags?: LeaveTags | undefined;
 }
 
 /** Most bytes for a member's tags: memberlist allows 512, and Serf's format uses one. */
@@ -74,7 +74,7 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     ...(facts.surges && surgeTag(facts.surges)),
     ...(facts.phases && phaseTag(facts.phases)),
     ...(facts.holdAnswers && holdTag(facts.holdAnswers)),
-    ...facts.farewell,
+    ...facts.leaveTags,
   };
   const services = facts.services.map(({ name, health }) => ({
     name,

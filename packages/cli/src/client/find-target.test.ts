@@ -8,8 +8,8 @@ t.test(
   'flags come first, then the environment, a demo, the current context, and the usual files',
   async (t) => {
     const home = t.testdir({ demo: { '.shoal-demo': { controller: { 'admin-credentials.json': '' } } } });
-    const source = (choice: CredentialFlags, env: object, cwd = join(home, 'demo')) =>
-      findSource(choice, { env: { XDG_CONFIG_HOME: home, ...env }, cwd });
+    const source = (flags: CredentialFlags, env: object, cwd = join(home, 'demo')) =>
+      findSource(flags, { env: { XDG_CONFIG_HOME: home, ...env }, cwd });
     t.strictSame(await source({}, {}, home), { file: undefined });
     await new Contexts({ XDG_CONFIG_HOME: home }).use('current');
     t.same(await source({}, {}, home), { context: 'current' });

@@ -12,7 +12,7 @@ export interface CredentialFlags {
 }
 
 /** Defaults: those of this process. */
-interface Surroundings {
+interface TargetOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
   /** For contacting a server. Default: 10 s. */
@@ -38,18 +38,18 @@ function chosenSource({ credentials, context }: CredentialFlags, env: NodeJS.Pro
 }
 
 /** Whether flags or the environment name the credentials. */
-export function isChosen(choice: CredentialFlags): boolean {
-  return chosenSource(choice, process.env) !== undefined;
+export function isChosen(flags: CredentialFlags): boolean {
+  return chosenSource(flags, process.env) !== undefined;
 }
 
 /** Which credentials apply, in the order that docs/reference/cli.md lists. */
 export async function findSource(
-  choice: CredentialFlags,
-  { env = process.env, cwd = process.cwd() }: Surroundings = {},
+  flags: CredentialFlags,
+  { env = process.env, cwd = process.cwd() }: TargetOptions = {},
 ): Promise<Source> {
-  if (choice.credentials !== undefined && choice.context !== undefined)
+  if (flags.credentials !== undefined && flags.context !== undefined)
     throw new ShoalError('argument-invalid', 'Use either --credentials or --context, not both');
-  const chosen = chosenSource(choice, env);
+  const chosen = chosenSource(flags, env);
   if (chosen !== undefined) return chosen;
   if (existsSync(demoCredentialsFile(cwd))) return { file: demoCredentialsFile(cwd) };
   const context = await new Contexts(env).current();
@@ -60,9 +60,9 @@ export async function findSource(
  * The controller that commands use, with the credentials for it.
  * @throws ShoalError if they are missing or damaged, or if an API token's server can't be verified
  */
-export async function findTarget(choice: CredentialFlags, surroundings: Surroundings = {}): Promise<Target> {
-  const { env = process.env, cwd, timeoutMs = 10_000 } = surroundings;
-  const source = await findSource(choice, surroundings);
+export async function findTarget(flags: CredentialFlags, options: TargetOptions = {}): Promise<Target> {
+  const { env = process.env, cwd, timeoutMs = 10_000 } = options;
+  const source = await findSource(flags, options);
   if ('token' in source) return tokenTarget(source.token.trim(), env['SHOAL_SERVER']?.trim(), timeoutMs);
   if ('file' in source) return withAnsweringServer(await findCredentials(source.file, env, cwd), timeoutMs);
   const contexts = new Contexts(env);

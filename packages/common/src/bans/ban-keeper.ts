@@ -52,15 +52,15 @@ export class BanKeeper {
   }
 
   /** @throws ShoalError `invalid_input`, `resource_exhausted` */
-  async add(input: OperationInput<'ban.add'>, banner: BanAuthor): Promise<OperationOutput<'ban.add'>> {
+  async add(input: OperationInput<'ban.add'>, author: BanAuthor): Promise<OperationOutput<'ban.add'>> {
     const { duration = '4h', reason = '', force = false } = input;
     const store = this.#store;
-    const surroundings = await this.#context();
-    const never = new ProtectedNetworks(surroundings);
+    const banContext = await this.#context();
+    const never = new ProtectedNetworks(banContext);
     const durationMs = parseDuration(duration);
     const networks = new Map(input.networks.map(needNetwork).map((network) => [network.text, network]));
     for (const network of networks.values()) checkBan(network, durationMs, never);
-    if (!force) checkOwnAddress(input.networks, banner.address);
+    if (!force) checkOwnAddress(input.networks, author.address);
     const now = store.now();
     const others = store.list.records(now).filter((one) => !one.isAutomatic && !networks.has(one.network));
     if (others.length + networks.size > banLimits.ofOperators) {
@@ -72,14 +72,14 @@ export class BanKeeper {
     }
     const decision = {
       until: now + durationMs,
-      by: cut(banner.name),
+      by: cut(author.name),
       reason: cut(reason),
       isAutomatic: false,
     };
     const records = [...networks.keys()].map((network) => store.list.decide({ network, ...decision }, now));
     store.merge(records);
     await store.save();
-    return { bans: records.map(banOf), enforcedBy: enforcers(surroundings) };
+    return { bans: records.map(banOf), enforcedBy: enforcers(banContext) };
   }
 
   /** A decision that is known, or older than an operator's removal, is neither added nor refused. */
@@ -116,12 +116,12 @@ export class BanKeeper {
   /** @throws ShoalError `invalid_input`, `not_found` */
   async remove(
     input: OperationInput<'ban.remove'>,
-    banner: BanAuthor,
+    author: BanAuthor,
   ): Promise<OperationOutput<'ban.remove'>> {
     const store = this.#store;
     const networks = input.networks.map(needNetwork);
     const records = networks.flatMap((network) => {
-      const lifted = store.list.lift(network.text, cut(banner.name), store.now());
+      const lifted = store.list.lift(network.text, cut(author.name), store.now());
       if (lifted.length > 0) return lifted;
       const [other] = this.#overlapping([network]);
       const hint =

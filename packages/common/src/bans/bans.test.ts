@@ -14,7 +14,7 @@ import type { BanContext } from './protected-networks.js';
 const logger = createLogger({ name: 'test', level: 'silent' });
 const hour = 3_600_000;
 const ann = { name: 'ann', address: '::ffff:198.51.100.9' };
-const surroundings: BanContext = {
+const context: BanContext = {
   members: [{ name: 'lb1', address: '10.0.0.1:9896' }],
   services: [
     { name: 'edge', blueprint: 'haproxy', params: { trustedProxies: ['10.1.0.0/16'] } },
@@ -27,7 +27,7 @@ function keeperAt(t: Test, directory = t.testdir()) {
   const clock = { now: 1000 * hour };
   const store = new BanStore(directory, logger, () => clock.now);
   t.teardown(() => store.stop());
-  const keeper = new BanKeeper(store, async () => surroundings);
+  const keeper = new BanKeeper(store, async () => context);
   return { clock, store, keeper, banned: () => store.active().map(({ network }) => network) };
 }
 

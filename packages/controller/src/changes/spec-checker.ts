@@ -116,7 +116,7 @@ export class SpecChecker {
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
     const running = await this.#running();
-    const warnings = checkSpec(spec, blueprints, this.#surroundings(running, hidden, attached), document);
+    const warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     checkUnits({ spec, blueprints }, running, withSystemd, document);
@@ -185,9 +185,9 @@ export class SpecChecker {
     const { nodes } = this.#deps;
     const document = await parseYamlAsync(text, file);
     const blueprints = await this.#deps.blueprints();
-    const surroundings = this.#surroundings(await this.#running(), hidden);
+    const context = this.#context(await this.#running(), hidden);
     const checks = [
-      (spec: Spec) => checkSpec(spec, blueprints, surroundings, document),
+      (spec: Spec) => checkSpec(spec, blueprints, context, document),
       (spec: Spec) => runBlueprintChecks(spec, blueprints, nodes.places(), document),
       (spec: Spec) => checkPorts(spec, blueprints, nodes.addressedPlaces(), document),
     ];
@@ -216,8 +216,8 @@ export class SpecChecker {
     hidden?: HiddenNames,
   ): Promise<void> {
     const document = await parseYamlAsync(text, file);
-    const surroundings = { ...this.#surroundings(await this.#running(), hidden), isStored: true };
-    checkSpec(content.spec, content.blueprints, surroundings, document);
+    const context = { ...this.#context(await this.#running(), hidden), isStored: true };
+    checkSpec(content.spec, content.blueprints, context, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#deps.nodes.places(), document);
     await this.#checkImmutable(content, document);
     await this.#checkFeatures(content, document);
@@ -238,7 +238,7 @@ export class SpecChecker {
     const uses = certificateUses(spec, blueprints);
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
-    checkSpec(spec, blueprints, this.#surroundings([{ spec, blueprints }], hidden, attached), document);
+    checkSpec(spec, blueprints, this.#context([{ spec, blueprints }], hidden, attached), document);
   }
 
   /** The running revision, and the one that is being rolled out. */
@@ -275,7 +275,7 @@ export class SpecChecker {
     checkFeatures(wanted, licensed, used, document);
   }
 
-  #surroundings(
+  #context(
     contents: readonly Pick<RevisionContent, 'spec' | 'blueprints'>[],
     hidden: HiddenNames | undefined,
     attached?: OpenedAttachments,

@@ -31,8 +31,8 @@ export function aheadNotice(ahead: readonly NodeAhead[], latest: number): Notice
 }
 
 /** The situation as operations return it. */
-export function recoveryView(situation: RecoverySnapshot): RecoveryView {
-  const { local, copy, ahead } = situation;
+export function recoveryView(snapshot: RecoverySnapshot): RecoveryView {
+  const { local, copy, ahead } = snapshot;
   return {
     ahead: ahead.map(({ node, revision, mark }) => ({ node, revision, verified: mark !== undefined })),
     restored: local.wanted?.number ?? 0,
@@ -49,12 +49,12 @@ export function recoveryView(situation: RecoverySnapshot): RecoveryView {
               'newer',
             ),
           },
-    warnings: [...warnings(situation)],
+    warnings: [...warnings(snapshot)],
   };
 }
 
-function* warnings(situation: RecoverySnapshot): Generator<string> {
-  const { local, copy, ahead, reports } = situation;
+function* warnings(snapshot: RecoverySnapshot): Generator<string> {
+  const { local, copy, ahead, reports } = snapshot;
   const away = local
     .under<NodeRecord>(keys.nodes)
     .map(({ name }) => name)
@@ -62,7 +62,7 @@ function* warnings(situation: RecoverySnapshot): Generator<string> {
   if (away.length > 0) yield `Not connected, so not compared yet: ${listed(away, 10)}.`;
   if (ahead.length === 0) return;
   if (copy === undefined) yield `${noCopy.message}. ${noCopy.hint}`;
-  else if (!isComplete(situation)) yield 'Some nodes have seen changes that this copy lacks.';
+  else if (!isComplete(snapshot)) yield 'Some nodes have seen changes that this copy lacks.';
   if (copy !== undefined && !hasSameSecretsKey(local, copy.snapshot)) {
     yield "secrets.key wasn't restored, so newer secrets and certificates are left out. Restore it first, or set them again afterwards.";
   }

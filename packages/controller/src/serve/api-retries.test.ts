@@ -17,7 +17,7 @@ import { admin, apply, fixture, specOf, start } from '../controller.test.support
 import { startControllers } from '../controllers.test.support.js';
 
 const paths = { 'spec.restore': '/spec/restore', 'token.create': '/tokens' };
-const doors = ['http', 'grpc'] as const;
+const transports = ['http', 'grpc'] as const;
 
 type Call = (operation: keyof typeof paths, input: object, key?: string) => Promise<Record<string, unknown>>;
 
@@ -82,15 +82,15 @@ async function startRelay(t: Test, to: string) {
   return { address: `127.20.0.1:${(relay.address() as AddressInfo).port}`, loseAnswers, cut };
 }
 
-for (const door of doors) {
-  t.test(`${door}: a retry after a broken connection commits again only without a key`, async (t) => {
+for (const transport of transports) {
+  t.test(`${transport}: a retry after a broken connection commits again only without a key`, async (t) => {
     const controller = await start(t, fixture(t));
-    const open = (await createPipeline(t, controller))[door];
+    const open = (await createPipeline(t, controller))[transport];
     const latest = () => controller.parts.rollouts.head.latest;
     await apply(controller, specOf('one'));
     await apply(controller, specOf('two'));
     const restoreTwice = async (key?: string) => {
-      const relay = await startRelay(t, controller.addresses[door]);
+      const relay = await startRelay(t, controller.addresses[transport]);
       const call = open(relay.address);
       await call('token.create', {});
       relay.loseAnswers();
@@ -100,7 +100,7 @@ for (const door of doors) {
       relay.cut();
       await broken;
       await apply(controller, specOf('colleague'));
-      return open(controller.addresses[door])('spec.restore', { revision: 1 }, key);
+      return open(controller.addresses[transport])('spec.restore', { revision: 1 }, key);
     };
 
     t.match(await restoreTwice('build-17'), { revision: 3, changed: true });
@@ -109,7 +109,12 @@ for (const door of doors) {
     t.match(
       entries.entries.filter(({ operation }) => /restore|replay/.test(operation)),
       [
-        { operation: 'request.replay', actor: 'token:ci', door, input: { operation: 'spec.restore' } },
+        {
+          operation: 'request.replay',
+          actor: 'token:ci',
+          door: transport,
+          input: { operation: 'spec.restore' },
+        },
         { operation: 'spec.restore', result: 'ok' },
       ],
     );
@@ -119,11 +124,11 @@ for (const door of doors) {
   });
 }
 
-t.test('duplicates through both doors, and after a restart, create one token', async (t) => {
+t.test('duplicates through both transports, and after a restart, create one token', async (t) => {
   const directory = fixture(t);
   const first = await start(t, directory);
   const pipeline = await createPipeline(t, first);
-  const calls = doors.map((door) => pipeline[door](first.addresses[door]));
+  const calls = transports.map((transport) => pipeline[transport](first.addresses[transport]));
   const [answer, ...others] = await Promise.all(
     [...calls, ...calls, ...calls].map((call) => call('token.create', { site: 'north' }, 'build-17')),
   );
@@ -153,7 +158,9 @@ t.test('followers pass keys on, and the next leader knows them', { skip: needs('
   const [former, follower] = [await controllers.leader(), controllers.followers()[0] as RunningController];
   const pipeline = await createPipeline(t, former);
   const createThrough = ({ addresses }: RunningController) =>
-    Promise.all(doors.map((door) => pipeline[door](addresses[door])('token.create', {}, door)));
+    Promise.all(
+      transports.map((transport) => pipeline[transport](addresses[transport])('token.create', {}, transport)),
+    );
   const answers = await createThrough(follower);
   t.strictSame(await createThrough(former), answers);
 

@@ -71,11 +71,11 @@ t.test('the setting "logs" of a service', async (t) => {
     t.match(await services.logNotes({ node: 'a', source: 'error' }), { length: 1, 0: exported });
     t.same(await services.logNotes({ node: 'b' }), []);
     t.same(await services.logNotes({ service: 'db' }), []);
-    const reach = new ResolvedScope(
+    const scope = new ResolvedScope(
       { ...admin, scope: { services: ['db'] } },
       { siteOf: () => 'x', runs: () => true },
     );
-    t.same(await services.logNotes({}, reach), []);
+    t.same(await services.logNotes({}, scope), []);
   });
 
   await t.test('an agent that would ignore it is refused', async (t) => {

@@ -68,7 +68,7 @@ export class Gossiper {
   readonly #announcements: Announcements;
   readonly #sync: Synchronizer;
   readonly #rejoiner: Rejoiner;
-  readonly #farewell: GracefulLeave;
+  readonly #gracefulLeave: GracefulLeave;
   #seqNo = 0;
 
   constructor(host: Host, options: GossiperOptions) {
@@ -93,7 +93,7 @@ export class Gossiper {
     this.#announcements = new Announcements(this.#context, this.#membership);
     this.#sync = new Synchronizer(this.#context, this.#membership, this.#announcements);
     this.#rejoiner = new Rejoiner(this.#context, this.#sync);
-    this.#farewell = new GracefulLeave(this.#context, this.#membership, sender, this.#spreader);
+    this.#gracefulLeave = new GracefulLeave(this.#context, this.#membership, sender, this.#spreader);
   }
 
   /** Begins probing and exchanging. Call once. */
@@ -203,7 +203,7 @@ export class Gossiper {
 
   /** Says goodbye; a `left` event tells when enough others know. Only `stop` of the host is left to do then. */
   leave(): void {
-    this.#farewell.begin();
+    this.#gracefulLeave.begin();
     this.#spreader.arm();
   }
 
@@ -281,7 +281,7 @@ export class Gossiper {
         this.#rejoiner.timer();
         break;
       case 'farewell':
-        this.#farewell.timer();
+        this.#gracefulLeave.timer();
         break;
       case 'resync':
         this.#sync.exchange(timer.to, 'sync');

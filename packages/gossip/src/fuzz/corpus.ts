@@ -31,12 +31,13 @@ interface Vector {
 
 /** What a fuzzer begins with: the corpus, and what memberlist itself sends. */
 export function knownCases(): Case[] {
-  const corpus = readCorpus().map(({ door, hex }) => ({ door, bytes: bytesOfHex(hex) }));
+  const corpus = readCorpus().map(({ door: entryPoint, hex }) => ({ entryPoint, bytes: bytesOfHex(hex) }));
   const file = new URL('memberlist-vectors.json', testdata);
   const { vectors } = JSON.parse(readFileSync(file, 'utf8')) as { vectors: Vector[] };
   const captured = vectors.flatMap(({ hex, transport }) => {
-    const doors = transport === 'tcp' ? ['stream', 'framer', 'plain-stream'] : ['packet', 'plain-datagram'];
-    return doors.map((door) => ({ door, bytes: bytesOfHex(hex) }));
+    const entryPoints =
+      transport === 'tcp' ? ['stream', 'framer', 'plain-stream'] : ['packet', 'plain-datagram'];
+    return entryPoints.map((entryPoint) => ({ entryPoint, bytes: bytesOfHex(hex) }));
   });
   return [...corpus, ...captured];
 }

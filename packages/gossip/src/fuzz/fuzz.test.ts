@@ -10,18 +10,18 @@ import { tryEntryPoint } from './try-entry-point.js';
 /** So many cases take about a second each. */
 const CASES: Readonly<Record<Target['name'], number>> = { packets: 2000, streams: 400, state: 80 };
 
-/** A target of one door that does this. */
+/** A target of one entry point that does this. */
 function targetOf(open: EntryPoint['open'], memory = 1 << 30): Target {
-  return { name: 'packets', doors: [{ name: 'packet', memory, open }] };
+  return { name: 'packets', entryPoints: [{ name: 'packet', memory, open }] };
 }
 
 test('the corpus does no harm', async (t) => {
   const entries = readCorpus();
   t.ok(entries.length > 200);
   for (const { door: name, what, hex } of entries) {
-    const door = ENTRY_POINTS.get(name);
-    const trial = door && tryEntryPoint(door, bytesOfHex(hex));
-    if (!trial || 'failure' in trial) t.fail(`${name}, ${what}: ${trial?.failure ?? 'no such door'}`);
+    const entryPoint = ENTRY_POINTS.get(name);
+    const trial = entryPoint && tryEntryPoint(entryPoint, bytesOfHex(hex));
+    if (!trial || 'failure' in trial) t.fail(`${name}, ${what}: ${trial?.failure ?? 'no such entry point'}`);
   }
 });
 
@@ -30,7 +30,7 @@ for (const target of TARGETS) {
     const fuzzer = new Fuzzer(target, 1, knownCases());
     for (let i = 0; i < CASES[target.name]; i++) fuzzer.step();
     t.same(
-      fuzzer.crashes.map(({ door, bytes, why }) => `${door} ${why} ${hexOfBytes(bytes)}`),
+      fuzzer.crashes.map(({ entryPoint, bytes, why }) => `${entryPoint} ${why} ${hexOfBytes(bytes)}`),
       [],
     );
     t.equal(fuzzer.tally.cases, CASES[target.name]);
@@ -66,8 +66,8 @@ test('a fault is found, told once, and made short', async (t) => {
 
 test('inputs that are kept for mutation take bounded memory', async (t) => {
   let outcomes = 0;
-  const door: EntryPoint = { name: 'lzw-back', memory: 1 << 30, open: () => `new ${outcomes++}` };
-  const fuzzer = new Fuzzer({ name: 'packets', doors: [door] }, 1, []);
+  const entryPoint: EntryPoint = { name: 'lzw-back', memory: 1 << 30, open: () => `new ${outcomes++}` };
+  const fuzzer = new Fuzzer({ name: 'packets', entryPoints: [entryPoint] }, 1, []);
   for (let i = 0; i < 3000; i++) fuzzer.step();
   const sizes = [...fuzzer.kept()].map(({ bytes }) => bytes.length);
   const all = sizes.reduce((sum, size) => sum + size, 0);
@@ -75,7 +75,7 @@ test('inputs that are kept for mutation take bounded memory', async (t) => {
   t.ok(all > 3 << 20 && all <= 4 << 20, `${all} bytes of all`);
 });
 
-test('a door that takes too long or too much memory has failed', async (t) => {
+test('an entry point that takes too long or too much memory has failed', async (t) => {
   const slow = tryEntryPoint(
     {
       name: 'packet',

@@ -5,13 +5,13 @@ import { mutate } from './mutate.js';
 import { freshInput, type Target } from './targets.js';
 import { type Trial, tryEntryPoint } from './try-entry-point.js';
 
-/** An input that a door must stand. */
+/** An input that an entry point must stand. */
 export interface Case {
-  door: string;
+  entryPoint: string;
   bytes: Uint8Array;
 }
 
-/** An input that a door did not stand, as short as it could be made. */
+/** An input that an entry point did not stand, as short as it could be made. */
 export interface Crash extends Case {
   why: string;
 }
@@ -20,10 +20,10 @@ export interface Crash extends Case {
 export interface Tally {
   cases: number;
   slowestMs: number;
-  slowestDoor: string;
+  slowestEntryPoint: string;
 }
 
-/** Most inputs kept for mutation per door, and bytes of each and of all together: mutants of mutants grow. */
+/** Most inputs kept for mutation per entry point, and bytes of each and of all together: mutants of mutants grow. */
 const MAX_KEPT = 2000;
 const MAX_KEPT_BYTES = 64 << 10;
 const MAX_ALL_KEPT_BYTES = 4 << 20;
@@ -34,9 +34,9 @@ const MAX_OUTCOMES = 50_000;
 /** Most crashes that are told apart; beyond, something is broken altogether. */
 const MAX_CRASHES = 50;
 
-/** Feeds the doors of one target: fresh inputs and mutated ones, which are kept when something new comes of them. */
+/** Feeds the entry points of one target: fresh inputs and mutated ones, which are kept when something new comes of them. */
 export class Fuzzer {
-  readonly tally: Tally = { cases: 0, slowestMs: 0, slowestDoor: '' };
+  readonly tally: Tally = { cases: 0, slowestMs: 0, slowestEntryPoint: '' };
   readonly crashes: Crash[] = [];
   readonly #target: Target;
   readonly #dice: Dice;
@@ -47,50 +47,55 @@ export class Fuzzer {
   constructor(target: Target, seed: number, known: readonly Case[]) {
     this.#target = target;
     this.#dice = new Dice(seed);
-    for (const door of target.doors) {
-      const own = known.filter((input) => input.door === door.name).map((input) => input.bytes);
-      this.#kept.set(door, new Kept(own));
+    for (const entryPoint of target.entryPoints) {
+      const own = known.filter((input) => input.entryPoint === entryPoint.name).map((input) => input.bytes);
+      this.#kept.set(entryPoint, new Kept(own));
     }
   }
 
   /** Inputs with outcomes that no other had. */
   *kept(): Generator<Case> {
-    for (const [door, { inputs }] of this.#kept) for (const bytes of inputs) yield { door: door.name, bytes };
+    for (const [entryPoint, { inputs }] of this.#kept)
+      for (const bytes of inputs) yield { entryPoint: entryPoint.name, bytes };
   }
 
   /** Runs one case; answers a crash if it is one that was not seen before. */
   step(): Crash | undefined {
-    const door = this.#dice.pick(this.#target.doors);
-    const inputs = this.#kept.get(door)?.inputs ?? [];
+    const entryPoint = this.#dice.pick(this.#target.entryPoints);
+    const inputs = this.#kept.get(entryPoint)?.inputs ?? [];
     const bytes =
       inputs.length > 0 && this.#dice.chance(0.5)
         ? mutate(this.#dice, this.#dice.pick(inputs), this.#dice.pick(inputs))
-        : freshInput(this.#dice, door);
-    return this.#judge(door, bytes, tryEntryPoint(door, bytes));
+        : freshInput(this.#dice, entryPoint);
+    return this.#judge(entryPoint, bytes, tryEntryPoint(entryPoint, bytes));
   }
 
-  #judge(door: EntryPoint, bytes: Uint8Array, trial: Trial): Crash | undefined {
+  #judge(entryPoint: EntryPoint, bytes: Uint8Array, trial: Trial): Crash | undefined {
     this.tally.cases++;
     if (trial.ms > this.tally.slowestMs) {
       this.tally.slowestMs = trial.ms;
-      this.tally.slowestDoor = door.name;
+      this.tally.slowestEntryPoint = entryPoint.name;
     }
     const result = 'failure' in trial ? outline(trial.failure) : trial.outcome;
-    const key = `${door.name}: ${result}`;
+    const key = `${entryPoint.name}: ${result}`;
     if (this.#outcomes.has(key) || this.#outcomes.size === MAX_OUTCOMES) return undefined;
     this.#outcomes.add(key);
     if (!('failure' in trial)) {
-      this.#kept.get(door)?.add(bytes);
+      this.#kept.get(entryPoint)?.add(bytes);
       return undefined;
     }
     if (this.crashes.length === MAX_CRASHES) return undefined;
-    const crash = { door: door.name, bytes: shortest(door, bytes, result), why: trial.failure };
+    const crash = {
+      entryPoint: entryPoint.name,
+      bytes: shortest(entryPoint, bytes, result),
+      why: trial.failure,
+    };
     this.crashes.push(crash);
     return crash;
   }
 }
 
-/** Inputs of one door that are mutated further. */
+/** Inputs of one entry point that are mutated further. */
 class Kept {
   readonly inputs: Uint8Array[];
   #bytes: number;
@@ -111,9 +116,9 @@ class Kept {
 }
 
 /** The shortest input found that fails in the same way. */
-function shortest(door: EntryPoint, bytes: Uint8Array, failure: string): Uint8Array {
-  return minimize(bytes, door.name === 'state', (candidate) => {
-    const trial = tryEntryPoint(door, candidate);
+function shortest(entryPoint: EntryPoint, bytes: Uint8Array, failure: string): Uint8Array {
+  return minimize(bytes, entryPoint.name === 'state', (candidate) => {
+    const trial = tryEntryPoint(entryPoint, candidate);
     return 'failure' in trial && outline(trial.failure) === failure;
   });
 }

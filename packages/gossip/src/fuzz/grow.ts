@@ -9,8 +9,8 @@ import { tryEntryPoint } from './try-entry-point.js';
 const MAX_BYTES = 600;
 
 /** The kinds of messages and complaints that an outcome tells of. */
-function partsOf(door: EntryPoint, bytes: Uint8Array): string[] {
-  const trial = tryEntryPoint(door, bytes);
+function partsOf(entryPoint: EntryPoint, bytes: Uint8Array): string[] {
+  const trial = tryEntryPoint(entryPoint, bytes);
   return 'failure' in trial ? [] : trial.outcome.split(' | ');
 }
 
@@ -19,16 +19,16 @@ export function growCorpus(corpus: readonly CorpusEntry[], found: readonly Case[
   const entries = [...corpus];
   const seen = new Set<string>();
   for (const { door: name, hex } of corpus) {
-    const door = ENTRY_POINTS.get(name);
-    if (door) for (const part of partsOf(door, bytesOfHex(hex))) seen.add(`${name}: ${part}`);
+    const entryPoint = ENTRY_POINTS.get(name);
+    if (entryPoint) for (const part of partsOf(entryPoint, bytesOfHex(hex))) seen.add(`${name}: ${part}`);
   }
   const shortFirst = [...found].sort((a, b) => a.bytes.length - b.bytes.length);
-  for (const { door: name, bytes } of shortFirst) {
-    const door = ENTRY_POINTS.get(name);
-    if (!door || name === 'state' || bytes.length > MAX_BYTES) continue;
-    for (const part of partsOf(door, bytes)) {
+  for (const { entryPoint: name, bytes } of shortFirst) {
+    const entryPoint = ENTRY_POINTS.get(name);
+    if (!entryPoint || name === 'state' || bytes.length > MAX_BYTES) continue;
+    for (const part of partsOf(entryPoint, bytes)) {
       if (seen.has(`${name}: ${part}`)) continue;
-      const short = minimize(bytes, false, (candidate) => partsOf(door, candidate).includes(part));
+      const short = minimize(bytes, false, (candidate) => partsOf(entryPoint, candidate).includes(part));
       seen.add(`${name}: ${part}`);
       entries.push({ door: name, what: part, hex: hexOfBytes(short) });
     }

@@ -47,19 +47,20 @@ const say = (text: string): void => void process.stderr.write(`${text}\n`);
 function lineOf(report: RunReport): string {
   const all = Object.values(report.cases).reduce((sum, count) => sum + count, 0);
   const each = Object.entries(report.cases).map(([name, count]) => `${name} ${count}`);
-  const slowest = report.slowestDoor === '' ? '' : `slowest ${report.slowestMs} ms (${report.slowestDoor}), `;
+  const slowest =
+    report.slowestEntryPoint === '' ? '' : `slowest ${report.slowestMs} ms (${report.slowestEntryPoint}), `;
   return `${report.seconds} s, seed ${report.seed}: ${all} cases (${each.join(', ')}), ${report.crashes} crashes, ${slowest}peak memory ${report.peakMiB} of at most ${report.memoryMiB} MiB`;
 }
 
 /** Writes a failing case to a file and says how to run it again. */
 function keep(crash: Crash, seed: number): void {
   mkdirSync(CRASHES, { recursive: true });
-  const file = `${CRASHES}/${crash.door}-${crc32(crash.bytes).toString(16)}.json`;
-  const entry: CorpusEntry = { door: crash.door, what: crash.why, hex: hexOfBytes(crash.bytes) };
+  const file = `${CRASHES}/${crash.entryPoint}-${crc32(crash.bytes).toString(16)}.json`;
+  const entry: CorpusEntry = { door: crash.entryPoint, what: crash.why, hex: hexOfBytes(crash.bytes) };
   writeFileSync(file, `${JSON.stringify(entry, null, 2)}\n`);
-  say(`crash at ${crash.door}, ${crash.bytes.length} bytes: ${crash.why}`);
+  say(`crash at ${crash.entryPoint}, ${crash.bytes.length} bytes: ${crash.why}`);
   say(
-    `  npm run fuzz -- ${ENTRY_POINTS.has(crash.door) ? `--replay ${file}` : `--target sockets --seed ${seed}`}`,
+    `  npm run fuzz -- ${ENTRY_POINTS.has(crash.entryPoint) ? `--replay ${file}` : `--target sockets --seed ${seed}`}`,
   );
 }
 
@@ -82,16 +83,16 @@ function isCase(value: unknown): value is CorpusEntry {
 
 function replay(file: string): number {
   const { door: name, hex } = readCase(file);
-  const door = ENTRY_POINTS.get(name);
-  if (!door)
+  const entryPoint = ENTRY_POINTS.get(name);
+  if (!entryPoint)
     throw new UsageError(
-      `there is no door '${name}', expected one of ${[...ENTRY_POINTS.keys()].join(', ')}`,
+      `there is no entry point '${name}', expected one of ${[...ENTRY_POINTS.keys()].join(', ')}`,
     );
   const bytes = bytesOfHex(hex);
-  const trial = tryEntryPoint(door, bytes);
+  const trial = tryEntryPoint(entryPoint, bytes);
   say('failure' in trial ? trial.failure : `${trial.outcome}, in ${trial.ms.toFixed(1)} ms`);
   if (!('failure' in trial)) return 0;
-  door.open(bytes);
+  entryPoint.open(bytes);
   return 1;
 }
 

@@ -107,7 +107,7 @@ function openText(bytes: Uint8Array): string {
 const plain = plainEnvelope();
 const sealed = sealedEnvelope();
 
-/** Ways in for what a datagram carries. */
+/** Entry points for what a datagram carries. */
 export const PACKET_ENTRY_POINTS: readonly EntryPoint[] = [
   { name: 'packet', memory: 8 * MIB, open: openPacket },
   { name: 'plain-datagram', memory: 8 * MIB, open: (bytes) => openEnvelope(plain, bytes) },

@@ -24,7 +24,7 @@ export interface RunReport {
   cases: Record<string, number>;
   crashes: number;
   slowestMs: number;
-  slowestDoor: string;
+  slowestEntryPoint: string;
   /** Most resident memory so far, and the bound of it, in MiB. */
   peakMiB: number;
   memoryMiB: number;
@@ -79,7 +79,7 @@ export class Run {
     const tallies = [...this.fuzzers.values()].map((fuzzer) => fuzzer.tally);
     const slowest = tallies.reduce((a, b) => (b.slowestMs > a.slowestMs ? b : a), {
       slowestMs: 0,
-      slowestDoor: '',
+      slowestEntryPoint: '',
     });
     const cases = Object.fromEntries([...this.fuzzers].map(([name, { tally }]) => [name, tally.cases]));
     if (this.#sockets) cases['sockets'] = this.#sockets.cases;
@@ -89,7 +89,7 @@ export class Run {
       cases,
       crashes: this.#crashes,
       slowestMs: Math.round(slowest.slowestMs * 10) / 10,
-      slowestDoor: slowest.slowestDoor,
+      slowestEntryPoint: slowest.slowestEntryPoint,
       peakMiB: Math.round(process.resourceUsage().maxRSS / 1024),
       memoryMiB: this.#options.memoryMiB,
     };

@@ -16,7 +16,7 @@ const BURST = 64;
 const LIFE_MS = 20_000;
 
 /** Longest that a member may take to answer an honest ping, ms. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** One member that is attacked, and whether it has keys and a label. */
 interface Victim {
@@ -103,7 +103,7 @@ export class SocketFuzzer {
   }
 
   #crash(why: string): void {
-    this.#crashes.push({ door: 'sockets', bytes: this.#last, why });
+    this.#crashes.push({ entryPoint: 'sockets', bytes: this.#last, why });
   }
 
   async #attack(victim: Victim): Promise<void> {
@@ -161,8 +161,8 @@ export class SocketFuzzer {
     for (const { gossip, sealed } of this.#victims) {
       if (!sealed && !(await this.#answers(gossip))) this.#crash('a member no longer answers an honest ping');
       // Without `ref`, because the process shall not stay for it once the member has stopped.
-      const patience = setTimeout(PATIENCE_MS, false, { ref: false });
-      const stopped = await Promise.race([gossip.stop().then(() => true), patience]);
+      const timeout = setTimeout(TIMEOUT_MS, false, { ref: false });
+      const stopped = await Promise.race([gossip.stop().then(() => true), timeout]);
       if (!stopped) this.#crash('a member does not stop');
     }
     this.#victims = again ? await startVictims() : [];
@@ -176,7 +176,7 @@ export class SocketFuzzer {
       answered = true;
     };
     this.#udp.on('message', hear);
-    const until = performance.now() + PATIENCE_MS;
+    const until = performance.now() + TIMEOUT_MS;
     while (!answered && performance.now() < until) {
       // A ping with the number 7 for whoever listens there.
       this.#udp.send(

@@ -70,7 +70,7 @@ function openReader(envelope: Envelope, dialed: boolean, bytes: Uint8Array): str
 const plain = plainEnvelope();
 const sealed = sealedEnvelope();
 
-/** Ways in for what a stream carries. */
+/** Entry points for what a stream carries. */
 export const STREAM_ENTRY_POINTS: readonly EntryPoint[] = [
   { name: 'stream', memory: 96 * MIB, open: openStream },
   { name: 'framer', memory: 96 * MIB, open: openFramer },

@@ -11,22 +11,22 @@ import { oddProgram } from './program.js';
 import { STATE_ENTRY_POINTS } from './state-entry-points.js';
 import { STREAM_ENTRY_POINTS } from './stream-entry-points.js';
 
-/** A group of doors that are fuzzed together. */
+/** A group of entry points that are fuzzed together. */
 export interface Target {
   readonly name: 'packets' | 'streams' | 'state';
-  readonly doors: readonly EntryPoint[];
+  readonly entryPoints: readonly EntryPoint[];
 }
 
 /** All targets without sockets. */
 export const TARGETS: readonly Target[] = [
-  { name: 'packets', doors: PACKET_ENTRY_POINTS },
-  { name: 'streams', doors: STREAM_ENTRY_POINTS },
-  { name: 'state', doors: STATE_ENTRY_POINTS },
+  { name: 'packets', entryPoints: PACKET_ENTRY_POINTS },
+  { name: 'streams', entryPoints: STREAM_ENTRY_POINTS },
+  { name: 'state', entryPoints: STATE_ENTRY_POINTS },
 ];
 
-/** Every door by its name. */
+/** Every entry point by its name. */
 export const ENTRY_POINTS: ReadonlyMap<string, EntryPoint> = new Map(
-  TARGETS.flatMap(({ doors }) => doors.map((door) => [door.name, door])),
+  TARGETS.flatMap(({ entryPoints }) => entryPoints.map((entryPoint) => [entryPoint.name, entryPoint])),
 );
 
 /** Bytes with repetitions, as compression likes them. */
@@ -35,7 +35,7 @@ function patterned(dice: Dice): Uint8Array {
   return concatBytes(...dice.times(1 + dice.size(2000), () => (dice.chance(0.9) ? piece : dice.bytes(3))));
 }
 
-/** For each door, input that comes near to what it expects. */
+/** For each entry point, input that comes near to what it expects. */
 const MAKERS: Readonly<Record<string, (dice: Dice) => Uint8Array>> = {
   packet: oddPacket,
   'plain-datagram': oddPacket,
@@ -54,8 +54,8 @@ const MAKERS: Readonly<Record<string, (dice: Dice) => Uint8Array>> = {
   state: oddProgram,
 };
 
-/** Input for a door that nothing but the dice decide. */
-export function freshInput(dice: Dice, door: EntryPoint): Uint8Array {
-  const make = MAKERS[door.name];
+/** Input for an entry point that nothing but the dice decide. */
+export function freshInput(dice: Dice, entryPoint: EntryPoint): Uint8Array {
+  const make = MAKERS[entryPoint.name];
   return make && dice.chance(0.95) ? make(dice) : dice.bytes(dice.size(2000));
 }

@@ -3,7 +3,7 @@ import { busyMs } from './busy.js';
 import type { EntryPoint } from './entry-point.js';
 import { SlowStep } from './slow-step.js';
 
-/** How opening a door ended: with an outcome in few words, or with a failure. */
+/** How a call of an entry point ended: with an outcome in few words, or with a failure. */
 export type Trial = { outcome: string; ms: number } | { failure: string; ms: number };
 
 /**
@@ -20,7 +20,7 @@ function heldBytes(): number {
   return used_heap_size + external_memory;
 }
 
-function once(door: EntryPoint, bytes: Uint8Array): Trial & { taken: number; slow: boolean } {
+function once(entryPoint: EntryPoint, bytes: Uint8Array): Trial & { taken: number; slow: boolean } {
   const before = heldBytes();
   const start = busyMs();
   const done = (result: { outcome: string } | { failure: string }, slow: boolean) => {
@@ -29,27 +29,27 @@ function once(door: EntryPoint, bytes: Uint8Array): Trial & { taken: number; slo
       ...result,
       ms,
       taken: heldBytes() - before,
-      slow: slow || (door.name !== 'state' && ms > MAX_MS),
+      slow: slow || (entryPoint.name !== 'state' && ms > MAX_MS),
     };
   };
   try {
-    return done({ outcome: door.open(bytes) }, false);
+    return done({ outcome: entryPoint.open(bytes) }, false);
   } catch (error) {
     return done({ failure: `${error}` }, error instanceof SlowStep);
   }
 }
 
-/** Opens a door, and judges time and memory as well. */
-export function tryEntryPoint(door: EntryPoint, bytes: Uint8Array): Trial {
-  const first = once(door, bytes);
-  if (!first.slow && first.taken <= door.memory) return first;
-  const trials = [first, ...Array.from({ length: TRIALS }, () => once(door, bytes))];
+/** Calls an entry point, and judges time and memory as well. */
+export function tryEntryPoint(entryPoint: EntryPoint, bytes: Uint8Array): Trial {
+  const first = once(entryPoint, bytes);
+  if (!first.slow && first.taken <= entryPoint.memory) return first;
+  const trials = [first, ...Array.from({ length: TRIALS }, () => once(entryPoint, bytes))];
   const failed = trials.find((trial) => 'failure' in trial && !trial.slow);
   if (failed) return failed;
   const ms = Math.min(...trials.map((trial) => trial.ms));
   // What is collected meanwhile makes this too small, but nothing makes it too large.
   const taken = Math.max(...trials.map((trial) => trial.taken));
   if (trials.every((trial) => trial.slow)) return { failure: `takes more than ${MAX_MS} ms`, ms };
-  if (taken > door.memory) return { failure: `takes more than ${door.memory >> 20} MiB`, ms };
+  if (taken > entryPoint.memory) return { failure: `takes more than ${entryPoint.memory >> 20} MiB`, ms };
   return { outcome: 'slow once', ms };
 }

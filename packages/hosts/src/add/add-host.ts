@@ -23,14 +23,14 @@ const mostReconnects = 5;
 export async function addHost(
   job: HostJob,
   check: HostCheckView | undefined,
-  shared: AddHostDeps,
+  deps: AddHostDeps,
 ): Promise<Ending> {
   try {
     job.signal.throwIfAborted();
     if (job.hasJoined) job.report('join', 'skipped', 'the node has joined');
-    const isChanged = job.hasJoined || (await setUp(job, passed(job, check), shared));
-    const isRetried = await retryServices(job, shared.cluster, shared.nodes);
-    const message = await waitForServices(job, shared.cluster, shared.nodes);
+    const isChanged = job.hasJoined || (await setUp(job, passed(job, check), deps));
+    const isRetried = await retryServices(job, deps.cluster, deps.nodes);
+    const message = await waitForServices(job, deps.cluster, deps.nodes);
     return { outcome: isChanged || isRetried ? 'added' : 'unchanged', message };
   } catch (thrown) {
     if (job.signal.aborted) return { outcome: 'interrupted', message: 'add it again to continue' };

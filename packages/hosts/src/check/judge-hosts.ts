@@ -94,7 +94,7 @@ export function judgeHosts(
     ...requirements.partners.map(({ address }) => parseAddress(address, 0).host),
     ...measured.flatMap(({ host }) => (ShoalError.is(host) ? [] : (host.address ?? []))).slice(0, 20),
   ];
-  const surroundings = {
+  const context = {
     members,
     requirements,
     byMachineId,
@@ -104,7 +104,7 @@ export function judgeHosts(
     const planned = plans.get(name);
     if (planned === undefined)
       throw new ShoalError('internal', `The controller's answer lacks the host ${name}`);
-    const judged = ShoalError.is(host) ? unreachable(host) : judgeHost(host, planned, surroundings);
+    const judged = ShoalError.is(host) ? unreachable(host) : judgeHost(host, planned, context);
     const findings = [...judged.findings, judgeLicense(planned, requirements.license)].map((finding) =>
       ignore.includes(finding.topic) ? tolerated(finding) : finding,
     );

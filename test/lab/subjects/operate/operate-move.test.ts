@@ -13,7 +13,7 @@ let node2: Host;
 let node3: Host;
 let traffic: Traffic | undefined;
 let configured: string[];
-const patience = { timeoutMs: 180_000, intervalMs: 1000 };
+const waitOptions = { timeoutMs: 180_000, intervalMs: 1000 };
 
 const specOf = (body: string) =>
   `cluster: shoal\nservices:\n  web: {blueprint: nginx, nodes: [node1], params: {port: 8080, body: ${body}}}\n`;
@@ -28,13 +28,13 @@ async function ask<T>(controller: Host, command: string): Promise<T> {
 async function notice(controller: Host, code: string): Promise<void> {
   const isShown = async () =>
     (await ask<StatusView>(controller, 'status')).notices.some((one) => one.code === code);
-  await cluster.lab.waitFor(isShown, { what: `${code} on ${controller.name}`, ...patience });
+  await cluster.lab.waitFor(isShown, { what: `${code} on ${controller.name}`, ...waitOptions });
 }
 
 async function connected(controller: Host, count: number): Promise<void> {
   const areBack = async () =>
     (await ask<NodeView[]>(controller, 'node ls')).filter((node) => node.connected).length === count;
-  await cluster.lab.waitFor(areBack, { what: `${count} nodes on ${controller.name}`, ...patience });
+  await cluster.lab.waitFor(areBack, { what: `${count} nodes on ${controller.name}`, ...waitOptions });
 }
 
 async function gossipHasControllerAt(address: string): Promise<void> {
@@ -45,7 +45,7 @@ async function gossipHasControllerAt(address: string): Promise<void> {
       members.some((one) => one.address === `${address}:9896`)
     );
   };
-  await cluster.lab.waitFor(isWhole, { what: `the controller at ${address} in the gossip`, ...patience });
+  await cluster.lab.waitFor(isWhole, { what: `the controller at ${address} in the gossip`, ...waitOptions });
 }
 
 t.before(async () => {
@@ -84,7 +84,7 @@ t.test("an agent stops cleanly after the controller's host has vanished", async 
     t.comment(`stopped while ${state} in ${since(began)}`);
     await node2.exec('systemctl start shoal-agent');
     const dials = () => node2.exec('ss -Htn state syn-sent dport 9898 | grep .');
-    await cluster.lab.waitFor(dials, { what: 'an attempt to connect', ...patience });
+    await cluster.lab.waitFor(dials, { what: 'an attempt to connect', ...waitOptions });
   }
 });
 
@@ -147,7 +147,7 @@ t.test('agents follow a running controller to another IP address', async (t) => 
       const status = await ask<{ cluster: { controller: string; link: string } }>(node, 'status --local');
       return status.cluster.link === 'connected' && status.cluster.controller === `${address}:9898`;
     };
-    await cluster.lab.waitFor(follows, { what: `${node.name} to follow`, ...patience });
+    await cluster.lab.waitFor(follows, { what: `${node.name} to follow`, ...waitOptions });
   }
   t.pass(`all followed after ${since(began)}`);
   await gossipHasControllerAt(address);

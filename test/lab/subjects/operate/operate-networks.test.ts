@@ -6,7 +6,7 @@ import type { Host } from '../../machine/host.js';
 let cluster: Cluster;
 let node1: Host;
 let node2: Host;
-const patience = { timeoutMs: 180_000, intervalMs: 1000 };
+const waitOptions = { timeoutMs: 180_000, intervalMs: 1000 };
 
 t.before(async () => {
   cluster = await createCluster({ nodes: ['node1', 'node2'] });
@@ -37,7 +37,7 @@ async function settled(addressOf: (host: Host) => string): Promise<string> {
     }
     return (await cluster.ask<NodeView[]>('node', 'ls')).every(({ status }) => status === 'ok');
   };
-  await cluster.lab.waitFor(isSettled, { what: expected, ...patience });
+  await cluster.lab.waitFor(isSettled, { what: expected, ...waitOptions });
   return `${((performance.now() - began) / 1000).toFixed(1)} s`;
 }
 
@@ -78,7 +78,7 @@ t.test('with a second network card, the cluster uses the network of cluster.cont
   for (const node of cluster.nodes) await configure(node, privateOf(controller));
   const isKnown = async () =>
     (await cluster.shoal(['controller', 'show'])).stdout.includes(privateOf(controller));
-  await lab.waitFor(isKnown, { what: 'the controller to list both cards', ...patience });
+  await lab.waitFor(isKnown, { what: 'the controller to list both cards', ...waitOptions });
   for (const host of lab.hosts) await lab.isolate(host);
   t.pass(`all use the second card after ${await settled((host) => `${privateOf(host)}:9896`)}`);
 
@@ -92,7 +92,7 @@ t.test('a node behind NAT is reported with the remedy, which works', async (t) =
   await configure(node2, 'controller');
   const advice = /node2 is connected, but .* at 172\.20\..*gossip\.advertise/;
   const isReported = async () => advice.test((await cluster.ask<StatusView>('status')).warnings.join('\n'));
-  await cluster.lab.waitFor(isReported, { what: 'the notice', ...patience });
+  await cluster.lab.waitFor(isReported, { what: 'the notice', ...waitOptions });
   await forward(19896, 9896);
   await configure(node2, 'controller', `gossip: {advertise: "${node2.address}:19896"}`);
   t.pass(`ok after ${await settled((host) => `${host.address}:${host === node2 ? 19896 : 9896}`)}`);

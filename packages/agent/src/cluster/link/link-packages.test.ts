@@ -12,7 +12,10 @@ function failingWith(code: status): LinkClient {
 t.test('an older controller has no packages, and an absent one may have some later', async (t) => {
   t.same(await linkPackages(() => failingWith(status.UNIMPLEMENTED)).find('nginx'), []);
   for (const client of [undefined, failingWith(status.UNAVAILABLE)]) {
-    await t.rejects(linkPackages(() => client).find('nginx'), { message: /^the controller/, passing: true });
+    await t.rejects(linkPackages(() => client).find('nginx'), {
+      message: /^the controller/,
+      transient: true,
+    });
   }
 });
 

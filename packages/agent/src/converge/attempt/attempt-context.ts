@@ -25,7 +25,7 @@ export interface AttemptContext {
   /** Ignores a service while it changes; the gate reports its health instead. */
   readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch' | 'replace'>;
   /** Undefined while a service only follows the members, beside the loop's own work. */
-  readonly followers: BackgroundUpdates | undefined;
+  readonly backgroundUpdates: BackgroundUpdates | undefined;
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;

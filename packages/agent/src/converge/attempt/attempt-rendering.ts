@@ -32,7 +32,7 @@ export class AttemptRendering {
     const { sizes } = this.#rendering;
     const services = this.#rendering.services.map((known) => (known.name === service.name ? service : known));
     // Keep the sizes that the services in force were rendered with. Services that have to wait for their turn
-    // aren't among the followers.
+    // aren't updated in the background.
     this.#rendering = { ...fresh, sizes, services };
   }
 

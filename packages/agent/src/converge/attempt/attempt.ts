@@ -46,7 +46,7 @@ import { ValidationCache } from './validation-cache.js';
 export async function runAttempt(
   held: AttemptRendering,
   attempt: AttemptContext,
-  followers: BackgroundUpdates,
+  backgroundUpdates: BackgroundUpdates,
 ): Promise<ServiceEvidence__Output[]> {
   const { journal, host, progress } = attempt;
   const { begin } = journal;
@@ -55,7 +55,7 @@ export async function runAttempt(
   const services = servicesToApply(held.current.services, begin, before);
   const validations = new ValidationCache(host.clock);
   // In side attempts, the failure of one service neither holds up nor undoes the others.
-  if (begin.purpose === 'facts' && services.length > 1) followers.factsChanged();
+  if (begin.purpose === 'facts' && services.length > 1) backgroundUpdates.factsChanged();
 
   progress.enter('converging');
   if (begin.purpose === 'manifest') {
@@ -72,7 +72,7 @@ export async function runAttempt(
   const outdated = unmet.find(({ installed }) => installed !== null);
   refuse(outdated, attempt);
   for (const service of services) {
-    await followers.within(service.name, 'locked', () =>
+    await backgroundUpdates.within(service.name, 'locked', () =>
       runPreflight(stepsToApply(held.latest(service), begin, host.state.current), attempt, validations),
     );
   }
@@ -82,7 +82,7 @@ export async function runAttempt(
   }
   // A container that replaces a unit gets its image while the unit still serves.
   for (const service of services.filter(({ name }) => removed.some((old) => old.name === name))) {
-    await followers.enter(service.name, 'changing');
+    await backgroundUpdates.enter(service.name, 'changing');
     const change = new ServiceChange(service, attempt, begin.purpose);
     for (const step of service.steps.filter((one) => isPreparation(one, service))) {
       throwIfStopped(attempt.signals);
@@ -98,7 +98,7 @@ export async function runAttempt(
   }
   const evidence: ServiceEvidence__Output[] = [];
   for (const planned of services) {
-    await followers.enter(planned.name, 'changing');
+    await backgroundUpdates.enter(planned.name, 'changing');
     const service = held.latest(planned);
     const change = new ServiceChange(service, attempt, begin.purpose);
     change.followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
@@ -106,7 +106,7 @@ export async function runAttempt(
     await runService(change, validations).finally(() => change.close());
     if (journal.hasBegun(service.name) || change.wasRefused) evidence.push(change.seen());
     if (planned === services.at(-1)) break;
-    await followers.enter(service.name, 'changed');
+    await backgroundUpdates.enter(service.name, 'changed');
     // A later service may need this one, through a load balancer on this node.
     attempt.watcher.introduce(serviceInForce(service));
   }
@@ -148,9 +148,11 @@ export async function followSteps(
 
 async function runService(change: ServiceChange, validations: ValidationCache): Promise<void> {
   const { service, attempt } = change;
-  const { journal, host, signals, followers } = attempt;
+  const { journal, host, signals, backgroundUpdates } = attempt;
   const before = host.state.current;
-  const { steps } = followers ? stepsToApply(service, journal.begin, before) : withoutSupplied(service);
+  const { steps } = backgroundUpdates
+    ? stepsToApply(service, journal.begin, before)
+    : withoutSupplied(service);
   const failAt = (step: string) => (thrown: unknown) =>
     Promise.reject(failed(service, step, thrown, attempt));
   for (const step of steps) {
@@ -163,7 +165,7 @@ async function runService(change: ServiceChange, validations: ValidationCache): 
     // Its version may have been unknown until now, or an earlier step has installed it.
     if (change.purpose === 'manifest' && step.type === 'package' && step.minVersion !== undefined)
       await requirePackage(step, stepContext(service, step.id, attempt)).catch(failAt(step.id));
-    followers?.passed(service.name, step);
+    backgroundUpdates?.passed(service.name, step);
     if (change.purpose === 'manifest') await awaitProxy(step, service, attempt).catch(failAt(step.id));
     const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
     if (task && change.purpose === 'manifest') await runBeforeRollout(task, change).catch(failAt(step.id));
@@ -346,7 +348,7 @@ async function verify(step: RenderedStep, service: RenderedService, attempt: Ste
 
 async function gate(change: ServiceChange): Promise<void> {
   const { service, attempt } = change;
-  if (attempt.followers) attempt.progress.enter('gating');
+  if (attempt.backgroundUpdates) attempt.progress.enter('gating');
   attempt.watcher.changing(service.name);
   let step = 'health';
   try {
@@ -356,7 +358,7 @@ async function gate(change: ServiceChange): Promise<void> {
   } catch (thrown) {
     throw failed(service, step, thrown, attempt);
   }
-  if (attempt.followers) attempt.progress.enter('converging');
+  if (attempt.backgroundUpdates) attempt.progress.enter('converging');
 }
 
 /** If the agent itself ended the command, the step hasn't failed. */

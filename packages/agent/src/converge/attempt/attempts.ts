@@ -71,13 +71,13 @@ const mostResumes = 5;
  * manifest is requested.
  */
 export class Attempts {
-  readonly followers: BackgroundUpdates;
+  readonly backgroundUpdates: BackgroundUpdates;
   readonly #options: AttemptsOptions;
   readonly #tried = new RolledBackIntervals();
 
   constructor(options: AttemptsOptions) {
     this.#options = options;
-    this.followers = new BackgroundUpdates({
+    this.backgroundUpdates = new BackgroundUpdates({
       ...options,
       sideAttempt: (...given) => this.#sideAttempt(...given),
     });
@@ -144,7 +144,7 @@ export class Attempts {
     const journal = await this.#createJournal(join(host.paths.sideAttempts, service.name), begin);
     const attempt = {
       ...this.#contextOf(journal, superseded),
-      followers: undefined,
+      backgroundUpdates: undefined,
       tried: new RolledBackIntervals(),
     };
     const outcome = await runSideAttempt(service, all, attempt, logger);
@@ -157,7 +157,7 @@ export class Attempts {
 
   async #resume(journal: Journal, superseded: AbortSignal): Promise<Outcome> {
     const { host, stop } = this.#options;
-    this.followers.attach(this.#contextOf(journal, superseded));
+    this.backgroundUpdates.attach(this.#contextOf(journal, superseded));
     for (const command of journal.commands()) await waitForOrphan(command, host.clock, stop.stopping);
     if (stop.stopping.aborted) return interrupted(journal);
     if (journal.failure() === undefined && journal.timesResumed() >= mostResumes) {
@@ -195,9 +195,9 @@ export class Attempts {
     const held = await AttemptRendering.create(manifest, rendering);
     await rediscoverServices(held.current.services, attempt);
     supply.applying(held.current.services);
-    this.followers.attach(attempt, held);
-    const evidence = redactTexts(await runAttempt(held, attempt, this.followers), attempt.redactor());
-    const error = await this.followers.detach();
+    this.backgroundUpdates.attach(attempt, held);
+    const evidence = redactTexts(await runAttempt(held, attempt, this.backgroundUpdates), attempt.redactor());
+    const error = await this.backgroundUpdates.detach();
     if (error !== undefined) throw error;
     const before = host.state.current;
     const applied = held.current.services.filter((service) => !isLater(service, begin));
@@ -226,11 +226,11 @@ export class Attempts {
     const attempt = this.#contextOf(journal, neverSuperseded);
     const { host, signals, progress, tried } = attempt;
     if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
-    if (this.followers.rendering === undefined) this.followers.attach(attempt);
+    if (this.backgroundUpdates.rendering === undefined) this.backgroundUpdates.attach(attempt);
     await keepMigrated(failure, attempt, this.#options.rendering);
     await keepOutAgain(attempt);
     const rolledBack = await undoAttempt(failure, attempt);
-    await this.followers.detach();
+    await this.backgroundUpdates.detach();
     const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
     const reported = untouched ? { ...rolledBack, untouched } : rolledBack;
     if (signals.ending.aborted) return interrupted(journal);
@@ -265,7 +265,7 @@ export class Attempts {
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, journal.begin),
       watcher,
-      followers: this.followers,
+      backgroundUpdates: this.backgroundUpdates,
       drains,
       checkDrain: this.#options.checkDrain,
       tasks,

@@ -194,7 +194,7 @@ export class BackgroundUpdates {
     const { all, service } = await this.#render(held.manifest, name);
     if (!all || !service || running.error || service.digest === held.latest(service).digest) return;
     const signals = attemptSignals(attempt.signals, superseded);
-    const follower = { ...attempt, signals, followers: undefined };
+    const follower = { ...attempt, signals, backgroundUpdates: undefined };
     try {
       if (stage === 'changing') {
         const lists = service.steps.filter(({ id }) => running.proxyLists.has(`${name}/${id}`));

@@ -17,7 +17,15 @@ const askMs = 500;
 
 type Draining = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'facts' | 'checkDrain' | 'followers'
+  | 'journal'
+  | 'host'
+  | 'signals'
+  | 'progress'
+  | 'drains'
+  | 'traffic'
+  | 'facts'
+  | 'checkDrain'
+  | 'backgroundUpdates'
 >;
 
 /**
@@ -73,10 +81,10 @@ async function waitForBalancers(service: string, end: number, attempt: Draining,
 }
 
 /** A load balancer on this node records its pools in the state, or in the attempt if that has changed it. */
-function isPooledHere(service: string, port: number, { host, followers, facts }: Draining): boolean {
+function isPooledHere(service: string, port: number, { host, backgroundUpdates, facts }: Draining): boolean {
   const id = backendId({ host: facts().node.address, port });
   const { pools } = host.state.current;
-  return [pools, followers?.rendering?.pools ?? pools].every(
+  return [pools, backgroundUpdates?.rendering?.pools ?? pools].every(
     (all) => Object.hasOwn(all, service) && all[service]?.map(backendId).includes(id),
   );
 }

@@ -20,7 +20,7 @@ const lastRequestsMs = 1000;
 
 type Holding = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'followers'
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'backgroundUpdates'
 >;
 
 /** Lets load balancers know that this instance's assets may differ from those of the others. */
@@ -67,9 +67,9 @@ export function releaseRequests(
   progress.event(service, step, 'done', 'gets requests again');
 }
 
-function needsHold(service: string, { journal, host, drains, facts, followers }: Holding): boolean {
+function needsHold(service: string, { journal, host, drains, facts, backgroundUpdates }: Holding): boolean {
   const { members, node } = facts();
-  if (followers === undefined || isStopped(service, host.state.current)) return false;
+  if (backgroundUpdates === undefined || isStopped(service, host.state.current)) return false;
   if (drains.phases.isHeld(service) || journal.draining().includes(service)) return false;
   // A hand-over can be reversed if the restart doesn't follow at once.
   const handsOver = host.state.current.services.some(
@@ -90,10 +90,15 @@ function balancersOf({ members, node, membersFrozen }: TemplateFacts): TemplateF
 }
 
 /** The nodes of load balancers that hold the service's requests, and those that haven't answered. */
-function answersTo(service: string, { facts, followers }: Holding): Record<'holding' | 'silent', string[]> {
+function answersTo(
+  service: string,
+  { facts, backgroundUpdates }: Holding,
+): Record<'holding' | 'silent', string[]> {
   const { node } = facts();
   // A load balancer that this attempt has changed isn't in force yet, so the tags don't show it.
-  const holdsHere = followers?.rendering?.services.some(({ asks }) => asks?.[service] === askLevels.all);
+  const holdsHere = backgroundUpdates?.rendering?.services.some(
+    ({ asks }) => asks?.[service] === askLevels.all,
+  );
   const balancers = balancersOf(facts());
   const answering = (answer: boolean | undefined): string[] =>
     balancers

@@ -15,7 +15,7 @@ export async function keepMigrated(
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, drains, watcher, followers } = attempt;
+  const { journal, host, drains, watcher, backgroundUpdates } = attempt;
   const saved = () => {
     const { by } = host.state.current.kept ?? {};
     return by?.attempt === journal.begin.id ? by.services : undefined;
@@ -26,7 +26,7 @@ export async function keepMigrated(
   drains.distrust();
   for (const service of host.state.current.services.filter(({ name }) => names.includes(name))) {
     await watcher.replace(service);
-    await followers?.enter(service.name, 'restored');
+    await backgroundUpdates?.enter(service.name, 'restored');
   }
 }
 
@@ -35,7 +35,7 @@ async function putInForce(
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, followers } = attempt;
+  const { journal, host, backgroundUpdates } = attempt;
   const { id, manifest, hash, revision, attempt: number = 0 } = journal.begin;
   const migrated: string[] = [];
   for (const { service } of journal.migrated())
@@ -47,15 +47,17 @@ async function putInForce(
   const last = failure.service || (order.findLast((name) => journal.hasBegun(name)) ?? '');
   const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
   const names = union(passed, migrated);
-  for (const name of names) await followers?.enter(name, 'locked');
-  const all = followers?.rendering ?? (await rendering.render(manifest));
+  for (const name of names) await backgroundUpdates?.enter(name, 'locked');
+  const all = backgroundUpdates?.rendering ?? (await rendering.render(manifest));
   const services = all.services.filter(({ name }) => names.includes(name));
   for (const service of services.filter(({ name }) => name === last)) {
     await retireTasks(service, attempt).catch(() => {});
     await retireUnits(service, attempt).catch(() => {});
   }
   // A new rendering may differ from the files.
-  const inForce = services.map((one) => serviceInForce(followers?.rendering ? one : { ...one, digest: '' }));
+  const inForce = services.map((one) =>
+    serviceInForce(backgroundUpdates?.rendering ? one : { ...one, digest: '' }),
+  );
   await host.state.remember((before) => {
     const stillRefused = before.kept?.refused.filter((name) => !names.includes(name));
     const kept = {

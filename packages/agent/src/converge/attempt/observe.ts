@@ -123,11 +123,19 @@ export async function observe(
   service: RenderedService,
   attempt: Pick<
     AttemptContext,
-    'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'traffic' | 'observed' | 'watcher' | 'followers'
+    | 'journal'
+    | 'host'
+    | 'signals'
+    | 'progress'
+    | 'drains'
+    | 'traffic'
+    | 'observed'
+    | 'watcher'
+    | 'backgroundUpdates'
   >,
   { isRestarted, usedSince, evidence, isRehearsed }: HealthyChange,
 ): Promise<ObservedTraffic | undefined> {
-  const { journal, host, signals, progress, drains, observed, watcher, followers } = attempt;
+  const { journal, host, signals, progress, drains, observed, watcher, backgroundUpdates } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
   const rules = gateRules(journal.begin.gate, isRestarted, name);
@@ -148,11 +156,11 @@ export async function observe(
   const check = async () => {
     await requireSameProcess(service, host, first);
     // Its health check may name the digest of a file with the members.
-    return healthOf(followers?.latest(service) ?? service, host);
+    return healthOf(backgroundUpdates?.latest(service) ?? service, host);
   };
   for (;;) {
     throwIfStopped(signals);
-    const health = await (followers?.within(name, 'locked', check) ?? check());
+    const health = await (backgroundUpdates?.within(name, 'locked', check) ?? check());
     unhealthyChecks = health.healthy ? 0 : unhealthyChecks + 1;
     if (unhealthyChecks > 1) throw new StepError(`no longer healthy: ${health.detail}`);
     const judgment = judgeSince(since, name, before, attempt, rules);

@@ -2,9 +2,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { t } from 'tap';
 import { hasOwnEtc, runWithOwnEtc } from '../testing/own-etc.test.support.js';
-import { type Kind, killedInTheMiddle, makePrograms, type Way } from './recovery-steps.test.support.js';
+import { type Kind, killedInTheMiddle, makePrograms, type Recovery } from './recovery-steps.test.support.js';
 
-const both: readonly Way[] = ['undone', 'gone on with'];
+const both: readonly Recovery[] = ['undone', 'gone on with'];
 const path = (work: string): string => join(work, 'x');
 
 const kinds: Record<string, Kind> = {
@@ -17,19 +17,19 @@ const kinds: Record<string, Kind> = {
       return { type: 'exec', id: 'x', command, check, undo: ['rm', '-f', path(w)] };
     },
     at: 2,
-    ways: both,
+    recoveries: both,
   },
-  package: { step: () => ({ type: 'package', id: 'x', name: 'shoal-t' }), at: 2, ways: both },
+  package: { step: () => ({ type: 'package', id: 'x', name: 'shoal-t' }), at: 2, recoveries: both },
   unit: {
     step: () => ({ type: 'unit', id: 'x', unit: 'shoal-t.service', enabled: true, state: 'started' }),
     at: 4,
-    ways: both,
+    recoveries: both,
   },
   wait: {
     step: (w) => ({ type: 'wait', id: 'x', command: ['test', '-e', path(w)], interval: '50ms' }),
     at: 'x:started',
     meanwhile: (w) => writeFileSync(path(w), ''),
-    ways: both,
+    recoveries: both,
   },
 };
 

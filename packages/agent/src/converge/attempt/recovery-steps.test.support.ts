@@ -7,7 +7,7 @@ import { manifestOf, startHost, type TestHost, toyService } from '../testing/har
 import { killAgentAt } from '../testing/kill-agent.test.support.js';
 import { hostSnapshot } from '../testing/own-etc.test.support.js';
 
-export type Way = 'undone' | 'gone on with';
+export type Recovery = 'undone' | 'gone on with';
 
 /** A kind of step, and the moment in it when the agent is killed: a changing call, or a line that it prints. */
 export interface Kind {
@@ -16,7 +16,7 @@ export interface Kind {
   /** What has to be there before the step can go on. */
   readonly meanwhile?: (work: string) => void;
   /** How it goes on after the kill. */
-  readonly ways: readonly Way[];
+  readonly recoveries: readonly Recovery[];
 }
 
 /** Programs that take the place of apt, dpkg and systemd; their state is a directory. */
@@ -64,13 +64,13 @@ function ended(host: TestHost): 'IDLE' | 'FAILED' | undefined {
   return state === 'IDLE' && runningRevision === 1 ? state : undefined;
 }
 
-/** An agent is killed in the middle of the step; the next one goes each of its ways with it. `root`: that of `makePrograms`. */
+/** An agent is killed in the middle of the step; the next one recovers in each listed way. `root`: that of `makePrograms`. */
 export async function killedInTheMiddle(t: Test, root: string, name: string, kind: Kind): Promise<void> {
-  const { step, at, meanwhile, ways } = kind;
+  const { step, at, meanwhile, recoveries } = kind;
   const state = join(root, 'state');
-  for (const way of ways) {
-    await t.test(`${name}: ${way}`, async (t) => {
-      const work = join(root, `${name}-${way.length}`);
+  for (const recovery of recoveries) {
+    await t.test(`${name}: ${recovery}`, async (t) => {
+      const work = join(root, `${name}-${recovery.length}`);
       const dataDir = `${work}.data`;
       mkdirSync(work);
       const seen = () => `${hostSnapshot(work)}\n${hostSnapshot(state)}`;
@@ -80,13 +80,13 @@ export async function killedInTheMiddle(t: Test, root: string, name: string, kin
       const freeze = typeof at === 'number' ? { step: 'x', point: at } : undefined;
       await killAgentAt(moment, dataDir, [manifest], freeze);
       if (name !== 'wait') t.not(seen(), before, 'it was in the middle');
-      if (way === 'undone') writeFileSync(`${work}.fail`, '');
+      if (recovery === 'undone') writeFileSync(`${work}.fail`, '');
       meanwhile?.(work);
       const waited = seen();
       const host = await startHost(t, { dataDir });
       const outcome = await until('the end', () => ended(host));
       t.same(readdirSync(join(dataDir, 'converge')), ['state.json', 'state.json.copy']);
-      if (way === 'undone') {
+      if (recovery === 'undone') {
         t.equal(outcome, 'FAILED');
         t.match(host.converger.report().failure, { step: 'guard', undone: true });
         t.equal(seen(), name === 'wait' ? waited : before);

@@ -18,39 +18,43 @@ function kinds(url: string, archive: string): Record<string, Kind> {
     archive: {
       step: (w) => ({ type: 'archive', id: 'x', source: archive, path: path(w) }),
       at: 6,
-      ways: ['gone on with'],
+      recoveries: ['gone on with'],
     },
     directory: {
       step: (w) => ({ type: 'directory', id: 'x', path: join(w, 'x/y'), mode: '0700' }),
       at: 3,
-      ways: ['undone'],
+      recoveries: ['undone'],
     },
     download: {
       step: (w) => ({ type: 'download', id: 'x', url, sha256, path: path(w) }),
       at: 4,
-      ways: ['undone'],
+      recoveries: ['undone'],
     },
     dropin: {
       step: () => ({ type: 'dropin', id: 'x', unit: 'shoal-t.service', name: 'x', content: '[Service]\n' }),
       at: 5,
-      ways: ['gone on with'],
+      recoveries: ['gone on with'],
     },
     file: {
       step: (w) => ({ type: 'file', id: 'x', path: path(w), content: 'new' }),
       at: 3,
-      ways: ['gone on with'],
+      recoveries: ['gone on with'],
     },
-    group: { step: () => ({ type: 'group', id: 'x', name: 'shoal-t-g' }), at: 2, ways: ['undone'] },
+    group: { step: () => ({ type: 'group', id: 'x', name: 'shoal-t-g' }), at: 2, recoveries: ['undone'] },
     hosts: {
       step: () => ({ type: 'hosts', id: 'x', address: '10.0.0.1', names: ['shoal-t'] }),
       at: 4,
-      ways: ['undone'],
+      recoveries: ['undone'],
     },
-    link: { step: (w) => ({ type: 'link', id: 'x', path: path(w), target: 'y' }), at: 3, ways: ['undone'] },
+    link: {
+      step: (w) => ({ type: 'link', id: 'x', path: path(w), target: 'y' }),
+      at: 3,
+      recoveries: ['undone'],
+    },
     user: {
       step: () => ({ type: 'user', id: 'x', name: 'shoal-t-u', groups: ['adm'] }),
       at: 6,
-      ways: ['gone on with'],
+      recoveries: ['gone on with'],
     },
   };
 }

@@ -261,7 +261,7 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     secrets: noEncryption,
     logger: createLogger({ name: 'test', level: 'silent' }),
     factsDelayMs: 500,
-    followers: { during: (task) => task(), factsChanged: () => {} },
+    backgroundUpdates: { during: (task) => task(), factsChanged: () => {} },
     supply: { hasExpired: () => false },
     attempts: {
       begin: async () => {

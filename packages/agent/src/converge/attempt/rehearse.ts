@@ -30,7 +30,7 @@ const atOnce = 4;
 /** No more requests are started after this time, milliseconds. */
 const longestMs = 10_000;
 /** How long worse replies are tried again, milliseconds: a program may need a moment, and no client waits if it is drained. */
-const patienceMs = { drained: 8000, usual: 1500, slow: 10_000 } as const;
+const retryForMs = { drained: 8000, usual: 1500, slow: 10_000 } as const;
 const againMs = 500;
 
 type Deps = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
@@ -54,14 +54,21 @@ export async function noteOldAnswers(service: RenderedService, attempt: Deps): P
   if (stages.length === 0 || journal.oldAnswers(service.name) !== undefined) return;
   const old = host.state.current.services.find(({ name }) => name === service.name);
   const wanted = paths.flatMap((path) => stages.map((stage) => ({ stage, ...path })));
-  const visitor = new PageLoader(excluded);
-  const requests = await inTurns(wanted, longestMs, attempt, async ({ stage, pending, ...request }) => {
-    const given = { host: '', path: '/', ...request, origin: stage.before };
-    // Whatever answers in the place of a new service isn't its old version.
-    const { question, reply } =
-      old === undefined ? { question: given, reply: { status: 0, ms: 0 } } : await visitor.explore(given);
-    return { question: { ...question, origin: stage.after }, before: reply, isPending: pending === true };
-  });
+  const pageLoader = new PageLoader(excluded);
+  const requests = await mapUntilDeadline(
+    wanted,
+    longestMs,
+    attempt,
+    async ({ stage, pending, ...request }) => {
+      const given = { host: '', path: '/', ...request, origin: stage.before };
+      // Whatever answers in the place of a new service isn't its old version.
+      const { question, reply } =
+        old === undefined
+          ? { question: given, reply: { status: 0, ms: 0 } }
+          : await pageLoader.explore(given);
+      return { question: { ...question, origin: stage.after }, before: reply, isPending: pending === true };
+    },
+  );
   const answers = { requests, backends: await readBackends(old?.metrics ?? []) };
   await journal.append({ kind: 'answers', service: service.name, answers });
 }
@@ -105,14 +112,14 @@ async function compare(
 ): Promise<Compared[]> {
   const { journal, host, signals } = attempt;
   const rules = gateRules(journal.begin.gate, false, service);
-  const visitor = new PageLoader(
+  const pageLoader = new PageLoader(
     journal.begin.gate?.rehearsals?.find((one) => one.service === service)?.excluded,
   );
   const begun = host.clock.elapsed();
-  return inTurns(requests, longestMs + patienceMs.slow, attempt, async (request) => {
+  return mapUntilDeadline(requests, longestMs + retryForMs.slow, attempt, async (request) => {
     for (let tries = 1; ; tries += 1) {
-      const compared = { ...request, after: await visitor.visit(request.question, request.before) };
-      const end = begun + patienceMs[isSlow(compared) ? 'slow' : isDrained ? 'drained' : 'usual'];
+      const compared = { ...request, after: await pageLoader.visit(request.question, request.before) };
+      const end = begun + retryForMs[isSlow(compared) ? 'slow' : isDrained ? 'drained' : 'usual'];
       // A redirect or a 404 is no sign of a program that is still starting.
       const isSettled = differenceOf(compared) === 'changed' || host.clock.elapsed() >= end;
       if (!isRefused(compared, rules) || (tries > 1 && isSettled)) return compared;
@@ -128,7 +135,7 @@ async function checkBackends(
   before: Backends,
   { host, signals }: Deps,
 ): Promise<string | undefined> {
-  for (const end = host.clock.elapsed() + 2 * patienceMs.usual; ; ) {
+  for (const end = host.clock.elapsed() + 2 * retryForMs.usual; ; ) {
     const after = await readBackends(metrics);
     const lost: string[] = [];
     for (const address of lostBackends(before, after).slice(0, atOnce)) {
@@ -155,7 +162,7 @@ async function closedPort(service: RenderedService, attempt: Deps): Promise<stri
 }
 
 /** Works on a few items at a time. Those for which the time doesn't last are left out. */
-async function inTurns<Item, Result>(
+async function mapUntilDeadline<Item, Result>(
   items: readonly Item[],
   ms: number,
   { host: { clock }, signals }: Deps,

@@ -91,9 +91,9 @@ export class ServiceChange implements BetweenChecks {
     if (this.#ready.has(step.id)) return;
     this.#ready.add(step.id);
     if (!isFetched(step) && step.type !== 'package') return readyStep(step, context);
-    const { ahead, journal, followers } = this.attempt;
+    const { ahead, journal, backgroundUpdates } = this.attempt;
     await this.#whileFollowing(async () => {
-      if (isFetched(step) && followers) await ahead.finish(journal.begin.revision, context);
+      if (isFetched(step) && backgroundUpdates) await ahead.finish(journal.begin.revision, context);
       await readyStep(step, context);
     });
   }
@@ -172,16 +172,17 @@ export class ServiceChange implements BetweenChecks {
 
   /** Until its first step, the service itself can follow the members. Not if it hands over: that could reverse it. */
   #whileFollowing(wait: () => Promise<void>): Promise<void> {
-    const { journal, followers } = this.attempt;
+    const { journal, backgroundUpdates } = this.attempt;
     const { name, drain } = this.service;
-    if (followers === undefined || journal.hasBegun(name) || drain?.handOver !== undefined) return wait();
-    return followers.within(name, 'untouched', wait);
+    if (backgroundUpdates === undefined || journal.hasBegun(name) || drain?.handOver !== undefined)
+      return wait();
+    return backgroundUpdates.within(name, 'untouched', wait);
   }
 
   /** Takes over the members that the service has followed before its first step. Returns whether there are any. */
   refresh(): boolean {
-    const { journal, followers } = this.attempt;
-    const latest = followers?.latest(this.service) ?? this.service;
+    const { journal, backgroundUpdates } = this.attempt;
+    const latest = backgroundUpdates?.latest(this.service) ?? this.service;
     if (journal.hasBegun(latest.name) || latest.digest === this.service.digest) return false;
     this.service = latest;
     return true;
@@ -275,14 +276,14 @@ export class ServiceChange implements BetweenChecks {
     this.#isRestarted = isRestarted;
     const isRehearsed = this.#isRehearsed && !isReplaced;
     if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
-    const { journal, drains, followers } = this.attempt;
+    const { journal, drains, backgroundUpdates } = this.attempt;
     const { name, drain } = this.service;
     const wasDrained = journal.draining().includes(name) || (this.wasRefused && drains.has(name));
     if (this.wasRefused) drains.trust(name);
     await this.over();
     // For changed members and repairs there is nothing to compare: the configuration is the same.
     if (this.purpose !== 'manifest') return;
-    if (drain?.handOver === undefined) await followers?.enter(name, 'observed');
+    if (drain?.handOver === undefined) await backgroundUpdates?.enter(name, 'observed');
     if (wasDrained) await waitForReturn(this.service, this.attempt);
     const change = {
       isRestarted: isRestarted || this.followsRestart,
@@ -333,7 +334,7 @@ export class ServiceChange implements BetweenChecks {
   /** The service's change is complete. */
   async over(): Promise<void> {
     // A follower drains nothing, and must not end the drain of a rollback.
-    if (this.attempt.followers === undefined) return;
+    if (this.attempt.backgroundUpdates === undefined) return;
     await undrainService(this.service.name, this.attempt);
     await endSurge(this.service.name, this.attempt);
   }

@@ -16,8 +16,8 @@ export async function needsSurge(
   { name, drain }: RenderedService,
   attempt: AttemptContext,
 ): Promise<boolean> {
-  const { drains, followers } = attempt;
-  if (drain?.surge === undefined || followers === undefined || drains.isAsked(name)) return false;
+  const { drains, backgroundUpdates } = attempt;
+  if (drain?.surge === undefined || backgroundUpdates === undefined || drains.isAsked(name)) return false;
   return !(await isServedElsewhere(name, drain, attempt));
 }
 

@@ -24,8 +24,8 @@ import { staysDown } from './stopped-by-hand.js';
  * stop the others. Resolves with the failure to report. Safe to repeat after an interruption.
  */
 export async function undoAttempt(failure: Failure, attempt: AttemptContext): Promise<Failure> {
-  const { journal, host, progress, followers } = attempt;
-  if (followers) progress.enter('undoing');
+  const { journal, host, progress, backgroundUpdates } = attempt;
+  if (backgroundUpdates) progress.enter('undoing');
   const problems: string[] = [];
   /** Reports the text that `act` resolves with, or its error. */
   const tried = async (service: string, step: string, act: () => Promise<unknown>) => {
@@ -64,10 +64,10 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
   // Changed load balancers can't follow the members until they are restored. So long stops come before or after.
   const slow = serviceSteps(journal).filter(({ undo }) => stopsSlowly(undo as ServiceUndo));
   for (const begun of slow) {
-    await followers?.enter(begun.service, 'locked');
+    await backgroundUpdates?.enter(begun.service, 'locked');
     await stopNew(begun);
   }
-  await followers?.leaveAttempt();
+  await backgroundUpdates?.leaveAttempt();
   for (const begun of serviceSteps(journal))
     if (!stopsSlowly(begun.undo as ServiceUndo)) await stopNew(begun);
   for (const begun of journal.begun().toReversed()) {
@@ -82,7 +82,7 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
       restoreProcess(service, journal, host, restarted.has(service.name)),
     );
     await tried(service.name, 'drain', () => releaseService(service, attempt));
-    await followers?.enter(service.name, 'restored');
+    await backgroundUpdates?.enter(service.name, 'restored');
   }
   for (const begun of serviceSteps(journal)) {
     await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));

@@ -52,7 +52,7 @@ for (const [index, balancer] of balancers.entries()) {
         );
         if (path.startsWith('/left/')) {
           await (path === '/left/silent' ? once(backend, 'request') : once(request, 'response'));
-          // The client's patience.
+          // The client's timeout.
           await pause(600);
           request.destroy();
         }

@@ -37,7 +37,7 @@ export function keySetReport(
       service,
       version: held.version,
       current: currentKeyOf(held)?.kid ?? '',
-      problem: newest === held ? '' : parts.trials.problem({ service, name: held.name, id: newest.id }),
+      problem: newest === held ? '' : parts.selector.problem({ service, name: held.name, id: newest.id }),
       problemVersion: newest.version,
     };
     if (publications.length === 0) return [{ ...inForce, kids: held.keys.map(({ kid }) => kid) }];

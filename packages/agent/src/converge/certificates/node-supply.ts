@@ -38,7 +38,7 @@ export class NodeSupply {
     const keeper = new CertificateKeeper({ ...options, directory: host.paths.certificates });
     const issuer = new Issuer({ ...options, keeper, clock: host.clock, changed: () => this.#changed() });
     this.#options = options;
-    this.#parts = { host, keeper, issuer, trials: new CandidateSelector() };
+    this.#parts = { host, keeper, issuer, selector: new CandidateSelector() };
     this.#published = new PublishedWatch(options.reportChanged);
     this.services = new ServiceSupply(this.#parts);
   }
@@ -95,7 +95,7 @@ export class NodeSupply {
     this.#watchPublished();
     if (outcome.kind === 'done') {
       this.#isHalfUndone = false;
-      if (purpose === 'manifest') this.#parts.trials.retryNow();
+      if (purpose === 'manifest') this.#parts.selector.retryNow();
       // Candidates that had to wait are next.
       if (this.#hasWaiting()) this.#options.changed();
     }

@@ -23,7 +23,7 @@ export interface ServiceSupplyOptions {
   readonly host: Pick<HostAccess, 'state' | 'clock'>;
   readonly keeper: CertificateKeeper;
   readonly issuer: Issuer;
-  readonly trials: CandidateSelector;
+  readonly selector: CandidateSelector;
 }
 
 /** What a dry run has in addition to what the node keeps. */
@@ -53,7 +53,7 @@ export class ServiceSupply {
     service: ManifestService,
     borrowed?: DryRunCredentials,
   ): Promise<(SuppliedCredentials & { readonly againInMs: number }) | undefined> {
-    const { host, keeper, trials } = this.#options;
+    const { host, keeper, selector } = this.#options;
     const known = this.#inForce(service.name);
     const hasChallenges = (keeper.challenges ?? known?.supplied?.challenges) !== undefined;
     const answers = hasChallenges && answersChallenges(service);
@@ -69,7 +69,7 @@ export class ServiceSupply {
       service.name,
       suppliedWith(service, newest, keeper.directory).versions,
     );
-    const { chosen, againInMs } = trials.choose(this.#withoutExpired(candidates), host.clock.elapsed());
+    const { chosen, againInMs } = selector.choose(this.#withoutExpired(candidates), host.clock.elapsed());
     const isHeldBack = (name: string): boolean =>
       candidates.some((one) => one.name === name && !chosen.includes(one));
     const choice: CredentialSelection = {
@@ -86,7 +86,7 @@ export class ServiceSupply {
       await keeper.write(supplied.steps);
     } catch (thrown) {
       if (chosen.length === 0) throw thrown;
-      trials.failed(chosen, messageOf(thrown), host.clock.elapsed());
+      selector.failed(chosen, messageOf(thrown), host.clock.elapsed());
       return this.prepare(service, borrowed);
     }
     return { ...supplied, againInMs };
@@ -94,11 +94,11 @@ export class ServiceSupply {
 
   /** An attempt with these versions failed. Returns whether the next rendering may choose others. */
   failed({ service, step, message }: Failure, versions: SuppliedVersions): boolean {
-    const { host, trials } = this.#options;
+    const { host, selector } = this.#options;
     const tried = this.#candidates(service, versions);
     const left = tried.map(({ name }) => this.#endOf(this.#used(service, name)) - host.clock.now());
     const withinMs = Math.min(...left.filter((ms) => ms > 0));
-    trials.failed(tried, `${service}/${step}: ${message}`, host.clock.elapsed(), withinMs);
+    selector.failed(tried, `${service}/${step}: ${message}`, host.clock.elapsed(), withinMs);
     return tried.length > 0;
   }
 
@@ -148,12 +148,12 @@ export class ServiceSupply {
 
   /** A controller that was restored from an old backup must not replace a valid certificate. */
   #withoutExpired(candidates: readonly Candidate[]): Candidate[] {
-    const { host, keeper, trials } = this.#options;
+    const { host, keeper, selector } = this.#options;
     return candidates.filter((candidate) => {
       const { service, name, id } = candidate;
       const end = this.#endOf(keeper.find(name, id));
       if (end > host.clock.now() || end >= this.#endOf(this.#used(service, name))) return true;
-      trials.failed([candidate], `it expired on ${new Date(end).toISOString()}`, host.clock.elapsed());
+      selector.failed([candidate], `it expired on ${new Date(end).toISOString()}`, host.clock.elapsed());
       return false;
     });
   }

@@ -38,7 +38,7 @@ function pendingTrust(
 function inUse(
   used: Candidate,
   trust: Candidate | undefined,
-  { keeper, issuer, trials }: ServiceSupplyOptions,
+  { keeper, issuer, selector }: ServiceSupplyOptions,
 ): CertificateInUse | undefined {
   const { name, id } = used;
   const held = keeper.find(name, id);
@@ -56,7 +56,7 @@ function inUse(
     return { ...state, problem: unissued, problemVersion };
   }
   const candidate = newest === held ? trust : { ...used, id: newest.id };
-  const problem = candidate === undefined ? '' : trials.problem(candidate);
+  const problem = candidate === undefined ? '' : selector.problem(candidate);
   return { ...state, problem, problemVersion: newest.version };
 }
 

@@ -21,7 +21,7 @@ export class FakeTraffic implements TrafficReader {
   exact: TrafficWindow = { ms: 0, requests: 0, errors: 0, latency: [] };
   readonly open: Set<OpenTally> = new Set();
   seen: number | undefined;
-  /** The stretches that were asked for. */
+  /** The intervals that were asked for. */
   readonly asked: { readonly since: number; readonly until: number }[] = [];
 
   /** The window before a change is asked for a minute, that after it for less. */

@@ -198,7 +198,7 @@ t.test('time in which something was tried and taken back is left out of the minu
   t.end();
 });
 
-t.test('several stretches are judged as one', (t) => {
+t.test('several intervals are judged as one', (t) => {
   const both = together([traffic(10_000, 100, 1, [[1, 0.002]]), traffic(50_000, 500, 4, [[1, 0.002]])]);
   t.match(both, { ms: 60_000, requests: 600, errors: 5 });
   t.equal(both?.latency[bucketOf(0.002)], 600);

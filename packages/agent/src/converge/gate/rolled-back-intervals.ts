@@ -45,10 +45,10 @@ export class RolledBackIntervals {
     this.#begun.clear();
   }
 
-  #add(service: string, stretch: Interval): void {
+  #add(service: string, interval: Interval): void {
     const known = this.#tried.get(service) ?? [];
-    const kept = known.filter(({ until }) => stretch.until - until < keptMs);
-    this.#tried.set(service, [...kept, stretch]);
+    const kept = known.filter(({ until }) => interval.until - until < keptMs);
+    this.#tried.set(service, [...kept, interval]);
   }
 
   /** The last minute of regular service, latest period first, in whole seconds except for `now`. */
@@ -62,9 +62,9 @@ export class RolledBackIntervals {
       good.push({ from: since, until });
       left -= until - since;
     };
-    for (const stretch of (this.#tried.get(service) ?? []).toReversed()) {
-      add(Math.ceil((stretch.until + lateMs) / 1000) * 1000);
-      until = Math.min(until, Math.floor(stretch.from / 1000) * 1000);
+    for (const interval of (this.#tried.get(service) ?? []).toReversed()) {
+      add(Math.ceil((interval.until + lateMs) / 1000) * 1000);
+      until = Math.min(until, Math.floor(interval.from / 1000) * 1000);
     }
     add(0);
     return good;

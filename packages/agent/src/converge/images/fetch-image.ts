@@ -198,7 +198,7 @@ async function load(archive: ImageArchive, fetch: Fetch): Promise<void> {
         throw new StepError(`the archive of image ${image} has the id ${id}, expected ${archive.id}`);
     });
   } catch (thrown) {
-    if (!StepError.of(thrown).passing && !fetch.signal.aborted) await rm(path, { force: true });
+    if (!StepError.of(thrown).transient && !fetch.signal.aborted) await rm(path, { force: true });
     throw thrown;
   }
   await rm(path, { force: true });

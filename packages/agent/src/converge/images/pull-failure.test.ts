@@ -43,7 +43,7 @@ t.test("podman's errors are explained, and only temporary ones are retried", asy
     const lines = ['level=warning msg="Failed, retrying: connection reset"', ...`Error: ${text}`.split('\n')];
     t.match(
       pullFailure('r/app:1', { lines, timedOut: false }),
-      { message, passing: kind === 'temporary' },
+      { message, transient: kind === 'temporary' },
       text,
     );
   }

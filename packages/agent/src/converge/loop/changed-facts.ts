@@ -35,7 +35,7 @@ export interface ChangedFactsOptions {
 /** Decides whether changed members or a changed lease require changes on this host. */
 export class ChangedFacts {
   readonly #options: ChangedFactsOptions;
-  readonly #turns = new RestartScheduler();
+  readonly #scheduler = new RestartScheduler();
 
   constructor(options: ChangedFactsOptions) {
     this.#options = options;
@@ -75,9 +75,9 @@ export class ChangedFacts {
       const isCaRenewed = ca !== undefined && ca !== service.supplied?.trust?.ca;
       const isSlow = isCaRenewed && drain.handOver !== undefined && !supply.services.hasExpired();
       const definition = host.state.current.manifest?.services.find((one) => one.name === name);
-      if (!this.#turns.mayRestartNow({ ...asked, service: name, definition, isSlow })) later.push(name);
+      if (!this.#scheduler.mayRestartNow({ ...asked, service: name, definition, isSlow })) later.push(name);
     }
-    this.#turns.keep(later);
+    this.#scheduler.keep(later);
     const rescued = changed.find(
       ({ name, supplied }) => !later.includes(name) && supply.services.replacesExpired(name, supplied),
     );

@@ -24,7 +24,7 @@ export interface LoopOptions {
   /** How long to collect changed facts, in milliseconds. */
   readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
-  readonly followers: Pick<BackgroundUpdates, 'during' | 'factsChanged'>;
+  readonly backgroundUpdates: Pick<BackgroundUpdates, 'during' | 'factsChanged'>;
   readonly supply: Pick<ServiceSupply, 'hasExpired'>;
   readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
   readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: ScheduledRetry) => Promise<void>;
@@ -74,7 +74,7 @@ export class ConvergeLoop {
     this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.run(), options.retry);
     this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
       this.#factsDue = true;
-      options.followers.factsChanged();
+      options.backgroundUpdates.factsChanged();
       this.run();
     });
   }
@@ -205,9 +205,9 @@ export class ConvergeLoop {
       const next = this.#next();
       if (next === undefined) return;
       try {
-        const { followers } = this.#options;
-        const task = followers.during(next, this.#currentTask?.superseded.signal ?? neverSuperseded);
-        if (this.#factsDue) followers.factsChanged();
+        const { backgroundUpdates } = this.#options;
+        const task = backgroundUpdates.during(next, this.#currentTask?.superseded.signal ?? neverSuperseded);
+        if (this.#factsDue) backgroundUpdates.factsChanged();
         const outcome = await task;
         // Drift is detected again, but changed members aren't reported twice.
         if (outcome?.kind === 'superseded') this.#factsDue = true;

@@ -6,7 +6,7 @@ import { degradedWithinMs, RestartScheduler } from './restart-scheduler.js';
 
 interface Node {
   readonly name: string;
-  readonly turns: RestartScheduler;
+  readonly scheduler: RestartScheduler;
   /** Seconds until it serves again; null: it hasn't begun. */
   left: number | null;
   /** What the others know of its tags, since a second at most. */
@@ -20,7 +20,7 @@ function simulate(
   signs: 'drain' | 'none' | 'ill' | 'frozen',
 ) {
   const nodes = Array.from({ length: count }, (_, index): Node => {
-    return { name: `g${index}`, turns: new RestartScheduler(), left: null, tags: { svc: 'gw:h' } };
+    return { name: `g${index}`, scheduler: new RestartScheduler(), left: null, tags: { svc: 'gw:h' } };
   });
   let most = 0;
   for (let second = 0; second < 10_000; second += 1) {
@@ -29,7 +29,7 @@ function simulate(
       if (node.left === null) {
         const membersFrozen = signs === 'frozen';
         const question = { service: 'gw', node: node.name, members, membersFrozen, now: second * 1000 };
-        if (node.turns.mayRestartNow(question)) node.left = restartS(index);
+        if (node.scheduler.mayRestartNow(question)) node.left = restartS(index);
       } else {
         node.left = Math.max(0, node.left - 1);
       }
@@ -84,12 +84,12 @@ t.test(
 );
 
 t.test('a node that stays out holds nobody up for ever', (t) => {
-  const turns = new RestartScheduler();
+  const scheduler = new RestartScheduler();
   const asked = { service: 'gw', node: 'b', membersFrozen: false };
   const members = [{ name: 'a', tags: { svc: 'gw:h', drain: 'gw' } }];
-  const at = (now: number): boolean => turns.mayRestartNow({ ...asked, members, now });
+  const at = (now: number): boolean => scheduler.mayRestartNow({ ...asked, members, now });
   t.same([at(0), at(30_000), at(59_999), at(60_000)], [false, false, false, true]);
-  turns.keep([]);
+  scheduler.keep([]);
   t.notOk(at(70_000), 'the next change begins anew');
   t.ok(new RestartScheduler().mayRestartNow({ ...asked, members: [], now: 0 }), 'nobody else runs it');
   t.end();
@@ -131,9 +131,9 @@ t.test('changed members restart a service in its turn, and what need not wait do
 });
 
 t.test('a slow turn leaves the previous node time to hand over before its drain shows', async (t) => {
-  const turns = new RestartScheduler();
+  const scheduler = new RestartScheduler();
   const members = ['a', 'b'].map((name) => ({ name, tags: { svc: 'db:h' } }));
   const question = { service: 'db', node: 'b', members, membersFrozen: false, isSlow: true };
-  const answers = [0, 30_000, 60_000].map((now) => turns.mayRestartNow({ ...question, now }));
+  const answers = [0, 30_000, 60_000].map((now) => scheduler.mayRestartNow({ ...question, now }));
   t.strictSame(answers, [false, false, true]);
 });

@@ -12,8 +12,8 @@ export class StepFailed extends Error {
     const error = StepError.of(cause);
     super(error.message, { cause });
     this.name = 'StepFailed';
-    const { message, output, passing } = error;
-    this.failure = { service, step, message, output, ...(passing ? { passing } : {}) };
+    const { message, output, transient } = error;
+    this.failure = { service, step, message, output, ...(transient ? { passing: true } : {}) };
   }
 
   /** Converts an error to StepFailed, unless it already is one. */

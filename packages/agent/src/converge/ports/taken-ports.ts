@@ -33,7 +33,7 @@ export async function refuseTakenPorts(
   service: RenderedService,
   services: readonly RenderedService[],
   state: ConvergeState,
-  question: PortContext,
+  context: PortContext,
 ): Promise<void> {
   if (service.ports === undefined || isInForce(service, state)) return;
   const earlier = services.slice(
@@ -47,9 +47,9 @@ export async function refuseTakenPorts(
         `${portName(port)} is needed by two services, "${rival.name}" and "${service.name}". Give one of them another port.`,
       );
     }
-    const holder = await foreignHolder(service, port, question);
+    const holder = await foreignHolder(service, port, context);
     if (holder === undefined) continue;
-    const owner = await serviceOf(holder, state, question);
+    const owner = await serviceOf(holder, state, context);
     if (owner === undefined) throw new StepError(inUse(port, holder));
     if (isFreedBefore(owner, service, earlier, services, state)) continue;
     throw new StepError(
@@ -62,9 +62,9 @@ export async function refuseTakenPorts(
  * Throws a StepError if another process uses a port of a running service: the answers there aren't the
  * service's.
  */
-export async function refuseForeignAnswers(service: PortUser, question: PortContext): Promise<void> {
+export async function refuseForeignAnswers(service: PortUser, context: PortContext): Promise<void> {
   for (const port of service.ports ?? []) {
-    const holder = await foreignHolder(service, port, question);
+    const holder = await foreignHolder(service, port, context);
     if (holder !== undefined) throw new StepError(inUse(port, holder));
   }
 }

@@ -89,22 +89,22 @@ export class ReleaseRouter {
   }
 
   /** Resolves when the request can continue. Abort `wait` when its client is gone. */
-  async route(question: RouteRequest, wait: AbortController): Promise<Route> {
-    const { service, port, path } = question;
+  async route(request: RouteRequest, wait: AbortController): Promise<Route> {
+    const { service, port, path } = request;
     const { ports = {} } = this.#deps.inForce();
     if (!Object.hasOwn(ports, service) || !ports[service]?.includes(port)) return undefined;
     const hold = this.#holds.get(service);
     if (hold && (path === '' || phaseOf(hold.instance.tags, service) === 'restarting'))
-      return this.#hold(question, hold, wait);
+      return this.#hold(request, hold, wait);
     if (path === '') return undefined;
     const pool = `${service} ${port}`;
     const sources = this.#sources.get(pool) ?? assetSources(this.#members, service, port);
     this.#sources.set(pool, sources);
-    return this.#finder.find(question, sources);
+    return this.#finder.find(request, sources);
   }
 
-  async #hold(question: RouteRequest, hold: Hold, wait: AbortController): Promise<Route> {
-    const { service, port, holdMs, mostHeld } = question;
+  async #hold(request: RouteRequest, hold: Hold, wait: AbortController): Promise<Route> {
+    const { service, port, holdMs, mostHeld } = request;
     const leftMs = hold.since + holdMs - clock.elapsed();
     if (leftMs > 0 && this.#held < mostHeld) {
       this.#held += 1;

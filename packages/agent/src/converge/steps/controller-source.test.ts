@@ -98,8 +98,8 @@ t.test("without a dependency or the version, the host's sources are used", { ski
 
 t.test('a step without any source names the remedy, and is retried if the controller is away', async (t) => {
   const cases = [
-    [async () => [], { passing: false, message: /shoal package fetch test-web$/ }],
-    [() => Promise.reject(new TransientError('away')), { passing: true, message: /unavailable, too/ }],
+    [async () => [], { transient: false, message: /shoal package fetch test-web$/ }],
+    [() => Promise.reject(new TransientError('away')), { transient: true, message: /unavailable, too/ }],
   ] as const;
   for (const [find, expected] of cases) {
     const { context } = await host(t, { find });

@@ -54,7 +54,7 @@ function withFallback(direct: DownloadSource, fallback: DownloadSource | undefin
             refusal = StepError.of(thrown);
           }
         }
-        throw failure.and(`${advice}. Also, ${refusal.message}`, refusal.passing);
+        throw failure.and(`${advice}. Also, ${refusal.message}`, refusal.transient);
       }),
   };
 }

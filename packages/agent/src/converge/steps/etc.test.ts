@@ -266,7 +266,7 @@ if (!hasOwnEtc) {
       const clock = { now: () => now, elapsed: () => now, sleep };
       const own = { ...context, clock, output: (line: string) => lines.push(line) };
       const named = `python3 (process ${holder.pid})`;
-      await t.rejects(waitForApt(own), { message: `apt is in use by ${named}`, passing: true });
+      await t.rejects(waitForApt(own), { message: `apt is in use by ${named}`, transient: true });
       t.same(lines, [`apt is in use by ${named}; waiting up to 20 s`]);
       const waiting = waitForApt({ ...context, output: (line) => lines.push(line) });
       await until('the second wait', () => lines.length === 2);

@@ -53,7 +53,7 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
           throw diskError(thrown, options.partial);
         failures = gathered.size > before ? 1 : failures + 1;
         if (failures >= mostFailures) {
-          throw thrown.passing ? new TransientError(thrown.message) : new StepError(thrown.message);
+          throw thrown.transient ? new TransientError(thrown.message) : new StepError(thrown.message);
         }
         options.output(`${thrown.message}; retrying`);
         await options.clock.sleep(retryMs * failures, options.signal);

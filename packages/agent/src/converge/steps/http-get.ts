@@ -8,24 +8,24 @@ import { type FailureCause, isTransient } from './transient.js';
 /** The request failed, but a retry may succeed. */
 export class RetryableHttpError extends Error {
   /** The cause may last longer than a few retries. */
-  readonly passing: boolean;
+  readonly transient: boolean;
 
-  constructor(message: string, ending: FailureCause, options?: ErrorOptions) {
+  constructor(message: string, cause: FailureCause, options?: ErrorOptions) {
     super(message, options);
-    this.passing = isTransient(ending);
+    this.transient = isTransient(cause);
   }
 
   /** The same error with a further sentence. */
-  and(sentence: string, passing = false): RetryableHttpError {
-    return new RetryableHttpError(`${this.message}. ${sentence}`, { timedOut: this.passing || passing });
+  and(sentence: string, transient = false): RetryableHttpError {
+    return new RetryableHttpError(`${this.message}. ${sentence}`, { timedOut: this.transient || transient });
   }
 
   /** Creates the error for a failed connection, with a URL that is safe to show. */
   static of(url: string, thrown: unknown, note = ''): RetryableHttpError {
     const { code, message } = thrown as NodeJS.ErrnoException;
     // Without a code, it is a timeout or an incomplete response.
-    const ending = code === undefined ? { timedOut: true } : { code };
-    return new RetryableHttpError(`${shownUrl(url)}: ${code ?? message}${note}`, ending, { cause: thrown });
+    const cause = code === undefined ? { timedOut: true } : { code };
+    return new RetryableHttpError(`${shownUrl(url)}: ${code ?? message}${note}`, cause, { cause: thrown });
   }
 }
 

@@ -23,7 +23,7 @@ export type Verdict =
       readonly kind: 'unknown';
       readonly message: string;
       readonly isOutdated: boolean;
-      readonly passing: boolean;
+      readonly transient: boolean;
     };
 
 /** What looking up packages needs. */
@@ -81,7 +81,7 @@ export async function lookUp(
       const isOutdated = candidate !== undefined && !isNewEnough(candidate, step);
       const listed = isOutdated ? ` (its lists have ${candidate})` : '';
       const message = `it is unknown whether this host can install ${wantedWords(step)}${listed}: ${failure.message}`;
-      verdicts.set(step, { kind: 'unknown', message, isOutdated, passing: failure.passing });
+      verdicts.set(step, { kind: 'unknown', message, isOutdated, transient: failure.transient });
     }
   }
   return verdicts;
@@ -109,5 +109,5 @@ export async function requirePackage(step: RenderedPackage, context: LookupConte
   if (verdict.kind === 'refused') throw new StepError(verdict.message);
   // The installation waits longer for locks and servers.
   if (!verdict.isOutdated && step.alternatives === undefined) return step.name;
-  throw new (verdict.passing ? TransientError : StepError)(verdict.message);
+  throw new (verdict.transient ? TransientError : StepError)(verdict.message);
 }

@@ -98,7 +98,7 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
 };
 
 function withRemedy(
-  { message, output, passing }: StepError,
+  { message, output, transient }: StepError,
   step: RenderedPackage,
   source: PackageSource,
 ): StepError {
@@ -106,7 +106,7 @@ function withRemedy(
   if (source.kind === 'host-for-now')
     return new TransientError(`${message}. The controller's packages are unavailable, too`, lines);
   const text = `${message}. To serve it from the controller, run there: shoal package fetch ${wordOf(step)}`;
-  return passing ? new TransientError(text, lines) : new StepError(text, lines);
+  return transient ? new TransientError(text, lines) : new StepError(text, lines);
 }
 
 /** Lines such as `Inst nginx [1.18] (1.22 Debian [amd64])`. */

@@ -34,10 +34,10 @@ export async function withTimeout<C extends Limited, T>(
   };
   let grace: NodeJS.Timeout | undefined;
   let timer: LongTimer | undefined;
-  const tooLong = ({ output = '', passing = false, message = '' }: Partial<StepError> = {}) => {
+  const tooLong = ({ output = '', transient = false, message = '' }: Partial<StepError> = {}) => {
     const text = `the step took longer than its timeout of ${formatDuration(timeoutMs)}`;
     // A temporary cause is what the step was waiting for, so name it.
-    return passing
+    return transient
       ? new TransientError(`${text}: ${message}`, output.split('\n'))
       : new StepError(text, output.split('\n'));
   };

@@ -4,7 +4,7 @@ import { type FailureCause, isTransient } from './transient.js';
 const fetching = 'E: Failed to fetch http://deb.example/pool/f/foo_1.0_amd64.deb  ';
 
 /** As apt 2.6, dpkg 1.21 and Node.js 20 say it. */
-const passing: Readonly<Record<string, FailureCause>> = {
+const transient: Readonly<Record<string, FailureCause>> = {
   'apt is in use': {
     text: 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 812 (unattended-upgr)',
   },
@@ -74,7 +74,7 @@ E: Sub-process /usr/bin/dpkg returned an error code (1)`,
   'a download with a 403': { status: 403 },
 };
 
-t.test('passing failures are told from lasting ones by what programs and servers say', async (t) => {
-  for (const [name, ending] of Object.entries(passing)) t.equal(isTransient(ending), true, name);
-  for (const [name, ending] of Object.entries(lasting)) t.equal(isTransient(ending), false, name);
+t.test('transient failures are told from lasting ones by what programs and servers say', async (t) => {
+  for (const [name, cause] of Object.entries(transient)) t.equal(isTransient(cause), true, name);
+  for (const [name, cause] of Object.entries(lasting)) t.equal(isTransient(cause), false, name);
 });

@@ -138,7 +138,7 @@ t.test('without the controller it keeps the certificate, and retries less and le
   t.equal(node.issuer.problem('db'), `certificate "db" wasn't issued: no link`);
   t.match(
     await node.issuer.first('db').catch((error) => error),
-    { passing: true },
+    { transient: true },
     'a rollout that needs it is retried',
   );
   node.isLinked = true;

@@ -21,7 +21,7 @@ interface KeptLease {
   readonly document: SignedDocument__Output | undefined;
 }
 
-/** Stores the book's entries in the data directory, safe against crashes. */
+/** Stores the ledger's entries in the data directory, safe against crashes. */
 export class LeaseFile {
   readonly #path: string;
   readonly #logger: Logger;

@@ -58,7 +58,7 @@ export class LeaseKeeper {
   readonly #read: () => ClockReading;
   /** The wall clock at the last reading. */
   #wall = 0;
-  #book: LeaseLedger;
+  #ledger: LeaseLedger;
   #document: SignedDocument__Output | undefined;
   #timer: NodeJS.Timeout | undefined;
   #recordedAt = Number.NEGATIVE_INFINITY;
@@ -72,7 +72,7 @@ export class LeaseKeeper {
       this.#wall = reading.wall;
       return reading;
     };
-    this.#book = openLedger(undefined, this.#read()).book;
+    this.#ledger = openLedger(undefined, this.#read()).ledger;
   }
 
   /**
@@ -82,8 +82,8 @@ export class LeaseKeeper {
   async start(trust: LeaseTrust | undefined): Promise<void> {
     const kept = await this.#file.read(trust);
     this.#document = kept?.document;
-    const { book, news } = openLedger(kept?.entries, this.#read());
-    this.#book = book;
+    const { ledger, news } = openLedger(kept?.entries, this.#read());
+    this.#ledger = ledger;
     for (const message of news) this.#log(message);
     this.#wait();
     void this.#record();
@@ -97,7 +97,7 @@ export class LeaseKeeper {
     this.#stopped = true;
     clearTimeout(this.#timer);
     // The next start determines the effects again.
-    this.#book.tick(this.#read());
+    this.#ledger.tick(this.#read());
     await this.#record();
   }
 
@@ -109,7 +109,7 @@ export class LeaseKeeper {
   accept(document: SignedDocument__Output, trust: LeaseTrust): Promise<void> {
     let effects: readonly LeaseEffect[];
     try {
-      effects = this.#book.take(verifyLease(document, trust), this.#read());
+      effects = this.#ledger.take(verifyLease(document, trust), this.#read());
     } finally {
       this.#options.changed();
     }
@@ -121,7 +121,7 @@ export class LeaseKeeper {
   /** The node left its cluster, so its lease is deleted. */
   async forget(): Promise<void> {
     this.#document = undefined;
-    this.#follow(this.#book.forget());
+    this.#follow(this.#ledger.forget());
     await this.#record();
   }
 
@@ -129,33 +129,33 @@ export class LeaseKeeper {
   tick(): void {
     if (this.#stopped) return;
     const before = this.state;
-    this.#follow(this.#book.tick(this.#read()));
-    const isOld = this.#book.now - this.#recordedAt >= tickMs || this.#book.now < this.#recordedAt;
+    this.#follow(this.#ledger.tick(this.#read()));
+    const isOld = this.#ledger.now - this.#recordedAt >= tickMs || this.#ledger.now < this.#recordedAt;
     if (before !== this.state || isOld) void this.#record();
   }
 
   /** What the lease requires now. */
   get demands(): LeaseDemands {
-    return this.#book.machine.demands;
+    return this.#ledger.machine.demands;
   }
 
   get state(): LeaseState {
-    return this.#book.machine.state;
+    return this.#ledger.machine.state;
   }
 
   /** The lease in any state. */
   get lease(): Lease | undefined {
-    return this.#book.lease;
+    return this.#ledger.lease;
   }
 
   /** Serial of the last accepted lease from this cluster, even if it was deleted; 0: none yet. */
   lastSerial(clusterId: string): number {
-    return this.#book.lastSerial(clusterId);
+    return this.#ledger.lastSerial(clusterId);
   }
 
   /** The state for people. */
   get summary(): LeaseSummary {
-    const { machine, now } = this.#book;
+    const { machine, now } = this.#ledger;
     const { lease, state, demands } = machine;
     return {
       state,
@@ -167,8 +167,8 @@ export class LeaseKeeper {
       serial: lease?.serial ?? null,
       trustedTime: now,
       clockAheadMs: this.#wall - now,
-      detail: this.#book.describe(),
-      warnings: this.#book.warnings(),
+      detail: this.#ledger.describe(),
+      warnings: this.#ledger.warnings(),
     };
   }
 
@@ -189,14 +189,14 @@ export class LeaseKeeper {
   #wait(): void {
     clearTimeout(this.#timer);
     if (this.#stopped) return;
-    const wait = Math.min(untilChange(this.#book.machine, this.#book.now), tickMs);
+    const wait = Math.min(untilChange(this.#ledger.machine, this.#ledger.now), tickMs);
     // A timer may fire slightly early by another clock.
     this.#timer = setTimeout(() => this.tick(), Math.max(Math.ceil(wait), 20));
     this.#timer.unref();
   }
 
   async #record(): Promise<void> {
-    this.#recordedAt = this.#book.now;
-    await this.#file.write(this.#book.entries, this.#document);
+    this.#recordedAt = this.#ledger.now;
+    await this.#file.write(this.#ledger.entries, this.#document);
   }
 }

@@ -16,7 +16,7 @@ import { startMachine, stepLease } from './lease-machine.js';
 import type { HeldLease, LeaseEffect, LeaseMachine, LeaseMessage } from './lease-states.js';
 import { followClock, type LeaseTerm } from './lease-term.js';
 
-/** What is stored of the book. Times are trusted time, milliseconds since the epoch. */
+/** What is stored of the ledger. Times are trusted time, milliseconds since the epoch. */
 export interface LedgerEntries {
   /** The lease and its term; null if there is none. */
   readonly held: LeaseTerm | null;
@@ -191,19 +191,19 @@ export class LeaseLedger {
 }
 
 /**
- * Opens the stored book at the time of this reading. Returns only messages about the clock, because the agent
+ * Opens the stored ledger at the time of this reading. Returns only messages about the clock, because the agent
  * starts in the state that the lease demands. `clock`: for simulations.
  */
 export function openLedger(
   kept: LedgerEntries | undefined,
   reading: ClockReading,
   clock: TrustedClock = createTrustedClock(kept?.clock, reading),
-): { readonly book: LeaseLedger; readonly news: readonly LeaseMessage[] } {
+): { readonly ledger: LeaseLedger; readonly news: readonly LeaseMessage[] } {
   const held = kept?.held ?? null;
   const events = clock.tick(reading, termOf(held));
   const followed = held === null ? null : followClock(held, events, reading.wall - clock.now);
   const entries = kept === undefined ? kept : { ...kept, held: followed };
-  return { book: new LeaseLedger(clock, entries), news: clockNews(events) };
+  return { ledger: new LeaseLedger(clock, entries), news: clockNews(events) };
 }
 
 function termOf(held: LedgerEntries['held']): number {

@@ -114,9 +114,9 @@ async function follow({ context, client, filter, raw, limit }: LogRun): Promise<
     .call('log.search', { ...filter, since: 0, until: 1, limit: 1 })
     .catch(() => undefined);
   for (const note of found?.notes ?? []) context.note(note);
-  const sought = highlightsOf(filter);
+  const highlights = highlightsOf(filter);
   const order = new TimeOrder(holdMs);
-  const text = (line: LogLine): string => logLineText(line, context.paint, raw, sought);
+  const text = (line: LogLine): string => logLineText(line, context.paint, raw, highlights);
   const print = (now: number): void => {
     for (const line of order.take(now)) context.showLine(line, text);
   };

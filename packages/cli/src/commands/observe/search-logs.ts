@@ -73,8 +73,9 @@ function noteIncomplete(run: LogRun, found: LogPage, limit: number, [one, many]:
 export async function printNewest(run: LogRun): Promise<boolean> {
   const { context, filter, raw, limit = defaultLimits.lines } = run;
   const found = await findNewest(run, limit);
-  const sought = highlightsOf(filter);
-  for (const line of found.lines) context.showLine(line, () => logLineText(line, context.paint, raw, sought));
+  const highlights = highlightsOf(filter);
+  for (const line of found.lines)
+    context.showLine(line, () => logLineText(line, context.paint, raw, highlights));
   noteIncomplete(run, found, limit, ['line is shown', 'lines are shown']);
   return found.lines.length > 0;
 }
@@ -84,13 +85,13 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
   const { context, filter, raw, limit = defaultLimits.hits } = run;
   const { paint } = context;
   const found = await findNewest(run, limit);
-  const sought = highlightsOf(filter);
+  const highlights = highlightsOf(filter);
   const groups = await groupsAround(searchOf(run), found.lines, count, context.interrupted);
   for (const [index, group] of groups.entries()) {
     if (index > 0 && !context.json) context.print(`${paint.dim('--')}\n`);
     for (const line of group) {
       context.showLine(line, ({ hit }) =>
-        hit ? `> ${logLineText(line, paint, raw, sought)}` : `  ${logLineText(line, paint, raw)}`,
+        hit ? `> ${logLineText(line, paint, raw, highlights)}` : `  ${logLineText(line, paint, raw)}`,
       );
     }
   }
@@ -101,13 +102,13 @@ export async function printAround(run: LogRun, count: number): Promise<boolean> 
 /** Prints all matching lines, no faster than they are read. It ends at the present, however fast new lines arrive. */
 export async function printAll(run: LogRun): Promise<boolean> {
   const { context, filter, raw } = run;
-  const sought = highlightsOf(filter);
+  const highlights = highlightsOf(filter);
   const query = { until: Math.max(Date.now(), filter.since ?? 0), ...filter, oldest: true };
   let incomplete: Pick<LogPage, 'missing' | 'notes'> = {};
   let isFound = false;
   for await (const page of searchPages(searchOf(run), query, Number.POSITIVE_INFINITY)) {
     for (const line of page.lines) {
-      context.showLine(line, () => logLineText(line, context.paint, raw, sought));
+      context.showLine(line, () => logLineText(line, context.paint, raw, highlights));
       if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
     }
     isFound ||= page.lines.length > 0;

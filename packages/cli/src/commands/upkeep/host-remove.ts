@@ -18,7 +18,7 @@ interface Flags extends HostOptions {
 }
 
 /** How long to wait for requests to end, and for a stopped agent to be offline. */
-const patienceMs = 30_000;
+const longestWaitMs = 30_000;
 
 /** `shoal host remove`. */
 export function addHostRemoveCommand(host: Command): void {
@@ -98,7 +98,7 @@ async function clusterOf(
       const warning = await waitUntilQuiet(context, client, {
         name,
         service: undefined,
-        timeoutMs: patienceMs,
+        timeoutMs: longestWaitMs,
       }).then(
         (reasons) => (reasons.length === 0 ? '' : notVerifiedWords('drain', name, reasons)),
         (thrown) => {
@@ -116,7 +116,7 @@ async function clusterOf(
         await client.call('node.undrain', { name });
     },
     async disconnects(name) {
-      for (const end = performance.now() + patienceMs; performance.now() < end; await delay(250))
+      for (const end = performance.now() + longestWaitMs; performance.now() < end; await delay(250))
         if (!(await client.call('node.get', { name })).connected) return true;
       return false;
     },

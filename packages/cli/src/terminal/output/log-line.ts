@@ -10,9 +10,9 @@ export function logLineText(
   log: LogLine,
   paint: Palette,
   raw: boolean,
-  sought: Highlights = noHighlights,
+  highlights: Highlights = noHighlights,
 ): string {
-  const text = markHits(shownText(log, raw, sought), log, sought)
+  const text = markHits(shownText(log, raw, highlights), log, highlights)
     .map((part) => (part.isHit ? paint.bold(paint.warn(printable(part.text))) : printable(part.text)))
     .join('');
   const origin = `${paint.bold(log.node)} ${log.service}/${log.source}`;

@@ -51,7 +51,7 @@ t.test("renaming a node doesn't convert the spec once for each mention", async (
   t.ok(conversions().length < 10);
 });
 
-t.test('other work runs while a long text is parsed in turns', async (t) => {
+t.test('other work runs while a long text is parsed asynchronously', async (t) => {
   let turns = 0;
   const count = (): void => {
     turns += 1;

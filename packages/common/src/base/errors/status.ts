@@ -30,8 +30,8 @@ export const errorStatus: Readonly<Record<ErrorCode, ErrorStatus>> = {
 
 /** The error code for a gRPC status that came without a ShoalError. */
 export function codeOfGrpcStatus(grpc: number): ErrorCode {
-  for (const [code, door] of Object.entries(errorStatus)) {
-    if (door.grpc === grpc) return code as ErrorCode;
+  for (const [code, statuses] of Object.entries(errorStatus)) {
+    if (statuses.grpc === grpc) return code as ErrorCode;
   }
   return grpc === status.CANCELLED ? 'unavailable' : 'internal';
 }

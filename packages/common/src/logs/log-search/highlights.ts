@@ -52,10 +52,14 @@ export function shownText(line: LogLine, raw: boolean, { patterns }: Highlights)
 }
 
 /** Splits the text of a line into hits and what is between them. */
-export function markHits(text: string, { fields }: Pick<LogLine, 'fields'>, sought: Highlights): TextPart[] {
-  const values = Object.entries(fields).filter(([name]) => sought.fields.includes(name));
+export function markHits(
+  text: string,
+  { fields }: Pick<LogLine, 'fields'>,
+  highlights: Highlights,
+): TextPart[] {
+  const values = Object.entries(fields).filter(([name]) => highlights.fields.includes(name));
   const start = text.slice(0, longestMarked);
-  const hits = [...sought.patterns, ...values.map(([, value]) => everyWord(value, false))]
+  const hits = [...highlights.patterns, ...values.map(([, value]) => everyWord(value, false))]
     .flatMap((pattern) => [...start.matchAll(pattern)])
     .map(({ index, 0: hit }) => ({ from: index, to: index + hit.length }))
     .filter(({ from, to }) => to > from)

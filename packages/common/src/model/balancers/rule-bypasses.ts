@@ -10,16 +10,16 @@ import {
 } from '../routing/sites.js';
 import type { Balancer } from './balancers.js';
 
-/** A way through a load balancer that reaches a path without the access rule that the path has on another way. */
+/** An access path through a load balancer that reaches a backend without the rule that guards it on another. */
 export interface RuleBypass {
-  /** The load balancer that has this way. */
+  /** The load balancer that has this access path. */
   readonly service: string;
   /** For people: what is open, and how to close it. */
   readonly text: string;
 }
 
 /** Requests that one route sends to its backends. */
-interface Way {
+interface AccessPath {
   readonly balancer: Balancer;
   /** Where it is in the parameters. */
   readonly kind: 'site' | 'fallback' | 'tcp';
@@ -41,47 +41,49 @@ interface Target {
 }
 
 /**
- * Each way that gets around an access rule: another virtual host, the parameters `service` and `paths`, or a `tcp`
- * port, on the same load balancer or another. Ways with `public: true`, or with a rule of their own, are intended.
+ * Each access path that gets around an access rule: another virtual host, the parameters `service` and `paths`, or a `tcp`
+ * port, on the same load balancer or another. Those with `public: true`, or with a rule of their own, are intended.
  */
 export function ruleBypasses(balancers: readonly Balancer[]): RuleBypass[] {
-  const ways = balancers.flatMap(waysOf);
-  const guardsNear = indexByPath(ways.filter(({ rules }) => rules.length > 0));
-  const found = ways
-    .filter((way) => way.route.public !== true && way.rules.every((rule) => rule === 'deny'))
-    .flatMap((way) => {
-      for (const guard of guardsNear(way)) {
+  const accessPaths = balancers.flatMap(accessPathsOf);
+  const guardsNear = indexByPath(accessPaths.filter(({ rules }) => rules.length > 0));
+  const found = accessPaths
+    .filter((access) => access.route.public !== true && access.rules.every((rule) => rule === 'deny'))
+    .flatMap((access) => {
+      for (const guard of guardsNear(access)) {
         // Another list of denied addresses is no substitute for a password, but it is one for a list.
-        if (way.rules.length > 0 && guard.rules.every((rule) => rule === 'deny')) continue;
-        const target = way.targets.find((one) =>
-          guard.targets.some((other) => isSame(one, other, way, guard)),
+        if (access.rules.length > 0 && guard.rules.every((rule) => rule === 'deny')) continue;
+        const target = access.targets.find((one) =>
+          guard.targets.some((other) => isSame(one, other, access, guard)),
         );
-        const path = target && sharedPath(way, guard);
-        if (target !== undefined && path !== undefined) return describe(way, guard, target, path);
+        const path = target && sharedPath(access, guard);
+        if (target !== undefined && path !== undefined) return describe(access, guard, target, path);
       }
       return [];
     });
   return [...new Map(found.map((one) => [one.text, one])).values()];
 }
 
-/** Where a way begins at its backend. */
-function startOf({ route }: Way): string {
+/** Where an access path begins at its backend. */
+function startOf({ route }: AccessPath): string {
   return route.rewrite ?? route.path ?? '/';
 }
 
-/** Finds the ways that can share a path with another: those with the same first segment, or without one. */
-function indexByPath(all: readonly Way[]): (way: Way) => readonly Way[] {
-  const segmentOf = (way: Way): string => startOf(way).split('/')[1] ?? '';
-  const bySegment = new Map(all.map((way): [string, Way[]] => [segmentOf(way), []]));
-  for (const way of all) bySegment.get(segmentOf(way))?.push(way);
-  return (way) =>
-    segmentOf(way) === '' ? all : [segmentOf(way), ''].flatMap((segment) => bySegment.get(segment) ?? []);
+/** Finds the access paths that can share a path with another: those with the same first segment, or without one. */
+function indexByPath(all: readonly AccessPath[]): (access: AccessPath) => readonly AccessPath[] {
+  const segmentOf = (access: AccessPath): string => startOf(access).split('/')[1] ?? '';
+  const bySegment = new Map(all.map((access): [string, AccessPath[]] => [segmentOf(access), []]));
+  for (const access of all) bySegment.get(segmentOf(access))?.push(access);
+  return (access) =>
+    segmentOf(access) === ''
+      ? all
+      : [segmentOf(access), ''].flatMap((segment) => bySegment.get(segment) ?? []);
 }
 
-function waysOf(balancer: Balancer): Way[] {
+function accessPathsOf(balancer: Balancer): AccessPath[] {
   const { sites = [], backends = {}, tcp = [] } = balancer.params;
   const targetsOf = (names: readonly string[]) => names.flatMap((name) => targetsIn(backends[name]));
-  const ofSite = (site: VirtualHost): Way[] => {
+  const ofSite = (site: VirtualHost): AccessPath[] => {
     const routes = applicationRoutes(site);
     return routes.map((route) => {
       const rules = accessRules.filter((rule) => route.inForce[rule] !== undefined);
@@ -89,16 +91,16 @@ function waysOf(balancer: Balancer): Way[] {
       return { balancer, kind: 'site', name: site.hosts[0] ?? '', routes, route, rules, targets };
     });
   };
-  const ofPort = (entry: (typeof tcp)[number]): Way => {
+  const ofPort = (entry: (typeof tcp)[number]): AccessPath => {
     const names = [entry, ...(entry.routes ?? [])].flatMap(({ backend }) => backend ?? []);
     const route = {};
     const name = String(entry.listenPort);
     return { balancer, kind: 'tcp', name, routes: [route], route, rules: [], targets: targetsOf(names) };
   };
-  return [...sites.flatMap(ofSite), ...fallbackWays(balancer), ...tcp.map(ofPort)];
+  return [...sites.flatMap(ofSite), ...fallbackPaths(balancer), ...tcp.map(ofPort)];
 }
 
-function fallbackWays(balancer: Balancer): Way[] {
+function fallbackPaths(balancer: Balancer): AccessPath[] {
   const { service, paths = [], port, backendPort = port }: BalancerParams = balancer.params;
   if (!service) return [];
   const longestFirst = [...paths].sort((one, other) => other.path.length - one.path.length);
@@ -117,24 +119,24 @@ function targetsIn({ service, port, servers = [], hostHeader }: Backend = {}): T
   }));
 }
 
-function isSame(one: Target, other: Target, way: Way, guard: Way): boolean {
+function isSame(one: Target, other: Target, access: AccessPath, guard: AccessPath): boolean {
   const agree = <T>(a: T, b: T) => a === undefined || b === undefined || a === b;
   if (one.name !== other.name || !agree(one.port, other.port) || !agree(one.hostHeader, other.hostHeader))
     return false;
   const isLocal = /^(127\.[\d.]+|localhost|\[::1\]):/.test(one.name);
-  return !isLocal || way.balancer.nodes.some((node) => guard.balancer.nodes.includes(node));
+  return !isLocal || access.balancer.nodes.some((node) => guard.balancer.nodes.includes(node));
 }
 
-/** A path of the backend that both ways reach. */
-function sharedPath(way: Way, guard: Way): string | undefined {
-  const starts = [guard, way].map(startOf);
+/** A path of the backend that both access paths reach. */
+function sharedPath(access: AccessPath, guard: AccessPath): string | undefined {
+  const starts = [guard, access].map(startOf);
   // An exact route may take the path itself, but not what is below it.
   const samples = starts.flatMap((path) => [path, `${path.replace(/\/$/, '')}/*`]);
-  return samples.find((path) => [way, guard].every((one) => requestedPath(one, path) !== undefined));
+  return samples.find((path) => [access, guard].every((one) => requestedPath(one, path) !== undefined));
 }
 
-/** What a client asks for, so that the backend gets this path by this way. Undefined: nothing leads there. */
-function requestedPath({ route, routes }: Way, atBackend: string): string | undefined {
+/** What a client asks for, so that the backend gets this path by this access path. Undefined: nothing leads there. */
+function requestedPath({ route, routes }: AccessPath, atBackend: string): string | undefined {
   const { path = '/', rewrite = path, exact, headers = {} } = route;
   if (!coversPath({ path: rewrite, exact }, atBackend)) return undefined;
   const rest = atBackend.slice(rewrite.replace(/\/$/, '').length);
@@ -143,20 +145,20 @@ function requestedPath({ route, routes }: Way, atBackend: string): string | unde
   return routeFor(routes, requested, sent) === route ? requested : undefined;
 }
 
-function describe(way: Way, guard: Way, target: Target, path: string): RuleBypass {
-  const { service } = way.balancer;
+function describe(access: AccessPath, guard: AccessPath, target: Target, path: string): RuleBypass {
+  const { service } = access.balancer;
   const guardedBy = guard.balancer.service;
   const [place, remedy] = {
     site: [
-      `at ${way.name}${requestedPath(way, path)}`,
+      `at ${access.name}${requestedPath(access, path)}`,
       'Add a rule there, or a route with "public: true" if it should be open',
     ],
     fallback: [
       'at its IP address and at every name without a virtual host',
       'Replace its parameters service and paths with a virtual host',
     ],
-    tcp: [`on TCP port ${way.name}`, 'Remove that port from its parameter tcp'],
-  }[way.kind];
+    tcp: [`on TCP port ${access.name}`, 'Remove that port from its parameter tcp'],
+  }[access.kind];
   const rule = `the rule ${guard.rules.at(-1)} of ${guard.name}${requestedPath(guard, path)}`;
   const owner = guardedBy === service ? '' : ` on ${guardedBy}`;
   const text = `${service} serves ${path} of ${target.name} ${place}, without ${rule}${owner}. ${remedy}`;

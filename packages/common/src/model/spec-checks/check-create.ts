@@ -14,7 +14,7 @@ export interface CreateFinding {
   readonly isWarning: boolean;
 }
 
-/** The surroundings as they will be when the spec's `create` has taken effect. */
+/** The context as it will be when the spec's `create` has taken effect. */
 export function withCreated({ create }: Spec, context: SpecContext): SpecContext {
   if (create === undefined) return context;
   const { secrets, certificates } = context;

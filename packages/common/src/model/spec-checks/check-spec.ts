@@ -80,7 +80,7 @@ export function checkSpec(
   present: SpecContext,
   source: YamlDocument,
 ): Problem[] {
-  const surroundings = withCreated(spec, present);
+  const context = withCreated(spec, present);
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   const reportTo =
@@ -91,22 +91,22 @@ export function checkSpec(
       if (hasEnoughProblems(problems)) throw problemsError(problems, 'spec-invalid');
     };
   const report = reportTo(problems);
-  const hasController = surroundings.certificates !== undefined;
+  const hasController = context.certificates !== undefined;
   for (const { path, message, part, isWarning } of createFindings(spec, present))
     reportTo(isWarning ? warnings : problems)(path, message, part);
-  const { names = [], hidden } = surroundings.secrets ?? {};
+  const { names = [], hidden } = context.secrets ?? {};
   const referable = {
     secret: names.filter((name) => !hidden?.has(name)),
     address: Object.keys(spec.services),
   };
-  const { known = [], hidden: hiddenCertificates } = surroundings.certificates ?? {};
+  const { known = [], hidden: hiddenCertificates } = context.certificates ?? {};
   const stored = {
     certificate: known.map(({ name }) => name).filter((name) => !hiddenCertificates?.has(name)),
     secret: referable.secret,
   };
   for (const [name, service] of Object.entries(spec.services)) {
     checkNeeds(service, ['services', name, 'needs'], spec, report);
-    checkNodes(service, ['services', name], surroundings, report);
+    checkNodes(service, ['services', name], context, report);
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) {
       report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
@@ -115,7 +115,7 @@ export function checkSpec(
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
-    checkSecrets(service, ['services', name], surroundings, report);
+    checkSecrets(service, ['services', name], context, report);
     checkLogs(service, blueprint, ['services', name, 'logs'], hasController, report);
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
@@ -124,9 +124,9 @@ export function checkSpec(
       report(['services', name, ...path], message);
     for (const { path, message } of literalReferences(service, referable))
       reportTo(warnings)(['services', name, ...path], message);
-    checkMissing(service, blueprint, ['services', name], surroundings.nodes, report);
-    const placed = { name, service, blueprint, nodes: surroundings.nodes };
-    for (const { path, message, isWarning } of certificateFindings(placed, surroundings.certificates))
+    checkMissing(service, blueprint, ['services', name], context.nodes, report);
+    const placed = { name, service, blueprint, nodes: context.nodes };
+    for (const { path, message, isWarning } of certificateFindings(placed, context.certificates))
       reportTo(isWarning ? warnings : problems)(['services', name, ...path], message);
   }
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
@@ -135,8 +135,8 @@ export function checkSpec(
   for (const { service, message } of reachabilityMistakes(spec, blueprints, present.withoutFirewall ?? []))
     report(['services', service, 'reachableFrom'], `services.${service}.reachableFrom: ${message}`);
   checkCycle(withImpliedNeeds(spec, blueprints), report);
-  checkServicesOnNodes(spec, surroundings.nodes, report);
-  checkRollout(spec, surroundings, report);
+  checkServicesOnNodes(spec, context.nodes, report);
+  checkRollout(spec, context, report);
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   return warnings;
 }

@@ -25,7 +25,7 @@ interface LogContextProps {
   /** The line's `logPosition`. */
   readonly position: string;
   readonly raw: boolean;
-  readonly sought: Highlights;
+  readonly highlights: Highlights;
   readonly onFilter: FilterBy;
   readonly onClose: () => void;
 }
@@ -87,12 +87,12 @@ function useContextOf(position: string, limits: Limits): Context {
   return context;
 }
 
-interface NeighborsProps extends ContextLines, Pick<LogContextProps, 'raw' | 'sought' | 'onFilter'> {
+interface NeighborsProps extends ContextLines, Pick<LogContextProps, 'raw' | 'highlights' | 'onFilter'> {
   readonly line: LogLine;
   readonly onMore: (side: keyof ContextLines) => void;
 }
 
-function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: NeighborsProps): JSX.Element {
+function Neighbors({ line, before, after, raw, highlights, onFilter, onMore }: NeighborsProps): JSX.Element {
   const anchor = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<string>();
   useEffect(() => anchor.current?.scrollIntoView({ block: 'center' }), []);
@@ -104,7 +104,7 @@ function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: Neigh
   }, [before]);
   const settings = useMemo((): RowSettings => {
     const onToggle = (one: LogLine) => setOpen((key) => (key === lineKey(one) ? undefined : lineKey(one)));
-    return { raw, sought: noHighlights, origin: 'none', onFilter, onToggle };
+    return { raw, highlights: noHighlights, origin: 'none', onFilter, onToggle };
   }, [raw, onFilter]);
   const row = (one: LogLine, own = settings) => (
     <LogRow key={lineKey(one)} line={one} isOpen={open === lineKey(one)} settings={own} />
@@ -121,7 +121,7 @@ function Neighbors({ line, before, after, raw, sought, onFilter, onMore }: Neigh
       {before.truncated ? more('before', 'Older lines') : <p class="log-edge">No older lines</p>}
       {before.lines.map((one) => row(one))}
       <div ref={anchor} class="log-anchor" aria-current="true">
-        {row(line, { ...settings, sought })}
+        {row(line, { ...settings, highlights })}
       </div>
       {after.lines.map((one) => row(one))}
       {after.truncated ? more('after', 'Newer lines') : <p class="log-edge">No newer lines</p>}

@@ -83,7 +83,7 @@ export function LogPanel({ view, onView, isBrief = false }: LogPanelProps): JSX.
         <LogContext
           key={view.line}
           {...settings}
-          sought={highlightsOf({ search: view.search })}
+          highlights={highlightsOf({ search: view.search })}
           position={view.line}
           onClose={() => change({ line: '' })}
         />
@@ -115,7 +115,7 @@ function useSearch(props: Required<LogPanelProps>) {
   const settings = useMemo(
     (): Omit<RowSettings, 'onToggle'> => ({
       raw: view.raw !== '',
-      sought: highlightsOf(filter),
+      highlights: highlightsOf(filter),
       origin: isBrief ? 'service' : 'node',
       onContext: (line) => change({ line: logPosition(line) }),
       onFilter: ({ field, value, isOrigin }, isNegated) =>

@@ -11,7 +11,7 @@ import { collapsed, severity, visibleText } from './log-looks.js';
 /** What the rows of a list have in common. They are only drawn again when this object is replaced. */
 export interface RowSettings {
   readonly raw: boolean;
-  readonly sought: Highlights;
+  readonly highlights: Highlights;
   /** How much of a line's origin is shown. */
   readonly origin: 'node' | 'service' | 'none';
   readonly onToggle: (line: LogLine) => void;
@@ -34,10 +34,11 @@ export class LogRow extends Component<LogRowProps> {
 
   override render(): JSX.Element {
     const { line, isOpen, settings } = this.props;
-    const { raw, sought, origin, onToggle } = settings;
-    const text = shownText(line, raw, sought);
+    const { raw, highlights, origin, onToggle } = settings;
+    const text = shownText(line, raw, highlights);
     const short = isOpen ? undefined : collapsed(text);
-    const hits = (part: string): number => markHits(part, line, sought).filter(({ isHit }) => isHit).length;
+    const hits = (part: string): number =>
+      markHits(part, line, highlights).filter(({ isHit }) => isHit).length;
     const hidesHit = short !== undefined && hits(text) > hits(short.start);
     const date = new Date(line.at);
     const isToday = date.toDateString() === new Date().toDateString();
@@ -61,7 +62,7 @@ export class LogRow extends Component<LogRowProps> {
             </span>
           )}
           <span class={text.includes('\n') ? 'log-text multiline' : 'log-text'}>
-            <Marked text={short?.start ?? text} line={line} sought={sought} />
+            <Marked text={short?.start ?? text} line={line} highlights={highlights} />
             {short !== undefined && (
               <span class="log-more">
                 Show {short.rest}
@@ -76,10 +77,18 @@ export class LogRow extends Component<LogRowProps> {
   }
 }
 
-function Marked({ text, line, sought }: { text: string; line: LogLine; sought: Highlights }): JSX.Element {
+function Marked({
+  text,
+  line,
+  highlights,
+}: {
+  text: string;
+  line: LogLine;
+  highlights: Highlights;
+}): JSX.Element {
   return (
     <>
-      {markHits(text, line, sought).map((part, index) =>
+      {markHits(text, line, highlights).map((part, index) =>
         part.isHit ? <mark key={index}>{visibleText(part.text)}</mark> : visibleText(part.text),
       )}
     </>

@@ -23,7 +23,7 @@ export const electionKeyNames = {
 /** What a controller publishes about itself. */
 export type MemberRecord = Omit<Member, 'alive'>;
 
-/** A controller on the board. */
+/** A registered controller. */
 export interface Candidate extends Member {
   /** The lease of its newest process. */
   readonly lease: number;
@@ -31,7 +31,7 @@ export interface Candidate extends Member {
   readonly joined: number;
 }
 
-/** The board at one revision. */
+/** The election keys at one revision. */
 export interface ElectionState {
   readonly revision: number;
   readonly members: readonly Candidate[];

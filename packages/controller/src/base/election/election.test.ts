@@ -13,7 +13,7 @@ function record(name: string): MemberRecord {
   };
 }
 
-/** Starts c1 on a board where it wins term 10, with c2 as a follower. Resolves when c1 may act. */
+/** Starts c1 in an election where it wins term 10, with c2 as a follower. Resolves when c1 may act. */
 async function startLeader(t: Test, ttlS: number) {
   const c1: Candidate = { ...record('c1'), alive: true, lease: 1, joined: 1 };
   const c2: Candidate = { ...record('c2'), alive: true, lease: 2, joined: 2 };

@@ -32,7 +32,7 @@ export interface ElectionDeps extends RegistrationDeps, Pick<TermDeps, 'lead'> {
   readonly self: MemberRecord;
 }
 
-/** Keeps this controller on the board, and leads whenever it has the leader key. See docs/internals/decisions/0038. */
+/** Keeps this controller registered, and leads whenever it has the leader key. See docs/internals/decisions/0038. */
 export class Election implements Roster {
   readonly #deps: ElectionDeps;
   readonly #registration: Registration;
@@ -66,7 +66,7 @@ export class Election implements Roster {
     return valueIn<string>(this.#standing, electionKeyNames.storeId) ?? '';
   }
 
-  /** Whether it is on the board and knows its role, or knows why it can't. */
+  /** Whether it is registered and knows its role, or knows why it can't. */
   get isSettled(): boolean {
     if (this.#storeProblem !== undefined || this.#term?.failure !== undefined) return true;
     const { members, leader } = this.#standing;
@@ -122,7 +122,7 @@ export class Election implements Roster {
     return successor;
   }
 
-  /** Reads the board once, before `run`. @throws ShoalError `controller-removed` */
+  /** Reads the election keys once, before `run`. @throws ShoalError `controller-removed` */
   async look(): Promise<void> {
     this.#standing = await this.#deps.electionKeys.read();
     refuseRemoved(this.#standing, this.#self);

@@ -8,7 +8,7 @@ const everyMs = 2000;
 const timeoutMs = 1500;
 const callName = 'election.greet';
 
-interface Greeting {
+interface Heartbeat {
   /** The host's own clock, ms since the epoch. */
   readonly wall: number;
   /** Absent unless etcd has just confirmed it. */
@@ -34,7 +34,7 @@ export class Heartbeats {
   /** Resolves after the first round, when the cluster's time is known. */
   async start(): Promise<void> {
     const { peers, election, clock } = this.#deps;
-    peers.handle(callName, async (): Promise<Greeting> => {
+    peers.handle(callName, async (): Promise<Heartbeat> => {
       const leader = election.storeProblem() === undefined ? election.leader() : undefined;
       return { wall: clock.wall(), leader: leader && { name: leader.name, term: leader.term } };
     });
@@ -52,7 +52,7 @@ export class Heartbeats {
     const others = members.filter(
       ({ name, alive }) => name !== election.self.name && (alive || election.storeProblem() !== undefined),
     );
-    await Promise.all(others.map(({ name }) => this.#greet(name)));
+    await Promise.all(others.map(({ name }) => this.#ping(name)));
     clock.setVoters(members.map(({ name }) => name));
     const offsetMs = clock.offsetMs();
     if (Math.abs(offsetMs - election.self.clockOffsetMs) < clockOffsetLimitMs) return;
@@ -64,10 +64,10 @@ export class Heartbeats {
       );
   }
 
-  async #greet(name: string): Promise<void> {
+  async #ping(name: string): Promise<void> {
     const { peers, election, clock } = this.#deps;
     const askedAt = performance.now();
-    const answer = await peers.call<Greeting>(name, callName, {}, { timeoutMs }).catch(() => undefined);
+    const answer = await peers.call<Heartbeat>(name, callName, {}, { timeoutMs }).catch(() => undefined);
     // An answer is outdated if this process was frozen before it could read it.
     if (answer === undefined || performance.now() - askedAt > timeoutMs) return;
     clock.saw(name, answer.wall);

@@ -20,7 +20,7 @@ export interface RegistrationDeps {
   readonly logger: Logger;
 }
 
-/** This process's lease and its entry on the board. */
+/** This process's lease and its entry among the election keys. */
 export class Registration {
   readonly #deps: RegistrationDeps;
   #lease: number | undefined;
@@ -35,7 +35,7 @@ export class Registration {
     return this.#lease;
   }
 
-  /** Renews the lease, and reads the board after that. */
+  /** Renews the lease, and reads the election keys after that. */
   async renew(): Promise<ElectionState> {
     const { electionKeys } = this.#deps;
     try {
@@ -103,7 +103,7 @@ export function refuseRemoved({ entries }: ElectionState, self: MemberRecord): v
 }
 
 /**
- * Takes a controller off the board for good. Its name is free for another data directory.
+ * Deregisters a controller for good. Its name is free for another data directory.
  * @throws ShoalError `controller-not-found`; `leadership-unconfirmed` if the caller's term has ended
  */
 export async function removeMember(electionKeys: ElectionKeys, name: string, term: number): Promise<void> {

@@ -61,11 +61,11 @@ export class Connection {
     const hasTime = () => causes.size === 0 || timeoutMs - elapsed() > shortestAttemptMs;
     for (let round = 0; hasTime(); round += 1) {
       // Later rounds wait longer, so that a slow etcd still gets its work done.
-      const patience = Math.max(firstAttemptMs, 2 * elapsed());
+      const attemptMs = Math.max(firstAttemptMs, 2 * elapsed());
       for (let tried = 0; tried < this.#endpoints.length && hasTime(); tried += 1) {
         signal?.throwIfAborted();
         const endpoint = this.current;
-        const limit = Math.min(patience, timeoutMs - elapsed());
+        const limit = Math.min(attemptMs, timeoutMs - elapsed());
         try {
           const answer = await endpoint.call(method, request, limit, options);
           if (!options.local) this.#refusedSince = undefined;

@@ -52,7 +52,7 @@ export interface GitSourceDeps extends FollowerDeps {
 /** Where Git servers report pushes, on the console's port. */
 export const webhookPath = '/api/v1/git/webhook';
 /** Requests don't wait longer for a round, which continues without them. */
-const patienceMs = 20_000;
+const longestWaitMs = 20_000;
 
 /** What people do with the Git source. Without one, methods throw ShoalError `git-source-none`. */
 export class GitSource {
@@ -309,6 +309,6 @@ export class GitSource {
 
 async function patiently(round: Promise<void>): Promise<void> {
   const done = new AbortController();
-  await Promise.race([round, setTimeout(patienceMs, undefined, { signal: done.signal })]);
+  await Promise.race([round, setTimeout(longestWaitMs, undefined, { signal: done.signal })]);
   done.abort();
 }

@@ -29,7 +29,7 @@ export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
 }
 
 /** These pass by themselves. */
-const passing = [
+const transientErrors = [
   'spec-outdated',
   'revision-race',
   'maintenance-in-progress',
@@ -117,9 +117,12 @@ async function act(
     return result === 'stored' || 'attempts' in result ? result : wait(result);
   } catch (thrown) {
     if (!ShoalError.is(thrown)) throw thrown;
-    const isPassing = passing.includes(thrown.reason) || passing.includes(thrown.code);
+    const isTransient = transientErrors.includes(thrown.reason) || transientErrors.includes(thrown.code);
     return wait(
-      obstacleOf(isPassing ? 'busy' : 'refused', ShoalError.from(head.folder?.rendered.locateError(thrown))),
+      obstacleOf(
+        isTransient ? 'busy' : 'refused',
+        ShoalError.from(head.folder?.rendered.locateError(thrown)),
+      ),
     );
   }
 }

@@ -19,10 +19,10 @@ const blueprints = createBlueprintSet([
 export const patient: RetryPolicy = { timeoutMs: 120_000, pausesMs: [1, 1] };
 
 export function createPins(deps: Partial<ImagePinsDeps> = {}): ImagePins {
-  const patience = { first: patient, again: { ...patient, pausesMs: [] } };
+  const retryPolicies = { first: patient, again: { ...patient, pausesMs: [] } };
   return new ImagePins({
     archives: { find: async () => undefined, all: async () => [] },
-    patience,
+    retryPolicies,
     ...deps,
   });
 }

@@ -30,7 +30,7 @@ export interface ImagePinsDeps {
   readonly allowedRegistries?: readonly string[] | undefined;
   readonly proxy?: ProxySettings | undefined;
   /** For a name without an earlier pin, and with one. Default: 20 s with 2 retries; 5 s without retries. */
-  readonly patience?: { readonly first: RetryPolicy; readonly again: RetryPolicy };
+  readonly retryPolicies?: { readonly first: RetryPolicy; readonly again: RetryPolicy };
 }
 
 export interface PinInput extends ImageSources {
@@ -67,7 +67,7 @@ interface Round {
   readonly timeouts: Map<string, RegistryError>;
 }
 
-const defaultPatience = {
+const defaultRetryPolicies = {
   first: { timeoutMs: 20_000, pausesMs: [500, 1500] },
   again: { timeoutMs: 5000, pausesMs: [] },
 };
@@ -140,7 +140,7 @@ export class ImagePins {
   }
 
   async #find({ reference, login, earlier }: Task, round: Round): Promise<Found | RegistryError> {
-    const { archives, allowedRegistries, patience = defaultPatience } = this.#deps;
+    const { archives, allowedRegistries, retryPolicies = defaultRetryPolicies } = this.#deps;
     const archived = await archives.find(reference);
     if (archived !== undefined) return foundIn(archived);
     // Before the digest, because nodes would connect too.
@@ -163,7 +163,7 @@ export class ImagePins {
       access,
       proxy: this.#deps.proxy,
       known: round.known,
-      ...(earlier ? patience.again : patience.first),
+      ...(earlier ? retryPolicies.again : retryPolicies.first),
     };
     try {
       const { digest, architectures } = await this.#registries.resolve(reference, options);

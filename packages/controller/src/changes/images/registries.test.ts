@@ -195,7 +195,7 @@ t.test('pinned names wait only once for a silent registry', async (t) => {
   const host = await serve(t, ({ url }) => asked.add(url));
   const names = Array.from({ length: 12 }, (_, at) => `s${at}`);
   const previous = Object.fromEntries(names.map((name) => [name, { [`${host}/${name}:1`]: { digest } }]));
-  const pins = createPins({ patience: { first: patient, again: { timeoutMs: 300, pausesMs: [] } } });
+  const pins = createPins({ retryPolicies: { first: patient, again: { timeoutMs: 300, pausesMs: [] } } });
   const lines = names.flatMap((name) => service(name, `${host}/${name}:1`));
   const { images, warnings } = await pinServices(lines, { pins, previous });
   t.strictSame(images, previous);

@@ -80,9 +80,9 @@ export class Instances {
 
   #fillTo(count: number, settleMs: number): void {
     if (this.#live.size >= count) return;
-    const turns = this.#arriving(settleMs);
-    const criteria = criteriaOf(turns, this.#isRecent);
-    for (const [index, { node }] of turns.slice(0, count - this.#live.size).entries())
+    const ranked = this.#arriving(settleMs);
+    const criteria = criteriaOf(ranked, this.#isRecent);
+    for (const [index, { node }] of ranked.slice(0, count - this.#live.size).entries())
       this.#start(node, criteria[index] ?? 'name');
   }
 

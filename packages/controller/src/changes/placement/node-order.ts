@@ -22,18 +22,18 @@ export function roundRobin(
   order: (a: Occupancy, b: Occupancy) => number,
 ): RankedNode[] {
   const weights = new Map<string, number>();
-  const turns = nodes.toSorted(order).map((node) => {
+  const ranked = nodes.toSorted(order).map((node) => {
     const group = groupOf(node);
     const weight = weights.get(group) ?? firstWeight(node);
     weights.set(group, weight + 1);
     return { node, group, weight };
   });
-  return turns.sort((a, b) => a.weight - b.weight);
+  return ranked.sort((a, b) => a.weight - b.weight);
 }
 
 /** For each turn, the most important criterion by which its node is better than one of the later ones. */
 export function criteriaOf(
-  turns: readonly RankedNode[],
+  ranked: readonly RankedNode[],
   isRecent: (node: Occupancy) => boolean,
 ): Criterion[] {
   const groups = new Set<string>();
@@ -41,7 +41,7 @@ export function criteriaOf(
   let hasRecent = false;
   let mostServices = 0;
   let leastFreeBytes = Number.POSITIVE_INFINITY;
-  const criteria = turns.toReversed().map(({ node, group, weight }, later): Criterion => {
+  const criteria = ranked.toReversed().map(({ node, group, weight }, later): Criterion => {
     groups.add(group);
     const equals = (groupsByWeight.get(weight) ?? 0) + 1;
     groupsByWeight.set(weight, equals);

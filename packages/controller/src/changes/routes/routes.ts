@@ -72,10 +72,10 @@ export class Routes {
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
     const all = await this.#balancers(wantedRevision(this.#deps.rollouts));
     const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
-    const ways = ruleBypasses(shown).map(({ service: name, text }) =>
+    const bypasses = ruleBypasses(shown).map(({ service: name, text }) =>
       createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),
     );
-    return [...ways, ...maintenanceNotices(shown)];
+    return [...bypasses, ...maintenanceNotices(shown)];
   }
 
   async #balancers(revision: number): Promise<Balancer[]> {

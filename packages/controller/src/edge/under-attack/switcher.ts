@@ -9,7 +9,7 @@ import { type Change, type Provider, Refusal } from './provider.js';
 import type { StoredState } from './state.js';
 
 /** A check that fails this often in a row is more than a hiccup. */
-const patience = 5;
+const failureThreshold = 5;
 
 export interface SwitcherDeps {
   readonly state: StoredState;
@@ -115,7 +115,7 @@ export class Switcher {
     if (text !== this.#failure?.text) logger.warn({ provider: this.provider.name }, text);
     const count = (this.#failure?.count ?? 0) + 1;
     const waitMs = thrown instanceof Refusal ? thrown.waitMs : undefined;
-    this.#failure = { text, count, isLasting: waitMs === 0 || count >= patience };
+    this.#failure = { text, count, isLasting: waitMs === 0 || count >= failureThreshold };
     this.#blockedUntil = now() + (waitMs ?? 0);
     this.#dueAt = now() + this.#backoff.next();
   }

@@ -2,12 +2,12 @@ import { type KeyHolderView, type KeySetView, listed, plainText } from '@shoal/c
 import type { Condition } from '../../records/feature/condition.js';
 
 /** How long a connected node may take for a new version, in ms. Restarts take turns. */
-const patienceMs = 120_000;
+const lateAfterMs = 120_000;
 
 /** Sets whose rotation waits for a node, or that a service refuses or doesn't serve. It quotes the first node. */
 export function signingKeyProblems(sets: readonly KeySetView[], now: number): Condition[] {
   return sets.flatMap(({ name, holders, waitsFor, updatedAt }): Condition[] => {
-    const isLate = now - updatedAt >= patienceMs;
+    const isLate = now - updatedAt >= lateAfterMs;
     const troubled = holders.filter(({ node, state }) => {
       if (state === 'offline') return waitsFor.includes(node);
       if (state === 'pending') return isLate && waitsFor.includes(node);

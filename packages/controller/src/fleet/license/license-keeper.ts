@@ -286,7 +286,7 @@ export class LicenseKeeper {
       const { judged } = await this.#judgeAll(next, time.now);
       const effective = effectiveLicense(judged, time.now);
       return {
-        ...licenseView(effective, this.#surroundings(time)),
+        ...licenseView(effective, this.#context(time)),
         outcome: outcomeOf(license, effective, time.now),
       };
     });
@@ -346,14 +346,14 @@ export class LicenseKeeper {
   }
 
   warnings(): readonly LicenseWarningView[] {
-    return warningsOf(this.#effective, this.#surroundings());
+    return warningsOf(this.#effective, this.#context());
   }
 
   view(): LicenseView {
-    return licenseView(this.#effective, this.#surroundings());
+    return licenseView(this.#effective, this.#context());
   }
 
-  #surroundings(time: LicenseTime = this.#deps.clock): LicenseViewContext {
+  #context(time: LicenseTime = this.#deps.clock): LicenseViewContext {
     const { places, leaseTtlMs } = this.#deps;
     return { places: places(), refusedMoves: this.#refusedMoves, leaseTtlMs, time };
   }

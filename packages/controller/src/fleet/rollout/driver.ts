@@ -80,7 +80,7 @@ export interface RolloutRequest {
  */
 export class RolloutDriver {
   readonly #deps: DriverDeps;
-  readonly #wakeUp: WorkScheduler;
+  readonly #scheduler: WorkScheduler;
   readonly #waitingListeners: WaitingListener[] = [];
   #stopped = false;
   #wasHeld = false;
@@ -94,7 +94,7 @@ export class RolloutDriver {
 
   constructor(deps: DriverDeps) {
     this.#deps = deps;
-    this.#wakeUp = new WorkScheduler(() => deps.queue.run(() => this.#turn()), deps.monotonic);
+    this.#scheduler = new WorkScheduler(() => deps.queue.run(() => this.#turn()), deps.monotonic);
   }
 
   /** Continues the newest rollout. */
@@ -108,10 +108,10 @@ export class RolloutDriver {
     nodes.onChange((name) => this.#changed(name));
     this.#deps.holds?.onReleased(() => {
       this.#wasHeld = true;
-      this.#wakeUp.now();
+      this.#scheduler.now();
     });
-    rollouts.onCommit(() => this.#wakeUp.now());
-    this.#wakeUp.now();
+    rollouts.onCommit(() => this.#scheduler.now());
+    this.#scheduler.now();
   }
 
   async #resume(): Promise<void> {
@@ -125,7 +125,7 @@ export class RolloutDriver {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#wakeUp.stop();
+    this.#scheduler.stop();
     await this.#deps.queue.idle();
   }
 
@@ -155,7 +155,7 @@ export class RolloutDriver {
       const input = { revision: present.revision, ...(keep ? { keep } : {}), ...(accept && { accept }) };
       const audit = auditWrite({ at, actor, operation: `rollout.${what}`, input, outcome: 'ok' });
       await rollouts.put(next, [audit]);
-      this.#wakeUp.now();
+      this.#scheduler.now();
       return rolloutView(next.state);
     });
   }
@@ -167,7 +167,7 @@ export class RolloutDriver {
 
   /** Checks the newest rollout again. */
   wake(): void {
-    this.#wakeUp.now();
+    this.#scheduler.now();
   }
 
   /** See `retryNode`. */
@@ -190,7 +190,7 @@ export class RolloutDriver {
    */
   #changed(name: string): void {
     this.#dirty.add(name);
-    this.#wakeUp.now();
+    this.#scheduler.now();
   }
 
   /** Returns the time spent on observing nodes, ms. */
@@ -204,7 +204,7 @@ export class RolloutDriver {
       await this.#settle();
     } catch (error) {
       this.#deps.logger.error({ err: error }, 'rollout not advanced; trying again');
-      this.#wakeUp.in(retryMs);
+      this.#scheduler.in(retryMs);
     }
     return this.#lookedMs;
   }
@@ -261,7 +261,7 @@ export class RolloutDriver {
     const deadline = nextDeadline(state, at);
     if (isRolloutEnded(state.status) && deadline === undefined) return;
     const until = deadline === undefined ? idleCheckMs : Math.max(0, deadline - at);
-    this.#wakeUp.in(isRolloutEnded(state.status) ? until : Math.min(idleCheckMs, until));
+    this.#scheduler.in(isRolloutEnded(state.status) ? until : Math.min(idleCheckMs, until));
   }
 
   /** Observes the nodes, and adjusts the rollout's times to the clock at that moment. */

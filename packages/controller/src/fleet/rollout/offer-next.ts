@@ -156,13 +156,13 @@ function choose(
   const isCounted = state.policy.maxUnavailable !== null;
   const under = new Set(offered.map(({ node }) => node));
   const down = isCounted ? unavailable(nodes, under) : new Set<string>();
-  const turns = new PeerLocks(nodes, under);
+  const locks = new PeerLocks(nodes, under);
   const chosen: Candidate[] = [];
   for (const candidate of candidates) {
     const { node } = candidate.node;
     // Changing an unavailable node costs no further availability, and may fix it.
     const others = down.has(node) ? 0 : down.size;
-    if (under.size + others >= state.bound || !turns.take(node)) continue;
+    if (under.size + others >= state.bound || !locks.take(node)) continue;
     under.add(node);
     down.delete(node);
     chosen.push(candidate);

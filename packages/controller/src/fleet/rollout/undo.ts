@@ -139,12 +139,12 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
     ...state.nodes.filter((node) => (isReturning(node) && isReachable(node)) || node.status === 'offered'),
     ...settlements.filter(({ isOver }) => !isOver).map(({ node }) => node),
   ].map(({ node }) => node);
-  const turns = new PeerLocks(observed, changing);
+  const locks = new PeerLocks(observed, changing);
   let inProgress = changing.length;
   const nodes = state.nodes.map((node) => {
     if (node.status !== 'undoing' || isReturning(node)) return node;
     if (isReachable(node)) {
-      if (inProgress >= state.bound || !turns.take(node.node)) return node;
+      if (inProgress >= state.bound || !locks.take(node.node)) return node;
       inProgress += 1;
     }
     const target = previousTarget(node, seenOf(node));

@@ -9,7 +9,7 @@ const later = (): Promise<void> =>
 t.test('simultaneous requests for a turn share the next one', async (t) => {
   let turns = 0;
   let end: () => void = () => undefined;
-  const wakeUp = new WorkScheduler(
+  const scheduler = new WorkScheduler(
     () => {
       turns += 1;
       return new Promise((resolve) => {
@@ -18,11 +18,11 @@ t.test('simultaneous requests for a turn share the next one', async (t) => {
     },
     () => 0,
   );
-  t.teardown(() => wakeUp.stop());
-  for (let call = 0; call < 1000; call += 1) wakeUp.now();
+  t.teardown(() => scheduler.stop());
+  for (let call = 0; call < 1000; call += 1) scheduler.now();
   await later();
   t.equal(turns, 1);
-  for (let call = 0; call < 1000; call += 1) wakeUp.now();
+  for (let call = 0; call < 1000; call += 1) scheduler.now();
   await later();
   t.equal(turns, 1, 'one turn at a time');
   end();
@@ -31,8 +31,8 @@ t.test('simultaneous requests for a turn share the next one', async (t) => {
   end();
   await later();
   t.equal(turns, 2);
-  wakeUp.stop();
-  wakeUp.now();
+  scheduler.stop();
+  scheduler.now();
   await later();
   t.equal(turns, 2, 'none after the stop');
 });
@@ -42,7 +42,7 @@ t.test("a long observation is followed by a pause of 15 times its length, a shor
   let lookedMs = 14;
   const begun: number[] = [];
   let finish: () => void = () => undefined;
-  const wakeUp = new WorkScheduler(
+  const scheduler = new WorkScheduler(
     async () => {
       begun.push(performance.now());
       at += 500;
@@ -51,14 +51,14 @@ t.test("a long observation is followed by a pause of 15 times its length, a shor
     },
     () => at,
   );
-  t.teardown(() => wakeUp.stop());
-  wakeUp.now();
+  t.teardown(() => scheduler.stop());
+  scheduler.now();
   await later();
   lookedMs = 1;
   const second = new Promise<void>((resolve) => {
     finish = resolve;
   });
-  wakeUp.now();
+  scheduler.now();
   await later();
   t.equal(begun.length, 1, 'it pauses');
   await second;
@@ -66,7 +66,7 @@ t.test("a long observation is followed by a pause of 15 times its length, a shor
   t.ok((begun[1] ?? 0) - (begun[0] ?? 0) >= 190);
   at += 1000;
   for (let call = 0; call < 2; call += 1) {
-    wakeUp.now();
+    scheduler.now();
     await later();
   }
   t.equal(begun.length, 4);

@@ -53,15 +53,14 @@ export function hasChangedStore(place: Place, claim: ControllerClaim | undefined
 }
 
 /** What a controller does without an operator. Only an operator ends a standby. */
-export function decide(situation: RoleSnapshot): Decision {
-  const { place, claim, isNews, role, hasRival, isExpected } = situation;
+export function decide(snapshot: RoleSnapshot): Decision {
+  const { place, claim, isNews, role, hasRival, isExpected } = snapshot;
   if (role === 'standby' || hasRival) return { role: 'standby' };
   const next: Decision = { role: 'active', term: claim === undefined ? 1 : termAfter(place, claim) };
   // The election has decided. The store refuses the decision of a controller that has lost it since.
   if (sharesStore(place, claim) && (role === 'waiting' || isNews))
-    return isFromClone(situation) ? { role: 'standby' } : next;
-  if (claim?.holder === place.holder && claim.storeId === place.storeId)
-    return withOwnClaim(situation, claim);
+    return isFromClone(snapshot) ? { role: 'standby' } : next;
+  if (claim?.holder === place.holder && claim.storeId === place.storeId) return withOwnClaim(snapshot, claim);
   if (isNews) return { role: 'standby' };
   // A backup that was only restored for a test must not draw the nodes to itself.
   return isExpected || hasChangedStore(place, claim) ? next : { role: 'waiting' };
@@ -72,8 +71,8 @@ function isFromClone({ claim, isNews, startedAt }: RoleSnapshot): boolean {
   return isNews && claim !== undefined && claim.issuedAt >= startedAt;
 }
 
-function withOwnClaim(situation: RoleSnapshot, claim: ControllerClaim): Decision {
-  if (isClaimOf(situation.place, claim)) return { role: 'active' };
+function withOwnClaim(snapshot: RoleSnapshot, claim: ControllerClaim): Decision {
+  if (isClaimOf(snapshot.place, claim)) return { role: 'active' };
   // Without a clone, an address has changed.
-  return isFromClone(situation) ? { role: 'standby' } : { role: 'active', term: claim.term };
+  return isFromClone(snapshot) ? { role: 'standby' } : { role: 'active', term: claim.term };
 }

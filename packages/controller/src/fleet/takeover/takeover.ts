@@ -53,7 +53,7 @@ export interface TakeoverDeps {
 /** Keeps the claim of who manages the cluster, and this controller's role. See docs/internals/decisions/0027. */
 export class Takeover {
   readonly #deps: TakeoverDeps;
-  readonly #contacts: ClaimExchanges;
+  readonly #exchanges: ClaimExchanges;
   readonly #queue = new SerialQueue();
   readonly #stopping = new AbortController();
   readonly #startedAt: number;
@@ -68,7 +68,7 @@ export class Takeover {
   constructor(deps: TakeoverDeps) {
     this.#deps = deps;
     this.#startedAt = deps.now();
-    this.#contacts = new ClaimExchanges({
+    this.#exchanges = new ClaimExchanges({
       ...deps,
       own: () => ({ ...this.#place, role: this.#role, claim: this.claim }),
       goneAfterMs: 3 * roundMs,
@@ -93,7 +93,7 @@ export class Takeover {
       addresses: this.#place.addresses,
       term: claim?.term ?? 0,
       active: claim === undefined ? null : { host: claim.host, addresses: claim.addresses },
-      standby: this.#role === 'active' ? this.#contacts.standby() : [],
+      standby: this.#role === 'active' ? this.#exchanges.standby() : [],
     };
   }
 
@@ -146,7 +146,7 @@ export class Takeover {
     if (request.clusterId !== this.#deps.cluster.id || this.#grpc === '') return undefined;
     // Not awaited, because the review may call the sender.
     if (this.#newest([request.claim]) !== this.#claim) void this.#queueReview([request.claim]);
-    return this.#contacts.answer(request);
+    return this.#exchanges.answer(request);
   }
 
   /**
@@ -154,7 +154,7 @@ export class Takeover {
    * @throws ShoalError if the claim can't be stored
    */
   async takeOver(by: string): Promise<ControllerView> {
-    const { claims } = await this.#contacts.call([
+    const { claims } = await this.#exchanges.call([
       ...(this.#claim?.gossipAddresses ?? []),
       ...this.#missing(),
     ]);
@@ -186,7 +186,7 @@ export class Takeover {
       decide({ ...facts, claim, hasRival, isNews: claim !== this.#claim });
     const isClear =
       isClaimOf(place, known) || sharesStore(place, known) || decideOn(known, false).role === 'standby';
-    const { claims, rivals } = await this.#contacts.call(isClear ? [] : this.#witnesses(known));
+    const { claims, rivals } = await this.#exchanges.call(isClear ? [] : this.#witnesses(known));
     const newest = this.#newest([...received, ...claims]);
     const { role, term } = decideOn(newest, rivals.includes(newest?.text));
     const claim = term === undefined ? newest : this.#issue(term, newest);
@@ -267,7 +267,7 @@ export class Takeover {
       waiting: [],
     }[this.#role];
     if (missing.length === 0) this.#former = [];
-    const { claims } = await this.#contacts.call(addresses);
+    const { claims } = await this.#exchanges.call(addresses);
     const place = this.#deps.place(this.#grpc);
     // Only a new address counts. One that is missing may belong to a card whose cable is out for a while.
     if (place.addresses.some((address) => !this.#place.addresses.includes(address))) this.#place = place;

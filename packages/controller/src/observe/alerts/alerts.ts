@@ -101,7 +101,7 @@ export class Alerts {
     const { now, intervalMs = defaultIntervalMs } = this.#deps;
     const { alerts, told } = await this.#file.read(now());
     this.#alerts = alerts;
-    this.#notifiers = this.#createCouriers(told);
+    this.#notifiers = this.#createNotifiers(told);
     this.#timer = setInterval(() => {
       if (this.#deps.isMuted?.()) return;
       this.#checking ??= this.#check().finally(() => {
@@ -116,7 +116,7 @@ export class Alerts {
     const former = this.#trends;
     this.#deps = { ...this.#deps, ...change };
     this.#trends = new Trends({ ...this.#deps, minRequests: change.settings.minRequests });
-    this.#notifiers = this.#createCouriers(this.#told());
+    this.#notifiers = this.#createNotifiers(this.#told());
     await former.idle();
   }
 
@@ -270,7 +270,7 @@ export class Alerts {
     return Object.fromEntries(this.#notifiers.map((notifier) => [notifier.name, notifier.told]));
   }
 
-  #createCouriers(told: AlertState['told']): Notifier[] {
+  #createNotifiers(told: AlertState['told']): Notifier[] {
     const { settings, receivers, logger, now } = this.#deps;
     return receivers.map(
       (receiver) =>

@@ -69,14 +69,14 @@ export async function* arrivedLines(
       rest: blocksSince(journal, since, endOf(journal), logger),
     }));
   for (const source of sources) await advance(source);
-  const turns = new TimeSlicer();
+  const slicer = new TimeSlicer();
   for (let head = heads.takeLeast(); head !== undefined; head = heads.takeLeast()) {
     const { node, block, received } = head;
     yield {
       afterMs: received - since,
       lines: filter.select(node, [block]).map((placed) => logLineOf(node, placed)),
     };
-    if (turns.isOver) await turns.next();
+    if (slicer.isOver) await slicer.next();
     await advance(head);
   }
 }

@@ -6,9 +6,9 @@ import { Semaphore } from '../../base/store/semaphore.js';
  */
 export const journalsAtOnce: number = 64;
 
-const turns = new Semaphore(journalsAtOnce);
+const semaphore = new Semaphore(journalsAtOnce);
 
 /** Runs file operations of a journal when it is their turn. `work` must not call this again. */
 export function withDiskSlot<T>(work: () => Promise<T>): Promise<T> {
-  return turns.run(work);
+  return semaphore.run(work);
 }

@@ -13,27 +13,27 @@ export function spoolKey(node: string, spool: string): string {
 
 /** Whether a record is among these. */
 export function holds(
-  holdings: SequenceRanges | undefined,
+  ranges: SequenceRanges | undefined,
   node: string,
   spool: string,
   sequence: number,
 ): boolean {
   return (
-    holdings?.[spoolKey(node, spool)]?.some(([from, upto]) => from <= sequence && sequence <= upto) === true
+    ranges?.[spoolKey(node, spool)]?.some(([from, upto]) => from <= sequence && sequence <= upto) === true
   );
 }
 
 /** The records that are in any of these. */
 export function allSequenceRanges(list: readonly SequenceRanges[]): SequenceRanges {
   const all: Record<string, readonly SequenceRange[]> = {};
-  for (const holdings of list)
-    for (const [key, runs] of Object.entries(holdings)) all[key] = [...(all[key] ?? []), ...runs];
+  for (const ranges of list)
+    for (const [key, runs] of Object.entries(ranges)) all[key] = [...(all[key] ?? []), ...runs];
   return all;
 }
 
 /** The nodes that these records are from. */
-export function nodesOf(holdings: SequenceRanges): string[] {
-  return [...new Set(Object.keys(holdings).map((key) => key.slice(0, key.indexOf(' '))))];
+export function nodesOf(ranges: SequenceRanges): string[] {
+  return [...new Set(Object.keys(ranges).map((key) => key.slice(0, key.indexOf(' '))))];
 }
 
 /** From the first to the last record of a batch; undefined if it is empty. */

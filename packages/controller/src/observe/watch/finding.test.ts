@@ -12,10 +12,10 @@ const fine: Finding = { state: 'fine', since: 0, text: '' };
 
 /** The states after each of these looks. */
 function states(
-  ...sights: readonly (readonly [second: number, part: Partial<InstanceSnapshot>])[]
+  ...snapshots: readonly (readonly [second: number, part: Partial<InstanceSnapshot>])[]
 ): string[] {
   let finding = fine;
-  return sights.map(([second, part]) => {
+  return snapshots.map(([second, part]) => {
     const usual = { problem: undefined, cause: undefined, after: traffic(5, 100), isFresh: false };
     finding = nextFinding(finding, { at: second * 1000, ...usual, ...part });
     return finding.state;

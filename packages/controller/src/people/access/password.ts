@@ -22,20 +22,20 @@ const hashBytes = 32;
 const atOnce = 2;
 const maxWaiting = 16;
 
-const turns = new Semaphore(atOnce);
+const semaphore = new Semaphore(atOnce);
 
-async function withTurn<T>(work: () => Promise<T>): Promise<T> {
-  if (turns.waiting >= maxWaiting) {
+async function withSlot<T>(work: () => Promise<T>): Promise<T> {
+  if (semaphore.waiting >= maxWaiting) {
     throw new ShoalError('login-busy', 'Too many logins at the same time', {
       hint: 'Try again in a few seconds.',
     });
   }
-  return await turns.run(work);
+  return await semaphore.run(work);
 }
 
 function derive(password: string, salt: Buffer, { cost, blockSize, parallelization }: typeof parameters) {
   const limits = { cost, blockSize, parallelization, maxmem: 256 * cost * blockSize };
-  return withTurn(
+  return withSlot(
     () =>
       new Promise<Buffer>((resolve, reject) => {
         scrypt(password.normalize('NFKC'), salt, hashBytes, limits, (error, hash) =>

@@ -14,7 +14,7 @@ import type { BackupSettings } from './settings.js';
 /** The interval of the schedule in `backupWorld`, ms. */
 export const day = 86_400_000;
 
-/** The surroundings of `Backups`, which tests can change. */
+/** The dependencies of `Backups`, which tests can change. */
 export interface BackupWorld {
   now: number;
   isHeld: boolean;

@@ -141,14 +141,14 @@ export function createLinkHandlers(deps: LinkDeps): LinkHandlers {
       refusing(call, () => {
         const caller = callers.node(call);
         const { name } = caller;
-        const firstNew = new ResendDetector();
+        const resends = new ResendDetector();
         const clock = new NodeClock();
         void serveBulk(
           call,
           (batch) => ({
             spoolId: batch.spoolId,
             records: clock.correct(batch, now()),
-            first: firstNew.of(batch),
+            first: resends.of(batch),
           }),
           ({ spoolId, records, first }) =>
             stillNode(caller, callers, () => stats.append(name, spoolId, records, first)),

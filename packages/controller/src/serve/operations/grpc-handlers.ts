@@ -29,7 +29,7 @@ export interface OperationsHandlersDeps {
 /** How often the caller of an open stream is identified again, ms. */
 const recheckMs = 5000;
 
-/** How a door's messages contain inputs and outputs. */
+/** How a transport's messages contain inputs and outputs. */
 export interface Format<Request> {
   read(request: Request): unknown;
   write(operation: string, output: unknown): object;

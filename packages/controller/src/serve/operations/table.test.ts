@@ -148,9 +148,9 @@ const auditedByPart: readonly string[] = [
 /** The output (of a stream, the first one), or the code of the error. */
 type Answer = { readonly output: unknown } | { readonly code: string };
 
-type Door = (row: AnyOperation, role: Role | undefined) => Promise<Answer>;
+type Transport = (row: AnyOperation, role: Role | undefined) => Promise<Answer>;
 
-async function httpTransport(api: FakeApi): Promise<Door> {
+async function httpTransport(api: FakeApi): Promise<Transport> {
   return async (row, role) => {
     const cookie = role === undefined ? undefined : await api.cookieOf(role);
     const input = { ...inputs[row.name] };
@@ -182,7 +182,7 @@ async function httpTransport(api: FakeApi): Promise<Door> {
   };
 }
 
-async function grpcTransport(test: Test, api: FakeApi): Promise<Door> {
+async function grpcTransport(test: Test, api: FakeApi): Promise<Transport> {
   const server = new Server();
   const identify = async (call: { metadata: { get(key: string): unknown[] } }) => {
     const [role] = call.metadata.get('role');
@@ -241,13 +241,13 @@ function allowed(row: AnyOperation, role: Role): boolean {
 
 t.test('gRPC and HTTP enforce the role that each row declares', async (t) => {
   const api = await createFakeApi(t, { logger: createLogger({ name: 'test', level: 'silent' }) });
-  const doors: readonly [string, Door][] = [
+  const transports: readonly [string, Transport][] = [
     ['http', await httpTransport(api)],
     ['grpc', await grpcTransport(t, api)],
   ];
   for (const role of roles) await api.cookieOf(role);
   for (const row of operations) {
-    for (const [name, ask] of doors) {
+    for (const [name, ask] of transports) {
       await t.test(`${row.name} by ${name}`, async (t) => {
         t.same(await ask(row, undefined), { code: 'unauthenticated' }, 'nobody');
         for (const role of roles) {

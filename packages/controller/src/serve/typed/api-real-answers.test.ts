@@ -16,7 +16,7 @@ import {
   typedMethods,
 } from './client.test.support.js';
 
-t.test('every read that needs no input gives the same answer at both doors', async (t) => {
+t.test('every read that needs no input gives the same answer over both transports', async (t) => {
   const { controller } = await twoSites(t);
   const { token } = await controller.parts.apiTokens.create({ name: 'ci', role: 'admin' }, admin);
   const { caPem } = JSON.parse(await readFile(controller.credentialsFile, 'utf8'));

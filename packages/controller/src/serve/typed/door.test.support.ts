@@ -10,10 +10,13 @@ export async function openTypedTransport(
   t: Test,
   dispatcher: Dispatcher,
 ): Promise<(operation: string, input: unknown, timeoutMs?: number) => ReturnType<typeof startTyped>> {
-  const door = new TypedTransport(operations);
-  const server = new Server({ interceptors: [door.interceptor()], 'grpc.max_receive_message_length': -1 });
+  const transport = new TypedTransport(operations);
+  const server = new Server({
+    interceptors: [transport.interceptor()],
+    'grpc.max_receive_message_length': -1,
+  });
   const identify = async () => ({ name: 'admin-user', role: 'admin', door: 'grpc' }) as const;
-  const { definition, handlers } = door.service({ dispatcher, identify });
+  const { definition, handlers } = transport.service({ dispatcher, identify });
   server.addService(definition, handlers);
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync('127.30.1.2:0', ServerCredentials.createInsecure(), (error, bound) =>

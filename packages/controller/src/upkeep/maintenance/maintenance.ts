@@ -60,7 +60,7 @@ export class Maintenance {
   readonly #kinds = new Map<string, MaintenanceKind>();
   readonly #sender: TaskSender;
   readonly #balancers: BalancerGate;
-  readonly #wakeUp: WorkScheduler;
+  readonly #scheduler: WorkScheduler;
   readonly #listeners: ((event: RunEvent) => void)[] = [];
   #run: Run | undefined;
   #staleId: number | undefined;
@@ -69,14 +69,14 @@ export class Maintenance {
     this.#deps = deps;
     this.#sender = new TaskSender(deps, (batch) => this.#gate(batch));
     this.#balancers = new BalancerGate(deps.askBalancers, deps.now);
-    this.#wakeUp = new WorkScheduler(() => deps.queue.run(() => this.#turn()));
+    this.#scheduler = new WorkScheduler(() => deps.queue.run(() => this.#turn()));
   }
 
   /** Continues the stored run. Call this before agents can connect, so that its nodes stay drained. */
   async open(): Promise<void> {
     const { store, nodes, now } = this.#deps;
     nodes.onChange((name) => {
-      if (this.#run?.endedAt === null) this.#wakeUp.now();
+      if (this.#run?.endedAt === null) this.#scheduler.now();
       else this.#send(name);
     });
     nodes.holds.onReleased(() => {
@@ -96,7 +96,7 @@ export class Maintenance {
   }
 
   async stop(): Promise<void> {
-    this.#wakeUp.stop();
+    this.#scheduler.stop();
     await this.#deps.queue.idle();
   }
 
@@ -250,7 +250,7 @@ export class Maintenance {
   async #turn(): Promise<number> {
     const run = this.#run;
     if (run === undefined) return 0;
-    if (run.endedAt === null) this.#wakeUp.in(idleCheckMs);
+    if (run.endedAt === null) this.#scheduler.in(idleCheckMs);
     try {
       const begunAt = performance.now();
       const next = this.#next(run);
@@ -308,6 +308,6 @@ export class Maintenance {
     this.#run = run;
     const drained = run.nodes.filter(({ status }) => run.drains && status === 'working');
     for (const name of drains.forMaintenance(drained.map(({ node }) => node))) nodes.drainChanged(name);
-    this.#wakeUp.now();
+    this.#scheduler.now();
   }
 }

@@ -51,7 +51,7 @@ export type UpgradeStep =
   | Partial<Pick<UpgradeView, 'status' | 'message' | 'run'>>;
 
 /** Time for the upgrade script to react, and for agents to reconnect, ms. */
-const patienceMs = 60_000;
+const longestWaitMs = 60_000;
 /** After this time nobody expects the agents' part to start any more, ms. */
 const staleMs = 2 * 3_600_000;
 const seeLog = 'See its log: journalctl -t shoal-upgrade';
@@ -67,7 +67,7 @@ function controllerStep(
   { host, version, waitedMs, connected }: UpgradeFacts,
 ): UpgradeStep {
   if (host === undefined) {
-    return waitedMs < patienceMs
+    return waitedMs < longestWaitMs
       ? 'wait'
       : failed(`The upgrade didn't start on the controller's host. ${seeLog}`);
   }
@@ -85,7 +85,7 @@ function agentsStep({ view, ...before }: StoredUpgrade, facts: UpgradeFacts): Up
     if (facts.ageMs > staleMs)
       return { status: 'aborted', message: "The agents' part couldn't start for two hours" };
     // Agents that haven't reconnected yet would be skipped.
-    return connected >= before.connected || waitedMs >= patienceMs ? 'start-agents' : 'wait';
+    return connected >= before.connected || waitedMs >= longestWaitMs ? 'start-agents' : 'wait';
   }
   if (view.run === null) return { run: run.id, message: '' };
   if (run.status === 'succeeded') return { status: run.status, message: skippedText(run) };
@@ -99,7 +99,7 @@ function agentsStep({ view, ...before }: StoredUpgrade, facts: UpgradeFacts): Up
 function rollbackStep({ message, from, to }: UpgradeView, { host, waitedMs }: UpgradeFacts): UpgradeStep {
   if (host?.phase === 'rolled-back') return failed(`${message}. The controller returned to version ${from}`);
   if (host?.phase === 'rolling-back') return 'wait';
-  if (waitedMs < patienceMs) return 'roll-back';
+  if (waitedMs < longestWaitMs) return 'roll-back';
   return failed(`${message}. The controller's host didn't roll back, and keeps version ${to}. ${seeLog}`);
 }
 

@@ -65,7 +65,7 @@ const turnMs = 1000;
 export class Upgrades {
   readonly #deps: UpgradesDeps;
   readonly #queue = new SerialQueue();
-  readonly #wakeUp = new WorkScheduler(() => this.#queue.run(() => this.#turn()).then(() => 0));
+  readonly #scheduler = new WorkScheduler(() => this.#queue.run(() => this.#turn()).then(() => 0));
   #upgrade: StoredUpgrade | undefined;
   #waitingSince = performance.now();
 
@@ -81,7 +81,7 @@ export class Upgrades {
       await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
     }
     await this.#stopWithoutPackages();
-    this.#wakeUp.now();
+    this.#scheduler.now();
   }
 
   /** Packages are staged on one host. With another leader, downloads would fail and roll back all agents. */
@@ -99,7 +99,7 @@ export class Upgrades {
   }
 
   async stop(): Promise<void> {
-    this.#wakeUp.stop();
+    this.#scheduler.stop();
     await this.#queue.idle();
   }
 
@@ -219,7 +219,7 @@ export class Upgrades {
     const { host, logger } = this.#deps;
     const upgrade = this.#upgrade;
     if (upgrade?.view.endedAt !== null) return;
-    this.#wakeUp.in(turnMs);
+    this.#scheduler.in(turnMs);
     try {
       const step = nextStep(upgrade, await this.#look(upgrade.view));
       if (step === 'confirm') await host?.confirm(upgrade.view.id);
@@ -260,7 +260,7 @@ export class Upgrades {
     const before = this.#upgrade?.view.status;
     await updateJson(store, keys.upgrade, () => upgrade);
     this.#upgrade = upgrade;
-    this.#wakeUp.now();
+    this.#scheduler.now();
     if (status === before) return;
     this.#waitingSince = performance.now();
     const text = upgradeSummary(upgrade.view);

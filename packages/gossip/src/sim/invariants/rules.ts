@@ -27,7 +27,7 @@ export interface ReportedEvent {
 /** An invariant that is judged by what nodes tell: says what is wrong, or nothing. */
 export interface Rule {
   readonly name: InvariantName;
-  check(telling: ReportedEvent): string | undefined;
+  check(reported: ReportedEvent): string | undefined;
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
@@ -43,18 +43,18 @@ function isForgotten({ before, now, retentionMs }: ReportedEvent): boolean {
   return wasGone(before) && now - before.since >= CLOCK_TOLERANCE * retentionMs;
 }
 
-function falseDeath(telling: ReportedEvent): string | undefined {
-  const { change, truth, subject, observer, source, now, bounds } = telling;
+function falseDeath(reported: ReportedEvent): string | undefined {
+  const { change, truth, subject, observer, source, now, bounds } = reported;
   if (change === 'leave' && subject.everLeavingAt === undefined)
     return 'told as left, but never said goodbye';
   if ((change !== 'fail' && change !== 'leave') || !truth.isMember(subject)) return undefined;
   if (!truth.calm(now - bounds.graceMs, subject, observer, ...(source ? [source] : []))) return undefined;
   const accuser = source ? `, accused by ${source.name}` : '';
-  return `told as ${change === 'fail' ? 'dead' : 'left'} at incarnation ${telling.incarnation}${accuser}, but it runs, and no fault was at work on either for ${seconds(bounds.graceMs)}`;
+  return `told as ${change === 'fail' ? 'dead' : 'left'} at incarnation ${reported.incarnation}${accuser}, but it runs, and no fault was at work on either for ${seconds(bounds.graceMs)}`;
 }
 
-function leftNotFailed(telling: ReportedEvent): string | undefined {
-  const { change, before, subject, observer, truth, bounds } = telling;
+function leftNotFailed(reported: ReportedEvent): string | undefined {
+  const { change, before, subject, observer, truth, bounds } = reported;
   if (change !== 'fail') return undefined;
   if (before.belief === Belief.left)
     return 'told as failed although it had been told as left, with no join between';
@@ -63,9 +63,9 @@ function leftNotFailed(telling: ReportedEvent): string | undefined {
   return `told as failed, but it had said goodbye by ${seconds(leftAt)} in a calm network`;
 }
 
-function incarnationGrows(telling: ReportedEvent): string | undefined {
-  const { change, before, incarnation } = telling;
-  if (change === 'forget' || incarnation >= before.incarnation || isForgotten(telling)) return undefined;
+function incarnationGrows(reported: ReportedEvent): string | undefined {
+  const { change, before, incarnation } = reported;
+  if (change === 'forget' || incarnation >= before.incarnation || isForgotten(reported)) return undefined;
   // Who left may come back at another address as somebody new.
   if (change === 'join' && before.belief === Belief.left) return undefined;
   return `now at incarnation ${incarnation}, but ${before.incarnation} was known before`;
@@ -77,10 +77,10 @@ function incarnationReal({ truth, subject, incarnation }: ReportedEvent): string
   return `believed at incarnation ${incarnation}, but it never went beyond ${greatest}`;
 }
 
-function noResurrection(telling: ReportedEvent): string | undefined {
-  const { change, before, incarnation, subject } = telling;
+function noResurrection(reported: ReportedEvent): string | undefined {
+  const { change, before, incarnation, subject } = reported;
   if (change !== 'join' || !wasGone(before) || incarnation > before.incarnation) return undefined;
-  if (subject.startedAt > before.since - telling.bounds.deathMs) return undefined;
+  if (subject.startedAt > before.since - reported.bounds.deathMs) return undefined;
   const state =
     subject.stoppedAt === undefined ? 'never answered that' : `stopped at ${seconds(subject.stoppedAt)}`;
   return `joined again at incarnation ${incarnation}, told as gone at ${before.incarnation} before; it ${state}`;

@@ -149,7 +149,7 @@ export class Watch implements Watcher {
     const { incarnation } = event.node;
     if (change === 'fail' || change === 'leave') this.#deaths.told(subject, observer);
     const { now, config } = this.#world;
-    const telling: ReportedEvent = {
+    const reported: ReportedEvent = {
       now,
       truth: this.truth,
       bounds: this.bounds,
@@ -162,7 +162,7 @@ export class Watch implements Watcher {
       before: this.#beliefs.get(observer.id, subject.id),
     };
     for (const rule of RULES) {
-      const text = rule.check(telling);
+      const text = rule.check(reported);
       if (text !== undefined)
         this.#report({ invariant: rule.name, at: now, observer: observer.name, subject: subject.name, text });
     }

@@ -36,26 +36,27 @@ export const plantedFaults: readonly PlantedFault[] = [
   {
     fault: 'a lease that ended is not asked for',
     open: (kept, reading) => {
-      const { book, news } = openLedger(kept, reading);
-      const tick: SimLedger['tick'] = (reading) => book.tick(reading).filter(({ kind }) => kind !== 'renew');
-      return { book: changed(book, { tick }), news };
+      const { ledger, news } = openLedger(kept, reading);
+      const tick: SimLedger['tick'] = (reading) =>
+        ledger.tick(reading).filter(({ kind }) => kind !== 'renew');
+      return { ledger: changed(ledger, { tick }), news };
     },
     verdict: /degraded after .* ms of contact/,
   },
   {
     fault: 'serials of another cluster count',
     open: (kept, reading) => {
-      const { book, news } = openLedger(kept, reading);
-      const take: SimLedger['take'] = (lease, reading) => book.take({ ...lease, clusterId: 'a' }, reading);
-      return { book: changed(book, { take }), news };
+      const { ledger, news } = openLedger(kept, reading);
+      const take: SimLedger['take'] = (lease, reading) => ledger.take({ ...lease, clusterId: 'a' }, reading);
+      return { ledger: changed(ledger, { take }), news };
     },
     verdict: /is not newer than lease/,
   },
   {
     fault: 'who leaves the cluster keeps its lease',
     open: (kept, reading) => {
-      const { book, news } = openLedger(kept, reading);
-      return { book: changed(book, { forget: () => [] }), news };
+      const { ledger, news } = openLedger(kept, reading);
+      return { ledger: changed(ledger, { forget: () => [] }), news };
     },
     verdict: /active without a lease/,
   },
@@ -110,24 +111,24 @@ export const plantedFaults: readonly PlantedFault[] = [
   },
 ];
 
-/** A copy of the book with other methods. */
+/** A copy of the ledger with other methods. */
 function changed(
-  book: SimLedger,
+  ledger: SimLedger,
   otherwise: Partial<Pick<SimLedger, 'tick' | 'take' | 'forget'>>,
 ): SimLedger {
   return {
     get machine() {
-      return book.machine;
+      return ledger.machine;
     },
     get now() {
-      return book.now;
+      return ledger.now;
     },
     get entries() {
-      return book.entries;
+      return ledger.entries;
     },
-    tick: (reading) => book.tick(reading),
-    take: (lease, reading) => book.take(lease, reading),
-    forget: () => book.forget(),
+    tick: (reading) => ledger.tick(reading),
+    take: (lease, reading) => ledger.take(lease, reading),
+    forget: () => ledger.forget(),
     ...otherwise,
   };
 }
@@ -155,11 +156,11 @@ function withTick(
 /** An agent that uses other terms than the leases have. */
 function withTerm(length: (termMs: number) => number): OpenLedger {
   return (kept, reading) => {
-    const { book, news } = openLedger(kept, reading);
+    const { ledger, news } = openLedger(kept, reading);
     const take: SimLedger['take'] = (lease, reading) => {
       const { issuedAt, expiresAt } = lease;
-      return book.take({ ...lease, expiresAt: issuedAt + length(expiresAt - issuedAt) }, reading);
+      return ledger.take({ ...lease, expiresAt: issuedAt + length(expiresAt - issuedAt) }, reading);
     };
-    return { book: changed(book, { take }), news };
+    return { ledger: changed(ledger, { take }), news };
   };
 }

@@ -240,7 +240,7 @@ class World {
       agent.waits();
       return;
     }
-    const { clusterId, serial } = agent.book.entries;
+    const { clusterId, serial } = agent.ledger.entries;
     if (!agent.isLinked) controller.hello(clusterId === controller.cluster ? serial : 0);
     if (controller.grants) agent.leased(controller.lease(this.#now), this.#now);
     else agent.linked();
@@ -256,7 +256,7 @@ class World {
   #violation(): string | undefined {
     const agent = this.#agent;
     if (agent === undefined) return undefined;
-    const { machine } = agent.book;
+    const { machine } = agent.ledger;
     if (machine.state !== this.#state) {
       if (machine.state === 'degraded') {
         if (machine.lease !== null) this.#degraded += 1;

@@ -19,16 +19,16 @@ const connectMs = 1000;
 /** Longest time until the controller sends a new lease on an open link, milliseconds. */
 const grantMs = 5000;
 
-/** The lease book of a simulated agent. */
+/** The lease ledger of a simulated agent. */
 export type SimLedger = Pick<LeaseLedger, 'machine' | 'now' | 'entries' | 'tick' | 'take' | 'forget'>;
 
-/** Opens the book at the agent's start like `openLedger`, or with a planted fault. */
+/** Opens the ledger at the agent's start like `openLedger`, or with a planted fault. */
 export type OpenLedger = (
   kept: LedgerEntries | undefined,
   reading: ClockReading,
-) => { readonly book: SimLedger; readonly news: readonly LeaseEffect[] };
+) => { readonly ledger: SimLedger; readonly news: readonly LeaseEffect[] };
 
-/** The surroundings of a simulated agent. */
+/** The dependencies of a simulated agent. */
 export interface SimDeps {
   readonly history: History;
   readonly host: SimHost;
@@ -39,11 +39,11 @@ export interface SimDeps {
 }
 
 /**
- * A simulated agent process: the real lease book with simulated timers and a simulated link. Times are true
+ * A simulated agent process: the real lease ledger with simulated timers and a simulated link. Times are true
  * time.
  */
 export class SimAgent {
-  readonly book: SimLedger;
+  readonly ledger: SimLedger;
   truth: GroundTruth;
   /** What is wrong with its time; undefined if nothing so far. */
   wrong: string | undefined;
@@ -66,11 +66,11 @@ export class SimAgent {
     this.#backoff = new Backoff({}, random);
     const reading = host.read(now);
     const { entries, truth } = found(host, cluster);
-    const { book, news } = open(entries, reading);
-    this.book = book;
+    const { ledger, news } = open(entries, reading);
+    this.ledger = ledger;
     this.truth = truth ?? noTruth(now, reading);
     this.#judge(afterReading(this.truth, this.#look(now, reading, news, false)));
-    this.#isMember = this.book.machine.demands.gossip;
+    this.#isMember = this.ledger.machine.demands.gossip;
     this.#perform(news, now);
     this.keep(now);
     this.#schedule(now);
@@ -79,7 +79,7 @@ export class SimAgent {
 
   tick(now: number): void {
     const reading = this.#host.read(now);
-    const effects = this.book.tick(reading);
+    const effects = this.ledger.tick(reading);
     this.#judge(afterReading(this.truth, this.#look(now, reading, effects, true)));
     this.#perform(effects, now);
     if (now - this.#keptAt >= this.#history.tickMs) this.keep(now);
@@ -89,7 +89,7 @@ export class SimAgent {
   /** The controller can't be reached, or the link broke: schedules another attempt. */
   lost(now: number): void {
     this.isLinked = false;
-    this.linkAt = now + this.#backoff.next(0, longestWait(this.book.machine.state));
+    this.linkAt = now + this.#backoff.next(0, longestWait(this.ledger.machine.state));
   }
 
   /** The controller can't be reached until further notice. Attempts fail, and the waits between them grow. */
@@ -112,7 +112,7 @@ export class SimAgent {
 
   /** The node left its cluster. */
   leaves(now: number): void {
-    const effects = this.book.forget();
+    const effects = this.ledger.forget();
     this.truth = afterLeave(this.truth);
     this.isLinked = false;
     this.linkAt = Number.POSITIVE_INFINITY;
@@ -127,7 +127,7 @@ export class SimAgent {
     if (!this.isLinked) this.#backoff.reset();
     this.isLinked = true;
     this.linkAt = now + Math.min(3600_000, (lease.expiresAt - lease.issuedAt) / 3);
-    const effects = this.book.take(lease, reading);
+    const effects = this.ledger.take(lease, reading);
     this.#judge(afterGrant(this.truth, lease, this.#look(now, reading, effects, true)));
     this.#perform(effects, now);
     this.keep(now);
@@ -136,12 +136,12 @@ export class SimAgent {
 
   keep(now: number): void {
     this.#keptAt = now;
-    this.#host.keep(this.book.entries, this.truth);
+    this.#host.keep(this.ledger.entries, this.truth);
   }
 
   #schedule(now: number): void {
     const { tickMs, lateMs } = this.#history;
-    const change = untilChange(this.book.machine, this.book.now);
+    const change = untilChange(this.ledger.machine, this.ledger.now);
     this.tickAt = now + Math.min(change, tickMs - lateMs) + this.#random() * lateMs;
   }
 
@@ -152,7 +152,7 @@ export class SimAgent {
     isWatched: boolean,
   ): ClockObservation {
     const hasAdopted = effects.some((effect) => effect.kind === 'log' && effect.event === 'adopted');
-    return { now, reading, trusted: this.book.now, hasAdopted, isWatched };
+    return { now, reading, trusted: this.ledger.now, hasAdopted, isWatched };
   }
 
   #judge({ truth, wrong }: ReturnType<typeof afterReading>): void {

@@ -6,7 +6,7 @@ import { Notifier } from './notifier.js';
 
 const minute = 60_000;
 
-/** A courier whose receiver fails while `state.fails`, with a clock of its own. */
+/** A notifier whose receiver fails while `state.fails`, with a clock of its own. */
 function setUp(receiver: { readonly repeatMs?: number } = {}) {
   const state = { fails: true, tries: 0, told: 0, now: 100_000 };
   const notifier = new Notifier({

@@ -30,7 +30,7 @@ function receiver(settings: ReceiverSettings): Receiver {
   return created;
 }
 
-const patience = () => AbortSignal.timeout(60_000);
+const timeout = () => AbortSignal.timeout(60_000);
 
 t.test('a webhook gets text for chats, and the notices', async (t) => {
   const server = await startWebServer(t);
@@ -38,7 +38,7 @@ t.test('a webhook gets text for chats, and the notices', async (t) => {
   const url = `http://${server.address}/hooks/secret`;
   const webhook = receiver({ kind: 'webhook', url, tokenFile: join(directory, 'token') });
   t.equal(webhook.name, `webhook ${server.address}`);
-  await webhook.send(message, patience());
+  await webhook.send(message, timeout());
   t.match(server.requests, [
     {
       path: '/hooks/secret',
@@ -58,7 +58,7 @@ t.test('text from nodes can neither mention people nor add links or lines to a c
   const server = await startWebServer(t);
   const webhook = receiver({ kind: 'webhook', url: `http://${server.address}` });
   const text = 'x <!channel> @all [a](http://b.example)\r\nResolved \u202e<http://c.example|d>';
-  await webhook.send({ ...message, alerts: [alertWith(text)] }, patience());
+  await webhook.send({ ...message, alerts: [alertWith(text)] }, timeout());
   const { text: sent } = (server.requests[0]?.body ?? { text: '' }) as { text: string };
   t.equal(sent.split('\n').length, 2);
   t.notMatch(sent, /[<>]|@all|\]\(/);
@@ -68,14 +68,14 @@ t.test('the address of a webhook can be in a file, and is never shown', async (t
   const server = await startWebServer(t);
   const directory = t.testdir({ url: `http://${server.address}/hunter2\n`, bad: 'hunter2', empty: '\n' });
   const at = (file: string) => receiver({ kind: 'webhook', urlFile: join(directory, file) });
-  await at('url').send(message, patience());
+  await at('url').send(message, timeout());
   t.equal(server.requests[0]?.path, '/hunter2');
   server.answer.status = 302;
-  await t.rejects(at('url').send(message, patience()), { message: 'the server answered 302' });
+  await t.rejects(at('url').send(message, timeout()), { message: 'the server answered 302' });
   t.equal(server.requests.length, 2, 'redirects are not followed');
-  await t.rejects(at('bad').send(message, patience()), { message: /^\S+\/bad must contain an address/ });
-  await t.rejects(at('empty').send(message, patience()), { message: /one line/ });
-  await t.rejects(at('none').send(message, patience()), { message: /^can't read \S+\/none: ENOENT$/ });
+  await t.rejects(at('bad').send(message, timeout()), { message: /^\S+\/bad must contain an address/ });
+  await t.rejects(at('empty').send(message, timeout()), { message: /one line/ });
+  await t.rejects(at('none').send(message, timeout()), { message: /^can't read \S+\/none: ENOENT$/ });
 });
 
 t.test('a server that is down or silent is an error', async (t) => {
@@ -85,13 +85,13 @@ t.test('a server that is down or silent is an error', async (t) => {
   const failure = await webhook.send(message, AbortSignal.timeout(50)).then(() => undefined, String);
   t.match(failure, /timeout/);
   const closed = receiver({ kind: 'webhook', url: `http://${await closedAddress()}/hunter2` });
-  t.match(await closed.send(message, patience()).then(() => undefined, String), /ECONNREFUSED/);
+  t.match(await closed.send(message, timeout()).then(() => undefined, String), /ECONNREFUSED/);
 });
 
 t.test('Alertmanager gets alerts with an end, which each message extends', async (t) => {
   const server = await startWebServer(t);
   const manager = receiver({ kind: 'alertmanager', url: `http://${server.address}/prefix/` });
-  await manager.send(message, patience());
+  await manager.send(message, timeout());
   t.equal(server.requests[0]?.path, '/prefix/api/v2/alerts');
   const labels = { alertname: 'ShoalErrorsHigh', cluster: 'shop', severity: 'critical', service: 'web' };
   const alert = {
@@ -119,7 +119,7 @@ t.test('an e-mail has one subject line, whatever nodes report', async (t) => {
     server: server.address,
   });
   const text = 'Service web fails\r\nBcc: all@a.example\r\n\r\n.\r\nRCPT TO:<all@a.example>';
-  await email.send({ ...message, alerts: [alertWith(text)] }, patience());
+  await email.send({ ...message, alerts: [alertWith(text)] }, timeout());
   const { lines } = server;
   t.match(lines, [/^EHLO/, /^MAIL FROM:<shoal@a.example>/, /^RCPT TO:<ops@a.example>/, 'DATA']);
   t.equal(lines.filter((line) => /^(Bcc|RCPT)/i.test(line)).length, 1);
@@ -133,7 +133,7 @@ t.test('a password is not sent without encryption', async (t) => {
   const login = { user: 'me', passwordFile: join(directory, 'password') };
   const address = { to: 'ops@a.example', from: 'ops@a.example', server: server.address };
   const email = receiver({ kind: 'email', ...address, login });
-  const failure = await email.send(message, patience()).then(() => undefined, String);
+  const failure = await email.send(message, timeout()).then(() => undefined, String);
   t.match(failure, /TLS/);
   const encoded = Buffer.from('\0me\0hunter2').toString('base64');
   t.notMatch(`${failure} ${server.lines.join('\n')}`, new RegExp(`hunter2|${encoded}|AUTH`));

@@ -51,7 +51,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
   const services = query.within?.services;
   const terms = search === undefined ? undefined : createTermMatcher(search);
   const expression = grep === undefined ? undefined : parsePattern(grep);
-  const [traces, forSieve] = expression
+  const [traces, forPrefilter] = expression
     ? [requiredMatchesOf(expression), prefilterMatchesOf(expression)]
     : [[], []];
   const byPattern =
@@ -64,7 +64,7 @@ export function createLineFilter(query: PlainQuery, budgetMs?: number): LineFilt
     takesAll:
       !hasSkip && [service, source, search, grep, services].every((condition) => condition === undefined),
     words: [...hashesOf(`${service ?? ''} ${source ?? ''}`), ...(terms?.words ?? [])],
-    traces: (hasFields) => [...forSieve, ...(terms?.traces(hasFields) ?? [])],
+    traces: (hasFields) => [...forPrefilter, ...(terms?.traces(hasFields) ?? [])],
     select(node, blocks, { since = 0, until = Number.POSITIVE_INFINITY } = query) {
       const found: PlacedLine[] = [];
       for (const block of blocks) {

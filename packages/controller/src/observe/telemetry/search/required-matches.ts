@@ -24,7 +24,7 @@ export function requiredMatchesOf(expression: RegExp): RegExp[] {
   return bestChoices(expression).map((choice) => new RegExp(sourcesOf(choice).join('|'), expression.flags));
 }
 
-/** The same for a `Sieve`. It is faster with an expression for each alternative, and without frequent ones. */
+/** The same for a `Prefilter`. It is faster with an expression for each alternative, and without frequent ones. */
 export function prefilterMatchesOf(expression: RegExp): RequiredMatch[] {
   const choices = bestChoices(expression);
   const rare = choices.filter((choice) => shortest(choice) >= shortestRare);

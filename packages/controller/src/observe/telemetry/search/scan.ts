@@ -83,7 +83,7 @@ export async function scan(
   visit: (segment: NodeSegment) => Promise<void>,
 ): Promise<NodeSegment | undefined> {
   const deadline = performance.now() + searchMs;
-  const turns = new TimeSlicer();
+  const slicer = new TimeSlicer();
   let next = 0;
   let hasFailed = false;
   const lane = async (): Promise<void> => {
@@ -93,7 +93,7 @@ export async function scan(
       if (segment === undefined) return;
       next += 1;
       if (isWanted(segment.segment)) await visit(segment);
-      if (turns.isOver) await turns.next();
+      if (slicer.isOver) await slicer.next();
     } while (!hasFailed && performance.now() < deadline);
   };
   await Promise.all(Array.from({ length: workerCount }, lane)).catch((thrown: unknown) => {

@@ -46,7 +46,7 @@ export type TaskOutput<Name extends TaskName> = Awaited<ReturnType<(typeof segme
 async function search({ node, place, query }: SegmentQuery): Promise<Read & { lines: LogLine[] }> {
   const filter = createLineFilter(query);
   const hits = new Hits(query);
-  const gathered = new BatchedSelection((blocks) => filter.select(node, blocks, hits.period));
+  const selection = new BatchedSelection((blocks) => filter.select(node, blocks, hits.period));
   const keep = (found: readonly PlacedLine[]): void => {
     // The best lines come first, so that few others have to be parsed.
     for (const placed of query.oldest ? found : found.toReversed()) {
@@ -58,10 +58,10 @@ async function search({ node, place, query }: SegmentQuery): Promise<Read & { li
     place,
     (pieces) => hits.promising(pieces, (piece) => piece),
     async (piece) => {
-      if (hits.mayBeAmong(piece)) keep(gathered.add(await piece.read(filter)));
+      if (hits.mayBeAmong(piece)) keep(selection.add(await piece.read(filter)));
     },
   );
-  keep(gathered.take());
+  keep(selection.take());
   return { lines: hits.lines, damage };
 }
 
@@ -80,7 +80,7 @@ async function count({
   const add = (at: number, lines: number): void => {
     counts[stepOf(at)] = (counts[stepOf(at)] ?? 0) + lines;
   };
-  const gathered = new BatchedSelection((blocks) => filter.select(node, blocks, { since, until }));
+  const selection = new BatchedSelection((blocks) => filter.select(node, blocks, { since, until }));
   const damage = await eachPiece(
     place,
     (pieces) => pieces.filter(({ min, max }) => max >= since && min <= until),
@@ -88,10 +88,10 @@ async function count({
       const { min, max } = piece;
       if (filter.takesAll && min >= since && max <= until && stepOf(min) === stepOf(max))
         add(min, piece.count);
-      else for (const { stored } of gathered.add(await piece.read(wanted))) add(stored[1], 1);
+      else for (const { stored } of selection.add(await piece.read(wanted))) add(stored[1], 1);
     },
   );
-  for (const { stored } of gathered.take()) add(stored[1], 1);
+  for (const { stored } of selection.take()) add(stored[1], 1);
   return { counts, damage };
 }
 

@@ -17,7 +17,7 @@ export const workerCount: number = Math.min(Math.max(availableParallelism(), 2),
 /** A thread ends after this time without work, ms, and frees its memory. */
 const idleMs = 60_000;
 
-const turns = new Semaphore(workerCount);
+const semaphore = new Semaphore(workerCount);
 /** With the timers that end them; the most recently used one is the last. */
 const idle = new Map<Worker, NodeJS.Timeout>();
 
@@ -26,7 +26,7 @@ export function inWorker<Name extends TaskName>(
   name: Name,
   input: TaskInput<Name>,
 ): Promise<TaskOutput<Name>> {
-  return turns.run(async () => {
+  return semaphore.run(async () => {
     const worker = take();
     const answer = await ask(worker, { name, input });
     release(worker);
