@@ -2,13 +2,13 @@ import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { deflateSync } from 'node:zlib';
 import { type BatchAck__Output, type LogBatch, services } from '@shoal/common';
-import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { timeOfLine } from './text.js';
 
 const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
 const { linkClient } = (await import(
-  `${agent}/trust/enrol/channel.js`
-)) as typeof import('../../packages/agent/src/trust/enrol/channel.js');
+  `${agent}/trust/enroll/channel.js`
+)) as typeof import('../../packages/agent/src/trust/enroll/channel.js');
 
 /** As an agent with a backlog has them: text in a block, zlib's level, and lines without an acknowledgment. */
 const blockBytes = 256 * 1024;

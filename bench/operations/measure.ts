@@ -14,8 +14,8 @@ const { cases } = (await import(
   `${tests}/rights-cases.js`
 )) as typeof import('../../test/integration/rights-cases.js');
 const { restTransport } = (await import(
-  `${tests}/rights-doors.js`
-)) as typeof import('../../test/integration/rights-doors.js');
+  `${tests}/rights-transports.js`
+)) as typeof import('../../test/integration/rights-transports.js');
 const { documentedRows } = (await import(
   `${tests}/rights-table.js`
 )) as typeof import('../../test/integration/rights-table.js');

@@ -1,9 +1,9 @@
 import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
-import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js';
 import { type Arrival, usesPerToken } from './messages.js';
-import { inTurn } from './turns.js';
+import { inTurn } from './work-queue.js';
 
 const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
 const { ControllerLink: Link } = (await import(

@@ -2,10 +2,10 @@
 import { openBareLinks } from './bare-link.js';
 import { Links } from './links.js';
 import type { WorkerAnswer, WorkerRequest } from './messages.js';
-import { verifyInTurns } from './turns.js';
 import { Watchers } from './watchers.js';
+import { queueVerifications } from './work-queue.js';
 
-verifyInTurns();
+queueVerifications();
 
 let source: Links | Watchers | undefined;
 

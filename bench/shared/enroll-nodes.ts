@@ -12,12 +12,12 @@ import {
   ShoalError,
   services,
 } from '@shoal/common';
-import type { NodeIdentity } from '../../packages/agent/src/trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 
 const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
 const { identityOf } = (await import(
-  `${agent}/trust/enrol/stored-identity.js`
-)) as typeof import('../../packages/agent/src/trust/enrol/stored-identity.js');
+  `${agent}/trust/enroll/stored-identity.js`
+)) as typeof import('../../packages/agent/src/trust/enroll/stored-identity.js');
 
 /** Links that one process opens in a second: the controller admits 200 of all processes together. */
 const linksPerSecond = 48;

@@ -5,8 +5,14 @@ import { admin, type Cell, cells, markOf, twoSites } from '@shoal/controller/tes
 import t from 'tap';
 import { temporaryDirectory } from '../demo.js';
 import { type Case, cases } from './rights-cases.js';
-import { type Answer, grpcTransport, restTransport, type Transport, typedTransport } from './rights-doors.js';
 import { type DocumentedRow, documentedRows, includes, isAllowed } from './rights-table.js';
+import {
+  type Answer,
+  grpcTransport,
+  restTransport,
+  type Transport,
+  typedTransport,
+} from './rights-transports.js';
 
 const scopes = {
   site: { sites: ['berlin'] },

@@ -150,8 +150,8 @@ export const subjects: readonly Subject[] = [
     [
       ['packages/hosts/'],
       controller('upkeep/additions/ upkeep/host-check/ upkeep/names/ upkeep/adoption/ upkeep/packages/'),
-      controller('people/enrol/'),
-      agent('upkeep/names/ trust/enrol/ converge/adopt/'),
+      controller('people/enroll/'),
+      agent('upkeep/names/ trust/enroll/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
       blueprints('adopted-'),
       docs('guides/hosts.md guides/adopt.md guides/offline.md guides/networks.md reference/systems.md'),
@@ -365,7 +365,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       agent('converge/proxy/ converge/attempt/await-proxy.'),
-      controller('serve/link/expired-certificates. people/enrol/readmissions.'),
+      controller('serve/link/expired-certificates. people/enroll/readmissions.'),
       ['test/lab/subjects/outage/outage-shop.py'],
       agent('membership/ follow-members. converge/certificates/ trust/'),
       agent(

@@ -11,7 +11,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { world } from './agent.test.support.js';
 import { FakeController } from './fake-controller.test.support.js';
-import { enrollUntilDone } from './trust/enrol/enroll.js';
+import { enrollUntilDone } from './trust/enroll/enroll.js';
 
 t.test('enrolls once, connects, and keeps its identity for the next start', async (t) => {
   const { controller, dataDir, log, start } = await world(t);

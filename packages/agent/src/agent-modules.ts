@@ -6,7 +6,7 @@ import type { ReleaseRouter } from './converge/release/release-router.js';
 import type { DamageReport } from './host/damage-report.js';
 import type { Membership } from './membership/membership.js';
 import type { Telemetry } from './observe/telemetry.js';
-import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { HostNames } from './upkeep/names/host-names.js';
 import type { RestartWatch } from './upkeep/restarts/restart-watch.js';

@@ -3,7 +3,7 @@ import type { AgentModules } from './agent-modules.js';
 import type { ControllerLink } from './cluster/link/link.js';
 import type { AgentConfig } from './host/config.js';
 import type { AgentStatus } from './local-api/status.js';
-import type { NodeIdentity } from './trust/enrol/stored-identity.js';
+import type { NodeIdentity } from './trust/enroll/stored-identity.js';
 
 /** The present state of the agent. */
 export function agentStatus(modules: AgentModules, config: AgentConfig, startedAt: number): AgentStatus {

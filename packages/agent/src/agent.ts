@@ -25,7 +25,7 @@ import { addressHints, ownAddress } from './membership/own-address.js';
 import { recoverFiles } from './recover-files.js';
 import { replaceLostFiles } from './replace-lost-files.js';
 import { setUpProxy } from './set-up-proxy.js';
-import { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 import { confirmSharedUpgrade } from './upkeep/upgrade/shared-host.js';
 

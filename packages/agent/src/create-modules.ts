@@ -17,7 +17,7 @@ import { writeMirrored } from './host/mirrored-file.js';
 import { Membership } from './membership/membership.js';
 import { Telemetry } from './observe/telemetry.js';
 import { showActivity } from './supervise/systemctl.js';
-import type { IdentityKeeper } from './trust/enrol/identity-keeper.js';
+import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { SecretStore } from './trust/secrets/secret-store.js';
 import { HostNames } from './upkeep/names/host-names.js';

@@ -6,7 +6,7 @@ import { taskNode } from './converge/tasks/task-node.js';
 import type { AgentConfig } from './host/config.js';
 import { askMember } from './membership/ask-member.js';
 import type { PollPriority, PollSource } from './membership/member-poller.js';
-import { gossipKeysOf } from './trust/enrol/stored-identity.js';
+import { gossipKeysOf } from './trust/enroll/stored-identity.js';
 
 /** How this agent follows the nodes that are outside the gossip. */
 export function followMembers({ identity, converger }: AgentModules, { gossip }: AgentConfig): PollSource {

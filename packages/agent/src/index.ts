@@ -8,7 +8,7 @@ export type { AgentStatus } from './local-api/status.js';
 export { restoreHosts } from './restore-hosts.js';
 export { stopServices } from './stop-services.js';
 export { trimLogs } from './trim-logs.js';
-export { resetAgent } from './trust/enrol/reset.js';
+export { resetAgent } from './trust/enroll/reset.js';
 
 /** An agent in this process. */
 export interface RunningAgent {

@@ -1,8 +1,8 @@
 import { ShoalError } from '@shoal/common';
 import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './host/config.js';
 import { addressHints, ownAddress } from './membership/own-address.js';
-import { readToken } from './trust/enrol/configured-token.js';
-import { IdentityFile, type NodeIdentity } from './trust/enrol/stored-identity.js';
+import { readToken } from './trust/enroll/configured-token.js';
+import { IdentityFile, type NodeIdentity } from './trust/enroll/stored-identity.js';
 
 /** What the files of an agent contain, whether or not it runs. */
 export interface InspectedAgent {

@@ -5,7 +5,7 @@ import { DamageReport } from './host/damage-report.js';
 import { dataFile } from './host/data-files.js';
 import { isLost, writeMirrored } from './host/mirrored-file.js';
 import { recoverFiles } from './recover-files.js';
-import { isRemovedWithToken } from './trust/enrol/removed-mark.js';
+import { isRemovedWithToken } from './trust/enroll/removed-mark.js';
 import { SecretStore } from './trust/secrets/secret-store.js';
 import { TaskRecord } from './upkeep/maintenance/task-record.js';
 

@@ -9,8 +9,8 @@ import { type DataFile, dataFile } from './host/data-files.js';
 import { markLost, recoverFile, type VersionOf } from './host/mirrored-file.js';
 import { noteVersion } from './supervise/launch.js';
 import { isWholePosition } from './supervise/output-file.js';
-import { isWholeMark } from './trust/enrol/checkpoint-files.js';
-import { parseIdentity } from './trust/enrol/stored-identity.js';
+import { isWholeMark } from './trust/enroll/checkpoint-files.js';
+import { parseIdentity } from './trust/enroll/stored-identity.js';
 import { parseNodeKey } from './trust/secrets/node-key.js';
 import type { SecretStore } from './trust/secrets/secret-store.js';
 

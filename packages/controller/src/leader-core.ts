@@ -46,10 +46,10 @@ import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
 import type { GossipDeps, LeaderGossip } from './leader-gossip.js';
 import { Watcher } from './observe/watch/watcher.js';
-import { Enrolment } from './people/enrol/enrolment.js';
-import { NodeMoves } from './people/enrol/node-moves.js';
-import { Readmissions } from './people/enrol/readmissions.js';
-import { Tokens } from './people/enrol/tokens.js';
+import { Enrollment } from './people/enroll/enrollment.js';
+import { NodeMoves } from './people/enroll/node-moves.js';
+import { Readmissions } from './people/enroll/readmissions.js';
+import { Tokens } from './people/enroll/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
@@ -91,7 +91,7 @@ export interface CoreModules {
   readonly growth: GrowthGate;
   readonly tokens: Tokens;
   readonly gossipKeys: GossipKeys;
-  readonly enrolment: Enrolment;
+  readonly enrollment: Enrollment;
   readonly moves: NodeMoves;
   readonly readmissions: Readmissions;
   readonly stepEvents: StepEvents;
@@ -190,7 +190,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     logger,
   });
   const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
-  const enrolment = createEnrolment(deps, {
+  const enrollment = createEnrollment(deps, {
     nodes,
     leases,
     growth,
@@ -362,7 +362,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     growth,
     tokens,
     gossipKeys,
-    enrolment,
+    enrollment,
     moves,
     readmissions,
     stepEvents,
@@ -391,14 +391,14 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   };
 }
 
-function createEnrolment(
+function createEnrollment(
   deps: CoreDeps,
   rest: Pick<CoreModules, 'nodes' | 'leases' | 'growth' | 'tokens' | 'gossipKeys' | 'rollouts' | 'manifests'>,
-): Enrolment {
+): Enrollment {
   const { config, store, cluster, logger, now } = deps;
   const { nodes, leases, growth, tokens, gossipKeys, rollouts, manifests } = rest;
   const { id, name, authority, signingKey } = cluster;
-  return new Enrolment(
+  return new Enrollment(
     {
       store,
       tokens,

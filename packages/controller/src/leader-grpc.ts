@@ -42,13 +42,13 @@ function hostOf(authority: string): string {
 }
 
 function enrollment(parts: LeaderModules, callers: Callers): GrpcService {
-  const { enrolment } = parts;
+  const { enrollment } = parts;
   return {
     definition: proto().Enrollment.service,
     handlers: {
-      Enroll: unary<Parameters<typeof enrolment.enroll>[0], object>((call) => {
+      Enroll: unary<Parameters<typeof enrollment.enroll>[0], object>((call) => {
         parts.takeover.refuseOnStandby();
-        return enrolment.enroll(call.request, gossipSeeds(parts, call.getHost()));
+        return enrollment.enroll(call.request, gossipSeeds(parts, call.getHost()));
       }),
       AddController: unary<AddControllerRequest__Output, object>(async (call) => ({
         setupJson: JSON.stringify(await parts.controllerChanges.admit(call.request, addressOf(call))),
@@ -57,7 +57,7 @@ function enrollment(parts: LeaderModules, callers: Callers): GrpcService {
         const caller = callers.node(call, { isRenewal: true });
         parts.takeover.refuseOnStandby();
         parts.readmissions.check(caller);
-        return enrolment.renew(
+        return enrollment.renew(
           caller.name,
           call.request.csrPem,
           gossipSeeds(parts, call.getHost()),

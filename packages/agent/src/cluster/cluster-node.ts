@@ -5,7 +5,7 @@ import { OpenProblem } from '../host/open-problem.js';
 import { AddressWatch } from '../membership/address-watch.js';
 import { addressHints } from '../membership/own-address.js';
 import { isShuttingDown } from '../supervise/systemctl.js';
-import { readableToken } from '../trust/enrol/configured-token.js';
+import { readableToken } from '../trust/enroll/configured-token.js';
 import { receiveLease } from '../trust/lease/lease-contact.js';
 import { AddressChoice } from '../upkeep/names/address-choice.js';
 import { Connection } from './connection.js';

@@ -3,9 +3,9 @@ import { type Hello, type NodeReport, ShutdownStack, version } from '@shoal/comm
 import { memberAnswer } from '../membership/ask-member.js';
 import { KeyChanges } from '../membership/key-changes.js';
 import { Presence } from '../membership/presence.js';
-import { CheckpointFiles } from '../trust/enrol/checkpoint-files.js';
-import { CertificateRenewal } from '../trust/enrol/renew.js';
-import { gossipKeysOf, type NodeIdentity } from '../trust/enrol/stored-identity.js';
+import { CheckpointFiles } from '../trust/enroll/checkpoint-files.js';
+import { CertificateRenewal } from '../trust/enroll/renew.js';
+import { gossipKeysOf, type NodeIdentity } from '../trust/enroll/stored-identity.js';
 import { leaseReport, longestWait, receiveLease, whyNoManifests } from '../trust/lease/lease-contact.js';
 import type { LeaseAction } from '../trust/lease/lease-keeper.js';
 import { EnrollAgain } from './enroll-again.js';

@@ -1,6 +1,6 @@
 import { ShoalError } from '@shoal/common';
-import { enrollOnce } from '../trust/enrol/enroll.js';
-import { clearPendingKey, pendingKey } from '../trust/enrol/pending-key.js';
+import { enrollOnce } from '../trust/enroll/enroll.js';
+import { clearPendingKey, pendingKey } from '../trust/enroll/pending-key.js';
 import type { ClusterOptions } from './options.js';
 
 /**

@@ -1,8 +1,8 @@
 import type { SignedDocument__Output } from '@shoal/common';
 import type { OpenProblem } from '../host/open-problem.js';
-import { enrollUntilDone } from '../trust/enrol/enroll.js';
-import { clearPendingKey, pendingKey } from '../trust/enrol/pending-key.js';
-import { clearRemovedMark } from '../trust/enrol/removed-mark.js';
+import { enrollUntilDone } from '../trust/enroll/enroll.js';
+import { clearPendingKey, pendingKey } from '../trust/enroll/pending-key.js';
+import { clearRemovedMark } from '../trust/enroll/removed-mark.js';
 import type { ClusterOptions } from './options.js';
 
 /**

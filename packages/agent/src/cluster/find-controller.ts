@@ -1,6 +1,6 @@
 import { randomInt, X509Certificate } from 'node:crypto';
 import { certificateFingerprint, exchangeClaims, fetchCaByFingerprint, parseAddress } from '@shoal/common';
-import { defaultControllerPort } from '../trust/enrol/channel.js';
+import { defaultControllerPort } from '../trust/enroll/channel.js';
 import { ControllerAddresses } from './link/controller-addresses.js';
 import type { ClusterOptions } from './options.js';
 

@@ -4,7 +4,7 @@ import type { AgentConfig, ClusterConfig } from '../host/config.js';
 import type { DamageReport } from '../host/damage-report.js';
 import type { Membership } from '../membership/membership.js';
 import type { Telemetry } from '../observe/telemetry.js';
-import type { IdentityKeeper } from '../trust/enrol/identity-keeper.js';
+import type { IdentityKeeper } from '../trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from '../trust/lease/lease-keeper.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { HostNames } from '../upkeep/names/host-names.js';

@@ -1,6 +1,6 @@
-import { readableToken } from '../trust/enrol/configured-token.js';
-import { clearPendingKey } from '../trust/enrol/pending-key.js';
-import { isRemovedWithToken, writeRemovedMark } from '../trust/enrol/removed-mark.js';
+import { readableToken } from '../trust/enroll/configured-token.js';
+import { clearPendingKey } from '../trust/enroll/pending-key.js';
+import { isRemovedWithToken, writeRemovedMark } from '../trust/enroll/removed-mark.js';
 import type { Connection } from './connection.js';
 import type { ClusterOptions } from './options.js';
 

@@ -1,5 +1,5 @@
 import type { JoinToken, Logger } from '@shoal/common';
-import type { NodeIdentity } from '../trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../trust/enroll/stored-identity.js';
 
 /** Logs which settings of agent.yaml have no effect, because the node is already enrolled. */
 export function warnOfUnusedSettings(

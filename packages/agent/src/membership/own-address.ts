@@ -1,7 +1,7 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { formatAddress, parseAddress, routedAddress } from '@shoal/common';
 import type { AgentConfig } from '../host/config.js';
-import { confirmedAddress, type NodeIdentity } from '../trust/enrol/stored-identity.js';
+import { confirmedAddress, type NodeIdentity } from '../trust/enroll/stored-identity.js';
 
 /** Settings that determine the address. */
 export interface AddressHints {

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createLogger, createSigningKey, signStatement } from '@shoal/common';
 import t from 'tap';
-import type { KnownController } from '../../trust/enrol/stored-identity.js';
+import type { KnownController } from '../../trust/enroll/stored-identity.js';
 import { ControllerAddresses } from './controller-addresses.js';
 
 const key = createSigningKey();

@@ -8,12 +8,12 @@ import {
   type SignedClaim,
   supersedes,
 } from '@shoal/common';
-import { defaultControllerPort } from '../../trust/enrol/channel.js';
+import { defaultControllerPort } from '../../trust/enroll/channel.js';
 import {
   confirmedAddress,
   type KnownController,
   type NodeIdentity,
-} from '../../trust/enrol/stored-identity.js';
+} from '../../trust/enroll/stored-identity.js';
 
 /** What the addresses need. */
 export interface ControllerAddressesOptions {

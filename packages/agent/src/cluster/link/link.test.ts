@@ -3,7 +3,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { Backoff, CertificateAuthority, fromServiceError, ShoalError } from '@shoal/common';
 import t, { type Test } from 'tap';
-import { enrollmentClient, explainConnection } from '../../trust/enrol/channel.js';
+import { enrollmentClient, explainConnection } from '../../trust/enroll/channel.js';
 import { Outbox } from './outbox.js';
 
 const event = (text: string) => ({

@@ -24,9 +24,9 @@ import {
 import type { Converger } from '../../converge/converger.js';
 import { retryFields } from '../../host/retry-fields.js';
 import { openSupply } from '../../trust/certificates/supply.js';
-import { explainConnection, linkClient } from '../../trust/enrol/channel.js';
-import type { CheckpointFiles } from '../../trust/enrol/checkpoint-files.js';
-import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import { explainConnection, linkClient } from '../../trust/enroll/channel.js';
+import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
+import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
 import { Offers } from './offers.js';

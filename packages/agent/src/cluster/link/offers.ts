@@ -9,7 +9,7 @@ import {
   type StepEvent,
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
-import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
 import { type Refusal, refusalEvent, withRefusal } from './refusal.js';
 import { verifyOffer } from './verify-offer.js';

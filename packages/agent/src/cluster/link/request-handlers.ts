@@ -20,7 +20,7 @@ import {
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
 import { noSupply, openSupply } from '../../trust/certificates/supply.js';
-import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
 import { verifyManifest } from './verify-offer.js';
 

@@ -9,7 +9,7 @@ import {
   ShoalError,
   secretNamePattern,
 } from '@shoal/common';
-import type { NodeIdentity } from '../enrol/stored-identity.js';
+import type { NodeIdentity } from '../enroll/stored-identity.js';
 import { type HeldKeySet, heldKeySetOf } from './held-key-set.js';
 
 /** A version of a certificate, as the controller names it. */

@@ -1,5 +1,5 @@
 import { forNode, longestSecret, openWithKey, type SealedSecret__Output } from '@shoal/common';
-import type { NodeIdentity } from '../enrol/stored-identity.js';
+import type { NodeIdentity } from '../enroll/stored-identity.js';
 import type { SecretValue } from './secret-store.js';
 
 /** Most secrets that a node accepts at once, and longest encrypted value in bytes. */

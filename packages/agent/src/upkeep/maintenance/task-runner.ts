@@ -6,7 +6,7 @@ import {
   verifyDocument,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import type { NodeIdentity } from '../../trust/enrol/stored-identity.js';
+import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import type { ServiceChecks } from './service-checks.js';
 import type { TaskContext, TaskHandler } from './task-handler.js';
 import { TaskRecord } from './task-record.js';

@@ -12,7 +12,7 @@ import { commitWithRetry } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import { creatorOf } from '../../people/access/links.js';
-import type { Tokens } from '../../people/enrol/tokens.js';
+import type { Tokens } from '../../people/enroll/tokens.js';
 import { type AuditRecord, auditWrite, createAuditLog, outcomeOf } from '../../records/audit/audit.js';
 import type { Backups } from '../backup/backups.js';
 import { pathsIn, type Settings, sharedSettings } from './shared-settings.js';

@@ -16,9 +16,9 @@ import type { LogStorage, StatStorage, TrafficStorage } from '../../observe/tele
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { CanaryComparison } from '../../observe/watch/canary-traffic.js';
 import type { People } from '../../people/access/people.js';
-import type { NodeMoves } from '../../people/enrol/node-moves.js';
-import type { Readmissions } from '../../people/enrol/readmissions.js';
-import type { Tokens } from '../../people/enrol/tokens.js';
+import type { NodeMoves } from '../../people/enroll/node-moves.js';
+import type { Readmissions } from '../../people/enroll/readmissions.js';
+import type { Tokens } from '../../people/enroll/tokens.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import type { Secrets } from '../../records/vault/secrets.js';

@@ -9,8 +9,8 @@ import { logLine } from '../operations/fake-views.test.support.js';
 import { buildApi } from './api.js';
 import { encodeJson, readTyped, type TypedMethod, typedMethods } from './client.test.support.js';
 import { decode } from './decode.js';
-import { openTypedTransport } from './door.test.support.js';
 import { fieldNumbers } from './field-numbers.js';
+import { openTypedTransport } from './typed-transport.test.support.js';
 
 const api = await createFakeApi(t, {});
 const typed = await openTypedTransport(t, api.dispatcher);

@@ -12,8 +12,8 @@ import {
   type TypedMethod,
   typedMethods,
 } from './client.test.support.js';
-import { openTypedTransport } from './door.test.support.js';
 import type { Schema } from './messages.js';
+import { openTypedTransport } from './typed-transport.test.support.js';
 
 const rounds = 6;
 let seed = 41;

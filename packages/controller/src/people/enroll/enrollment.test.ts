@@ -22,7 +22,7 @@ import { GrowthGate } from '../../fleet/license/growth-gate.js';
 import { Leases } from '../../fleet/license/leases.js';
 import { type NodeRecord, withCertificate } from '../../records/cluster/node-record.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
-import { Enrolment } from './enrolment.js';
+import { Enrollment } from './enrollment.js';
 import { Tokens } from './tokens.js';
 
 const hour = 3_600_000;
@@ -43,7 +43,7 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
   tokens: Tokens;
   clock: Clock;
   enroll: (token: string, node: string, part?: object) => Promise<Identity>;
-  enrolment: Enrolment;
+  enrollment: Enrollment;
 }> {
   const store = new MemoryStore();
   const clock = new Clock();
@@ -59,7 +59,7 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
   });
   const places: NodePlace[] = [];
   const growth = new GrowthGate({ limits: () => limits, places: () => places });
-  const enrolment = new Enrolment(
+  const enrollment = new Enrollment(
     {
       store,
       tokens,
@@ -79,11 +79,11 @@ async function setup(limits: GrowthLimits = unlimited): Promise<{
   );
   const enroll = (token: string, node: string, part: object = {}): Promise<Identity> => {
     const { secret, clusterId } = parseJoinToken(token);
-    return enrolment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: '1', ...part }, [
+    return enrollment.enroll({ secret, clusterId, node, site: '', csrPem, agentVersion: '1', ...part }, [
       '10.0.0.1:9896',
     ]);
   };
-  return { store, tokens, clock, enroll, enrolment };
+  return { store, tokens, clock, enroll, enrollment };
 }
 
 t.test("a host gets an identity for a token, whose secret isn't stored", async (t) => {
@@ -253,11 +253,11 @@ t.test('invalid names, sites and signing requests are refused without using the 
 });
 
 t.test('a renewal issues a new certificate, and earlier ones stay valid', async (t) => {
-  const { store, tokens, clock, enroll, enrolment } = await setup();
+  const { store, tokens, clock, enroll, enrollment } = await setup();
   const { token } = await tokens.create({ ttlMs: hour, uses: 1, createdBy: 'ann' });
   await enroll(token, 'a');
   clock.at += 16 * hour;
-  const renewed = await enrolment.renew('a', csrPem, []);
+  const renewed = await enrollment.renew('a', csrPem, []);
   t.ok(Date.parse(new X509Certificate(renewed.certificatePem ?? '').validTo) > clock.at + 23 * hour);
   const record = (await getJson<NodeRecord>(store, keys.node('a')))?.value;
   t.equal(record?.certificates.length, 2);
@@ -272,11 +272,11 @@ t.test('a renewal issues a new certificate, and earlier ones stay valid', async 
     [record.certificates[1]?.serial, 's'],
     'expired ones are removed',
   );
-  await t.rejects(enrolment.renew('b', csrPem, []), { code: 'not_found' });
+  await t.rejects(enrollment.renew('b', csrPem, []), { code: 'not_found' });
 });
 
 t.test('simultaneous renewals record every certificate', async (t) => {
-  const { store, tokens, enroll, enrolment } = await setup();
+  const { store, tokens, enroll, enrollment } = await setup();
   const { token } = await tokens.create({ ttlMs: hour, uses: 1, createdBy: 'ann' });
   const first = await enroll(token, 'a');
   const transact = store.transact.bind(store);
@@ -286,7 +286,7 @@ t.test('simultaneous renewals record every certificate', async (t) => {
     await new Promise((resolve) => setImmediate(resolve));
     return result;
   };
-  const renewed = await Promise.all(Array.from({ length: 8 }, () => enrolment.renew('a', csrPem, [])));
+  const renewed = await Promise.all(Array.from({ length: 8 }, () => enrollment.renew('a', csrPem, [])));
   const serials = [first, ...renewed].map(({ certificatePem = '' }) =>
     new X509Certificate(certificatePem).serialNumber.toLowerCase(),
   );

@@ -25,7 +25,7 @@ const dayMs = 86_400_000;
 /** How often enrolling is retried if others enroll at the same time. */
 const attempts = 50;
 
-export interface EnrolmentDeps {
+export interface EnrollmentDeps {
   readonly store: Store;
   readonly tokens: Tokens;
   readonly leases: Leases;
@@ -45,18 +45,18 @@ export interface EnrolmentDeps {
   readonly stored: (record: NodeRecord) => void;
 }
 
-export interface EnrolmentOptions {
+export interface EnrollmentOptions {
   /** Lifetime of a node's certificate, ms. */
   readonly certificateTtlMs: number;
   readonly now: () => number;
 }
 
 /** Enrolls hosts as nodes, and renews their certificates. */
-export class Enrolment {
-  readonly #deps: EnrolmentDeps;
-  readonly #options: EnrolmentOptions;
+export class Enrollment {
+  readonly #deps: EnrollmentDeps;
+  readonly #options: EnrollmentOptions;
 
-  constructor(deps: EnrolmentDeps, options: EnrolmentOptions) {
+  constructor(deps: EnrollmentDeps, options: EnrollmentOptions) {
     this.#deps = deps;
     this.#options = options;
   }

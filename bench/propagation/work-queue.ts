@@ -18,8 +18,8 @@ function runNext(): void {
   if (waiting.length > 0) setImmediate(runNext);
 }
 
-/** From now on, all links of this process verify their offers in turns. The verification is unchanged. */
-export function verifyInTurns(): void {
+/** From now on, all links of this process verify their offers one at a time. The verification is unchanged. */
+export function queueVerifications(): void {
   const { receive } = Offers.prototype;
   Offers.prototype.receive = function (...offer) {
     inTurn(() => receive.apply(this, offer));
