@@ -17,12 +17,10 @@ import { hostConditions } from './serve/status/host-conditions.js';
 import { Services } from './serve/status/services.js';
 
 /** What a leader serves on both ports. */
-export interface LeaderApi {
+export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'serve'> {
   readonly parts: LeaderModules;
   readonly dispatcher: Dispatcher;
   readonly metrics: Metrics;
-  /** Starts what needs both servers. */
-  serve(): Promise<void>;
 }
 
 /** All parts of a leader. */
@@ -51,7 +49,7 @@ export async function openFeatures(
     observe: metrics.observeOperation,
     requested: (request) => context.timeline.requested(request),
   });
-  return { parts, dispatcher, metrics, serve: opened.serve };
+  return { parts, dispatcher, metrics, addRoutes: opened.addRoutes, serve: opened.serve };
 }
 
 /** What joins several parts for people to look at. */

@@ -63,7 +63,7 @@ export async function startLeader(
 
 /** Serves console and API on the HTTP port, until it is closed. */
 async function openHttpServer(
-  { parts, dispatcher, metrics }: LeaderApi,
+  { parts, dispatcher, metrics, addRoutes }: LeaderApi,
   servers: Servers,
 ): Promise<ApiServer> {
   const { config } = parts;
@@ -73,6 +73,7 @@ async function openHttpServer(
     ...parts,
     dispatcher,
     metrics,
+    addRoutes,
     publicUrl: config.http.publicUrl,
     dataDir: config.dataDir,
     keepsFirstRun: config.store?.etcd !== undefined,

@@ -1,10 +1,12 @@
 import type { GitOperations } from '@shoal/common';
+import type { RefusalDeps } from '../../records/audit/record-refusal.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { Follower } from './follower.js';
 import { GitSource, type GitSourceDeps } from './git-source.js';
 import { withoutLogin } from './remote.js';
 import { gitConditions } from './view.js';
+import { addGitWebhookRoute } from './webhook-route.js';
 
 export interface OperationDeps {
   readonly gitSource: Pick<GitSource, Exclude<keyof GitSource, 'deliver' | 'advise'>>;
@@ -106,13 +108,14 @@ const operations: Rows<GitOperations, OperationDeps> = {
 export const git = feature({
   name: 'Git source',
   operations,
-  open(deps: GitSourceDeps) {
+  open(deps: GitSourceDeps & RefusalDeps) {
     const follower = new Follower(deps);
     const gitSource = new GitSource(deps, follower);
     const notices = async (isScoped: boolean) => (await gitSource.view(isScoped))?.notices ?? [];
     return {
       parts: { gitSource },
       serving: follower,
+      routes: (app) => addGitWebhookRoute(app, gitSource, deps),
       notices: () => notices(false),
       scopedNotices: () => notices(true),
       async conditions() {

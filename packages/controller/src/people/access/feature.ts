@@ -5,6 +5,7 @@ import type { ConsoleCertificate } from '../../records/cluster/console-certifica
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { Account } from './account.js';
+import { addInvitationRoutes, type InvitationRoutesDeps } from './invitation-routes.js';
 import { createLogin } from './login.js';
 import { People, type PeopleDeps } from './people.js';
 import { Proxies } from './proxies.js';
@@ -103,7 +104,7 @@ export interface FeatureDeps extends Omit<PeopleDeps, 'users' | 'sessions'> {
 export const access = feature({
   name: 'users',
   operations,
-  open(deps: FeatureDeps) {
+  open(deps: FeatureDeps & InvitationRoutesDeps) {
     const { config, store, consoleCertificate, logger, now } = deps;
     const users = createUsers(store);
     const base = { users, sessions: createSessions(store, now), checkLogin: createLogin(users, now, logger) };
@@ -117,6 +118,7 @@ export const access = feature({
         account: new Account({ ...deps, ...base }),
       },
       notices,
+      routes: (app) => addInvitationRoutes(app, deps),
       metrics(registry) {
         const help = "Above 0 while the console's own certificate can't be loaded or needs renewal.";
         const codes = /^console-certificate-(unusable|expiring|expired)$/;

@@ -7,6 +7,7 @@ import { type AdminCredentialsDeps, AdminCredentialsKeeper } from './admin-crede
 import { CliLogins, type CliLoginsDeps } from './cli-logins.js';
 import { CommandAddresses } from './command-addresses.js';
 import { renewRegularly } from './renew-regularly.js';
+import { addCliLoginRoutes, type CliLoginRoutesDeps } from './routes.js';
 
 export interface OperationDeps {
   readonly cliLogins: Pick<CliLogins, 'fingerprint' | 'get' | 'decide' | 'logOut'>;
@@ -60,7 +61,10 @@ const operations: Rows<CliLoginOperations, OperationDeps> = {
   },
 };
 
-export type FeatureDeps = Omit<CliLoginsDeps & AdminCredentialsDeps, 'commandAddresses'> & {
+export type FeatureDeps = Omit<
+  CliLoginsDeps & AdminCredentialsDeps & CliLoginRoutesDeps,
+  'commandAddresses'
+> & {
   readonly config: BaseConfig;
   readonly roster?: Roster | undefined;
   readonly logger: Logger;
@@ -72,8 +76,10 @@ export const cliLogin = feature({
   open(deps: FeatureDeps) {
     const commandAddresses = new CommandAddresses(deps.config.grpc, deps.roster);
     const adminCredentials = new AdminCredentialsKeeper({ ...deps, commandAddresses });
+    const cliLogins = new CliLogins({ ...deps, commandAddresses });
     return {
-      parts: { commandAddresses, adminCredentials, cliLogins: new CliLogins({ ...deps, commandAddresses }) },
+      parts: { commandAddresses, adminCredentials, cliLogins },
+      routes: (app) => addCliLoginRoutes(app, cliLogins, deps),
       serving: renewRegularly(adminCredentials, deps.roster, deps.logger),
     };
   },

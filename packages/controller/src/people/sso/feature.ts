@@ -2,10 +2,11 @@ import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import type { SsoDeps } from './deps.js';
+import { addSsoRoutes, type SsoRoutesDeps } from './routes.js';
 import { type SsoSettings, ssoSection } from './settings.js';
 import { SignOn } from './sign-on.js';
 
-export interface FeatureDeps extends Omit<SsoDeps, 'settings' | 'key'> {
+export interface FeatureDeps extends SsoRoutesDeps {
   readonly config: { readonly sso?: SsoSettings };
   readonly sealingKey: SsoDeps['key'];
   readonly followSettings: FollowSettings;
@@ -30,6 +31,7 @@ export const sso = feature({
     return {
       parts: { sso },
       serving: sso,
+      routes: (app) => addSsoRoutes(app, sso, deps),
       notices,
       metrics: (registry) => addNoticeCount(registry, 'shoal_sso_failing', help, /^sso-failing$/, notices),
     };

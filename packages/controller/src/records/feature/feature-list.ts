@@ -1,4 +1,5 @@
 import type { Logger, NodeView, Notice, ShutdownStack } from '@shoal/common';
+import type { FastifyInstance } from 'fastify';
 import type { Registry } from 'prom-client';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
@@ -17,6 +18,7 @@ export interface OpenFeatures<All> {
   /** A feature that fails adds a notice about that instead of its own. */
   notices(nodes: readonly NodeView[], isScoped: boolean): Promise<Notice[]>;
   conditions(): Promise<Condition[]>;
+  addRoutes(app: FastifyInstance): Promise<void>;
   addMetrics(registry: Registry): void;
   /** Call it once both ports serve. */
   serve(): Promise<void>;
@@ -109,6 +111,9 @@ export class FeatureList<
           return conditions.get(source) ?? [];
         });
         return (await Promise.all(checks)).flat();
+      },
+      async addRoutes(app) {
+        for (const { routes } of all) await routes?.(app);
       },
       addMetrics(registry) {
         for (const { metrics } of all) metrics?.(registry);

@@ -1,9 +1,17 @@
 import type { Lifecycle, NodeView, Notice } from '@shoal/common';
+import type { FastifyInstance } from 'fastify';
 import type { Registry } from 'prom-client';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
 import type { Condition } from './condition.js';
 import type { Rows } from './rows.js';
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Accepts requests from other sites. Only for routes that ignore the session cookie. */
+    readonly csrfExempt?: boolean;
+  }
+}
 
 type Notices = readonly Notice[] | Promise<readonly Notice[]>;
 
@@ -21,6 +29,8 @@ export interface OpenedFeature<Modules> {
   readonly scopedNotices?: (nodes: readonly NodeView[]) => Notices;
   /** What is wrong now. Alerts are made from it every two seconds. */
   readonly conditions?: () => readonly Condition[] | Promise<readonly Condition[]>;
+  /** Adds HTTP routes that aren't operations. They need no session, so they must check their callers themselves. */
+  readonly routes?: (app: FastifyInstance) => void | Promise<void>;
   readonly metrics?: (registry: Registry) => void;
 }
 

@@ -19,6 +19,9 @@ export interface OperationContext<Deps> {
   readonly describe: () => readonly OperationDescription[];
 }
 
+/** Prefix of all REST routes. */
+export const restPrefix = '/api/v1';
+
 /** REST route: GET with the input as query, POST with the input as JSON. `:name` parts are required input. */
 export interface HttpRoute {
   readonly method: 'GET' | 'POST';

@@ -1,40 +1,14 @@
 import { isApiToken, ShoalError } from '@shoal/common';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import type { Actor } from '../../base/callers/actor.js';
+import type { Authentication } from '../../people/access/authentication.js';
 import type { Proxies } from '../../people/access/proxies.js';
-import {
-  absoluteMs,
-  type Session,
-  type SessionDetails,
-  type Sessions,
-  sessionActor,
-} from '../../people/access/sessions.js';
-import type { User } from '../../people/access/users.js';
+import { absoluteMs, type Sessions, sessionActor } from '../../people/access/sessions.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
-import { type RefusalDeps, recordRefusal } from './record-refusal.js';
+import { type RefusalDeps, recordRefusal } from '../../records/audit/record-refusal.js';
 import { bearerOf, isSecure, proxiedArrival } from './request-origin.js';
 
 const cookieName = 'shoal_session';
-
-declare module 'fastify' {
-  interface FastifyRequest {
-    /** Who makes the request; set on all routes that need a session. */
-    actor: Actor | undefined;
-  }
-}
-
-/** Identifies people by their session cookie, and programs by their API token. */
-export interface Authentication {
-  /**
-   * The caller; undefined without valid credentials. `touch` (default true): counts as use of the session.
-   */
-  actorOf(request: FastifyRequest, options?: { readonly touch: boolean }): Promise<Actor | undefined>;
-  /** Hook for routes that need a session: sets `request.actor`, or throws `unauthenticated`. */
-  require(request: FastifyRequest): Promise<void>;
-  /** Starts a session, and ends the one that this browser had before. */
-  logIn(reply: FastifyReply, user: User, details?: SessionDetails): Promise<Session>;
-  logOut(request: FastifyRequest, reply: FastifyReply): Promise<void>;
-}
 
 export interface AuthenticationDeps extends RefusalDeps {
   readonly sessions: Sessions;

@@ -9,15 +9,15 @@ import {
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { failedLoginEvent, loginEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
+import type { Authentication } from '../../people/access/authentication.js';
 import type { Login } from '../../people/access/login.js';
 import { rightsOf } from '../../people/access/rights.js';
 import { explainFailedLogin, sessionActor } from '../../people/access/sessions.js';
 import type { User, Users } from '../../people/access/users.js';
 import type { LoginFactors } from '../../people/second-factor/login-factors.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
-import { restPrefix } from '../operations/table.js';
-import type { Authentication } from './authentication.js';
-import { bodyLimit, bodyOf, shortText } from './request-body.js';
+import { bodyLimit, bodyOf, shortText } from '../../records/feature/request-body.js';
+import { restPrefix } from '../../records/feature/rows.js';
 
 export interface LoginRoutesDeps {
   readonly users: Users;

@@ -1,7 +1,8 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { Authentication } from '../../people/access/authentication.js';
 import { hashOf, isSecretOf } from '../../people/access/secrets.js';
 import type { AuditLog } from '../../records/audit/audit.js';
-import { type Authentication, requiredActor } from './authentication.js';
+import { requiredActor } from './authentication.js';
 import type { Metrics } from './metrics.js';
 import { checkMetricsPermission } from './metrics-permission.js';
 import { readMetricsToken } from './metrics-token.js';

@@ -1,14 +1,15 @@
 import { ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { beginIteration } from '../../base/store/begin-iteration.js';
+import type { Authentication } from '../../people/access/authentication.js';
 import { sameRights } from '../../people/access/rights.js';
-import type { AnyOperation } from '../../records/feature/rows.js';
+import { type AnyOperation, restPrefix } from '../../records/feature/rows.js';
 import { idempotencyHeader } from '../../records/idempotency/parse-key.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { openApiDocument } from '../operations/openapi.js';
 import type { StreamLimiter } from '../operations/stream-limiter.js';
-import { largestRequest, restPrefix } from '../operations/table.js';
-import { type Authentication, requiredActor } from './authentication.js';
+import { largestRequest } from '../operations/table.js';
+import { requiredActor } from './authentication.js';
 import { sendEvents } from './event-stream.js';
 import { inputOf } from './request-input.js';
 

@@ -1,8 +1,7 @@
 import { plainText, ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { webhookPath } from '../../changes/git/git-source.js';
 import type { Proxies, RequestOrigin } from '../../people/access/proxies.js';
-import { type RefusalDeps, recordRefusal } from './record-refusal.js';
+import { type RefusalDeps, recordRefusal } from '../../records/audit/record-refusal.js';
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -66,8 +65,7 @@ function arrivalOf({ socket, headers }: FastifyRequest): RequestOrigin {
 /** Changes need a header that forms can't set, and browsers must send them from the console's own pages. */
 function refuseCrossSite(request: FastifyRequest): void {
   if (request.method === 'GET' || request.method === 'HEAD') return;
-  // Git servers can't send the header. Their signature protects the route.
-  if (request.routeOptions.url === webhookPath) return;
+  if (request.routeOptions.config.csrfExempt) return;
   const { origin, 'sec-fetch-site': site, 'x-shoal-csrf': csrf, cookie } = request.headers;
   // With a cookie, the bearer token may have been added by a proxy.
   if (csrf === undefined && (bearerOf(request) === undefined || cookie?.includes('shoal_session'))) {

@@ -10,26 +10,21 @@ import type { Login } from '../../people/access/login.js';
 import type { Sessions } from '../../people/access/sessions.js';
 import type { Users } from '../../people/access/users.js';
 import type { ApiTokens } from '../../people/api-tokens/api-tokens.js';
-import type { CliLogins } from '../../people/cli-login/cli-logins.js';
 import type { LoginFactors } from '../../people/second-factor/login-factors.js';
 import type { SignOn } from '../../people/sso/sign-on.js';
+import { restPrefix } from '../../records/feature/rows.js';
 import type { Dispatcher } from '../operations/dispatcher.js';
 import { defaultStreamLimits, StreamLimiter, type StreamLimits } from '../operations/stream-limiter.js';
-import { restPrefix } from '../operations/table.js';
 import { createAuthentication } from './authentication.js';
-import { addCliLoginRoutes } from './cli-login-routes.js';
 import { addConsoleFiles, securityHeaders } from './console-files.js';
 import { createErrorHandler } from './error-reply.js';
-import { addGitWebhookRoute, type GitWebhookDeps } from './git-webhook-route.js';
-import { addInvitationRoutes } from './invitation-routes.js';
 import type { Metrics } from './metrics.js';
 import { addMetricsRoutes } from './metrics-routes.js';
 import { addOperationRoutes } from './operation-routes.js';
 import { addOriginChecks, type OriginOptions, transportHeaders } from './request-origin.js';
 import { addSessionRoutes } from './session-routes.js';
-import { addSsoRoutes } from './sso-routes.js';
 
-export interface ApiServerOptions extends OriginOptions, Pick<GitWebhookDeps, 'gitSource'> {
+export interface ApiServerOptions extends OriginOptions {
   readonly consoleAddress: ConsoleAddress;
   readonly apiTokens: Pick<ApiTokens, 'verify'>;
   readonly dispatcher: Dispatcher;
@@ -39,7 +34,8 @@ export interface ApiServerOptions extends OriginOptions, Pick<GitWebhookDeps, 'g
   readonly loginFactors: LoginFactors;
   readonly sessions: Sessions;
   readonly sso?: Pick<SignOn, 'current'> | undefined;
-  readonly cliLogins?: CliLogins;
+  /** Adds the routes of features. */
+  readonly addRoutes?: (app: FastifyInstance) => Promise<void>;
   readonly metrics: Metrics;
   /** Gets the logins. */
   readonly timeline: Pick<Timeline, 'add'>;
@@ -72,25 +68,13 @@ const pruneMs = 3_600_000;
 
 /** Creates the HTTP routes: console, REST, events, login, health, metrics. */
 export async function createApiServer(options: ApiServerOptions): Promise<ApiServer> {
-  const { store, users, sessions, logger, now } = options;
+  const { sessions, logger } = options;
   const authentication = createAuthentication({ ...options, audit: options.dispatcher.audit });
   const streams = new StreamLimiter(options.streamLimits ?? defaultStreamLimits);
   options.metrics.countStreams(() => streams.count);
   await sessions.prune().catch(ignoreDiskFull);
-  const app = createApp(options);
-  addSessionRoutes(app, {
-    store,
-    loginFactors: options.loginFactors,
-    users,
-    checkLogin: options.checkLogin,
-    sso: options.sso,
-    authentication,
-    audit: options.dispatcher.audit,
-    timeline: options.timeline,
-    logger,
-    now,
-  });
-  addSsoRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
+  const app = createApp(options).decorate('authentication', authentication);
+  addSessionRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
   await app.register(async (scope) => {
     scope.addHook('onRequest', authentication.require);
     addOperationRoutes(scope, {
@@ -101,9 +85,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
       headers: securityHeaders,
     });
   });
-  addCliLoginRoutes(app, { ...options, audit: options.dispatcher.audit });
-  addInvitationRoutes(app, { ...options, audit: options.dispatcher.audit });
-  await addGitWebhookRoute(app, { ...options, audit: options.dispatcher.audit });
+  await options.addRoutes?.(app);
   app.get('/healthz', async () => ({ status: 'ok' }));
   await addMetricsRoutes(app, { ...options, authentication, audit: options.dispatcher.audit });
   await addConsoleFiles(app, options.consoleDir);

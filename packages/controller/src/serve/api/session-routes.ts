@@ -6,9 +6,9 @@ import { loginEvent } from '../../observe/timeline/request-events.js';
 import { completeFirstRun } from '../../people/access/first-run.js';
 import type { SignOn } from '../../people/sso/sign-on.js';
 import { outcomeOf } from '../../records/audit/audit.js';
-import { restPrefix } from '../operations/table.js';
+import { bodyLimit, bodyOf, bodySchema } from '../../records/feature/request-body.js';
+import { restPrefix } from '../../records/feature/rows.js';
 import { addLoginRoutes, type LoginRoutesDeps, shownUser } from './login-routes.js';
-import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
 
 export interface SessionRoutesDeps extends LoginRoutesDeps {
   readonly store: Store;

@@ -1,9 +1,9 @@
 import { type JsonSchema, type ScopeRule, version } from '@shoal/common';
-import type { AnyOperation } from '../../records/feature/rows.js';
+import { type AnyOperation, restPrefix } from '../../records/feature/rows.js';
 import { scopeRuleOf } from './check-permission.js';
 import { operationSchemas, viewSchemas } from './generated/schemas.js';
 import { InlineNames } from './inline-names.js';
-import { changes, restPrefix } from './table.js';
+import { changes } from './table.js';
 
 const scopeTexts: Readonly<Record<ScopeRule, string>> = {
   open: "A scope doesn't limit it.",

@@ -11,7 +11,7 @@ import type {
   TelemetryOperations,
   TrafficOperations,
 } from '@shoal/common';
-import type { AnyOperation, Rows } from '../../records/feature/rows.js';
+import { type AnyOperation, type Rows, restPrefix } from '../../records/feature/rows.js';
 import { changeOperations } from './change-operations.js';
 import { scopeRuleOf } from './check-permission.js';
 import { clusterOperations } from './cluster-operations.js';
@@ -24,9 +24,6 @@ import { type ScopeFeatures, withScopedDeps } from './scoped-deps.js';
 import { takeoverOperations } from './takeover-operations.js';
 import { telemetryOperations } from './telemetry-operations.js';
 import { trafficOperations } from './traffic-operations.js';
-
-/** Prefix of all REST routes. */
-export const restPrefix = '/api/v1';
 
 /** In bytes: enough for the longest spec and blueprint that the schemas allow. */
 export const largestRequest: number = 4 * 1024 * 1024;

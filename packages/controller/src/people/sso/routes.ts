@@ -1,26 +1,18 @@
-import { type Logger, ShoalError } from '@shoal/common';
+import { ShoalError } from '@shoal/common';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { RateLimiter } from '../../base/store/rate-limiter.js';
 import { loginEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import { addressGroup } from '../../people/access/address-group.js';
-import { type Sessions, sessionActor } from '../../people/access/sessions.js';
-import { attemptMs, localPage } from '../../people/sso/attempts.js';
-import { callbackPath } from '../../people/sso/deps.js';
-import type { SignOn } from '../../people/sso/sign-on.js';
-import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
-import { restPrefix } from '../operations/table.js';
-import type { Authentication } from './authentication.js';
+import { outcomeOf } from '../../records/audit/audit.js';
+import { restPrefix } from '../../records/feature/rows.js';
+import { addressGroup } from '../access/address-group.js';
+import { sessionActor } from '../access/sessions.js';
+import { attemptMs, localPage } from './attempts.js';
+import { callbackPath, type SsoDeps } from './deps.js';
+import type { SignOn } from './sign-on.js';
 
-export interface SsoRoutesDeps {
-  readonly sso?: Pick<SignOn, 'current'> | undefined;
-  readonly sessions: Sessions;
-  readonly authentication: Authentication;
-  readonly consoleAddress: { readonly url: string };
-  readonly audit: AuditLog;
+export interface SsoRoutesDeps extends Omit<SsoDeps, 'settings' | 'key'> {
   readonly timeline: Pick<Timeline, 'add'>;
-  readonly logger: Logger;
-  readonly now: () => number;
 }
 
 const loginPath = `${restPrefix}/sso/login`;
@@ -40,11 +32,11 @@ function attemptCookie(publicUrl: string, state: string) {
 }
 
 /** Adds the routes that send a browser to the provider, and log it in when it returns. */
-export function addSsoRoutes(app: FastifyInstance, deps: SsoRoutesDeps): void {
-  const { sso: signOn, sessions, authentication, consoleAddress, audit, timeline, logger, now } = deps;
+export function addSsoRoutes(app: FastifyInstance, signOn: SignOn, deps: SsoRoutesDeps): void {
+  const { sessions, consoleAddress, audit, timeline, logger, now } = deps;
   // The login must start at the public URL, or its cookie would be missing on the way back.
   app.get(`${restPrefix}/sso`, async () => ({
-    provider: signOn?.current
+    provider: signOn.current
       ? { name: signOn.current.name, loginUrl: `${consoleAddress.url}${loginPath}` }
       : null,
   }));
@@ -70,14 +62,14 @@ export function addSsoRoutes(app: FastifyInstance, deps: SsoRoutesDeps): void {
   };
 
   app.get(loginPath, (request, reply) => {
-    const sso = signOn?.current;
+    const sso = signOn.current;
     if (sso === undefined) return reply.callNotFound();
     const page = localPage(queryOf(request).get('next') ?? '/');
     return redirect(reply, page, async () => {
       // A link on another site leads to the login page, so that nobody is logged in without a click there.
       const site = request.headers['sec-fetch-site'];
       if (site === 'cross-site' || site === 'same-site') return `${consoleAddress.url}${page}`;
-      const attempt = sso.attempts.create(page, (await authentication.actorOf(request))?.credential?.id);
+      const attempt = sso.attempts.create(page, (await app.authentication.actorOf(request))?.credential?.id);
       const url = await sso.loginUrl(attempt);
       const { name, options } = attemptCookie(consoleAddress.url, attempt.state);
       const earlier = Object.keys(request.cookies).filter((other) =>
@@ -90,7 +82,7 @@ export function addSsoRoutes(app: FastifyInstance, deps: SsoRoutesDeps): void {
   });
 
   app.get(callbackPath, (request, reply) => {
-    const sso = signOn?.current;
+    const sso = signOn.current;
     if (sso === undefined) return reply.callNotFound();
     const answer = queryOf(request);
     const { name, options } = attemptCookie(consoleAddress.url, answer.get('state') ?? '');
@@ -99,8 +91,8 @@ export function addSsoRoutes(app: FastifyInstance, deps: SsoRoutesDeps): void {
     return redirect(reply, page, async () => {
       if (attempt !== undefined) reply.clearCookie(name, options);
       const { user, providerTokens } = await sso.logIn(attempt, answer);
-      const session = await authentication.logIn(reply, user, { providerTokens });
-      if (signOn?.current !== sso) {
+      const session = await app.authentication.logIn(reply, user, { providerTokens });
+      if (signOn.current !== sso) {
         await sessions.end(session.id);
         throw new ShoalError('sso-login-expired', 'The settings of single sign-on changed during the login');
       }

@@ -3,10 +3,10 @@ import type { FastifyInstance } from 'fastify';
 import type { Store } from '../../base/store/store.js';
 import { userEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import { acceptInvitation, invitedUser } from '../../people/access/invitations.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
-import { restPrefix } from '../operations/table.js';
-import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
+import { bodyLimit, bodyOf, bodySchema } from '../../records/feature/request-body.js';
+import { restPrefix } from '../../records/feature/rows.js';
+import { acceptInvitation, invitedUser } from './invitations.js';
 
 export interface InvitationRoutesDeps {
   readonly store: Store;

@@ -1,14 +1,12 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { loginEvent } from '../../observe/timeline/request-events.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { CliLogins } from '../../people/cli-login/cli-logins.js';
 import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
-import { restPrefix } from '../operations/table.js';
-import { bodyLimit, bodyOf, bodySchema } from './request-body.js';
+import { bodyLimit, bodyOf, bodySchema } from '../../records/feature/request-body.js';
+import { restPrefix } from '../../records/feature/rows.js';
+import type { CliLogins } from './cli-logins.js';
 
 export interface CliLoginRoutesDeps {
-  /** Undefined: there are no such routes. */
-  readonly cliLogins?: Pick<CliLogins, 'start' | 'finish'>;
   readonly audit: AuditLog;
   readonly timeline: Pick<Timeline, 'add'>;
   readonly now: () => number;
@@ -18,9 +16,12 @@ const startBody = bodySchema('csrPem', 'client');
 const finishBody = bodySchema('code', 'secret');
 
 /** Adds the two steps of `shoal login` that need no session. */
-export function addCliLoginRoutes(app: FastifyInstance, deps: CliLoginRoutesDeps): void {
-  const { cliLogins, audit, timeline, now } = deps;
-  if (cliLogins === undefined) return;
+export function addCliLoginRoutes(
+  app: FastifyInstance,
+  cliLogins: CliLogins,
+  deps: CliLoginRoutesDeps,
+): void {
+  const { audit, timeline, now } = deps;
   const record = (request: FastifyRequest, name: string, outcome: string) => {
     const actor = { name, door: 'http', address: request.ip } as const;
     return audit.record({ at: now(), actor, operation: 'session.login', input: { method: 'cli' }, outcome });

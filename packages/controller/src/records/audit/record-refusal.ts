@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { type AuditLog, outcomeOf } from '../../records/audit/audit.js';
+import { type AuditLog, outcomeOf } from './audit.js';
 
 /** Where refusals are recorded. */
 export interface RefusalDeps {
