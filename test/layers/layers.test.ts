@@ -22,17 +22,14 @@ t.test('imports from a higher layer are found, even of types', async (t) => {
   ]);
 });
 
-t.test('a circle in a layer is refused, unless exactly its folders are listed', async (t) => {
+t.test('a circle in a layer is refused', async (t) => {
   const sources = new Map([
     ['layer/own.ts', "import './a/one.js';"],
     ['layer/a/one.ts', "import '../b/two.js';\nimport './beside.js';"],
     ['layer/b/two.ts', "import type { Own } from '../own.js';\nimport '../c/three.js';"],
     ['layer/c/three.ts', ''],
   ]);
-  const found = (...circles: string[]) => violations({ folder: '', layers: ['layer'], circles }, sources);
-  t.strictSame(found(), ['new circle in layer: . a b']);
-  t.strictSame(found('layer: . a b'), []);
-  t.strictSame(found('layer: a b'), ['new circle in layer: . a b', 'outdated circle in layer: a b']);
+  t.strictSame(violations({ folder: '', layers: ['layer'] }, sources), ['new circle in layer: . a b']);
 });
 
 t.test('an eleventh layer is refused', async (t) => {
@@ -53,9 +50,7 @@ for (const pkg of packages) {
   t.test(`the layers of ${pkg.folder} import only from those below them`, async (t) => {
     const sources = readSources(pkg);
     t.strictSame(violations(pkg, sources), []);
-    t.comment(
-      `${pkg.folder}: ${pkg.layers.length} layers, ${pkg.circles?.length ?? 0} circles, ${sources.size} files`,
-    );
+    t.comment(`${pkg.folder}: ${pkg.layers.length} layers, ${sources.size} files`);
     const [top, low] = [pkg.layers[0], pkg.layers.at(-1)];
     t.ok([...sources.keys()].some((path) => path.startsWith(`${low}/`)));
     const planted = new Map([...sources, [`${low}/planted.ts`, `import type { A } from '../${top}/a.js';`]]);

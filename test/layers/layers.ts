@@ -3,8 +3,6 @@ export interface Package {
   readonly folder: string;
   /** From top to bottom. The folder's own files are above all of them. */
   readonly layers: readonly string[];
-  /** Folders of one layer that import each other; `.` stands for the layer's own files. This list never grows. */
-  readonly circles?: readonly string[];
   /** Its tests follow the rules too. Elsewhere they can import anything. */
   readonly withTests?: boolean;
 }

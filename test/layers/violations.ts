@@ -18,7 +18,7 @@ function place(path: string): { layer: string; folder: string } {
 }
 
 /** What breaks the rules of a package, one sentence each. */
-export function violations({ layers, circles = [] }: Package, sources: Sources): string[] {
+export function violations({ layers }: Package, sources: Sources): string[] {
   const order = ['.', ...layers];
   const imports = [...sources].flatMap(([from, text]) =>
     [...text.matchAll(relativeImport)]
@@ -33,8 +33,7 @@ export function violations({ layers, circles = [] }: Package, sources: Sources):
     ...imports
       .filter(({ from, to }) => order.indexOf(place(to).layer) < order.indexOf(place(from).layer))
       .map(({ from, to }) => `${from} imports ${to} from above`),
-    ...found.filter((circle) => !circles.includes(circle)).map((circle) => `new circle in ${circle}`),
-    ...circles.filter((circle) => !found.includes(circle)).map((circle) => `outdated circle in ${circle}`),
+    ...found.map((circle) => `new circle in ${circle}`),
   ];
 }
 
