@@ -91,24 +91,24 @@ export function createAuditLog(store: Store): AuditLog {
 }
 
 function newAuditLog(store: Store): AuditLog {
-  const floods = new RefusalThrottle();
+  const throttle = new RefusalThrottle();
   let timer: NodeJS.Timeout | undefined;
   const write = (entry: StoredEntry) => store.transact({ writes: [writeOf(entry)] });
   const count = (entry: StoredEntry): void => {
-    floods.count(entry);
+    throttle.count(entry);
     timer ??= setTimeout(flush, flushMs).unref();
   };
   const flush = async (): Promise<void> => {
     clearTimeout(timer);
     timer = undefined;
-    for (const entry of floods.take()) await write(entry).catch(() => count(entry));
+    for (const entry of throttle.take()) await write(entry).catch(() => count(entry));
   };
   return {
     async record(record, id) {
       const entry = entryOf(record, id);
       if (id !== undefined) await write({ ...entry, completes: true });
       else if (entry.result !== 'refused') await write(entry);
-      else if (floods.admit(entry)) await write(entry).catch(() => count(entry));
+      else if (throttle.admit(entry)) await write(entry).catch(() => count(entry));
       else count(entry);
       return entry.id;
     },

@@ -191,14 +191,14 @@ export class StoredLevel {
     const journal = this.#journals.get(table);
     if (journal === undefined) return;
     const rows = new StoredRows(selection, take);
-    const turns = new TimeSlicer();
+    const slicer = new TimeSlicer();
     for (const segment of journal.segments.map((found) => ({ ...found }))) {
       if (segment.max < since || segment.min >= until) continue;
       const data = await journal.read(segment);
       for (const { header, payloadStart: start, end } of blocksOf(data, false)) {
         if (header.max < since || header.min >= until) continue;
         rows.read({ data, start, end }, since, until);
-        if (turns.isOver) await turns.next();
+        if (slicer.isOver) await slicer.next();
       }
     }
   }

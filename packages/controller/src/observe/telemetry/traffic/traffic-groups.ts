@@ -63,20 +63,20 @@ export class TrafficGroups {
     const others = [...named.slice(limit), this.#groups.get(otherName)].filter(
       (group) => group !== undefined,
     );
-    const turns = new TimeSlicer();
+    const slicer = new TimeSlicer();
     const groups: TrafficGroup[] = [];
-    for (const group of named.slice(0, limit)) groups.push(await this.#group(group.name, [group], turns));
-    if (others.length > 0) groups.push(await this.#group(otherName, others, turns));
+    for (const group of named.slice(0, limit)) groups.push(await this.#group(group.name, [group], slicer));
+    if (others.length > 0) groups.push(await this.#group(otherName, others, slicer));
     return groups;
   }
 
-  async #group(name: string, groups: readonly Named[], turns: TimeSlicer): Promise<TrafficGroup> {
+  async #group(name: string, groups: readonly Named[], slicer: TimeSlicer): Promise<TrafficGroup> {
     const total = new RequestSum();
     const part = new RequestSum();
     const points: TrafficPoint[] = [];
     let allSeconds = 0;
     for (const [step, cell] of this.#cells(groups).entries()) {
-      if (turns.isOver) await turns.next();
+      if (slicer.isOver) await slicer.next();
       const rest = this.#whole?.[step];
       part.clear();
       for (const row of cell) this.#table.countIn(part, row);
@@ -97,9 +97,9 @@ export class TrafficGroups {
   async sums(): Promise<StepCounts[]> {
     const sums: StepCounts[] = [];
     const sum = new RequestSum();
-    const turns = new TimeSlicer();
+    const slicer = new TimeSlicer();
     for (const group of this.#groups.values()) {
-      if (turns.isOver) await turns.next();
+      if (slicer.isOver) await slicer.next();
       for (const [step, cell] of this.#cells([group]).entries()) {
         if (cell.length === 0) continue;
         sum.clear();
