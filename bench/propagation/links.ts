@@ -82,7 +82,7 @@ export class Links {
         gossipAddress: '',
       }),
       report: () => ({ ...report, host: hostState() }),
-      members: () => [],
+      handlers: { answers: () => ({}), check: () => ({}), members: () => ({ membersJson: '[]' }) },
       converger: {
         offer: (manifest, hash, { attempt = 0 }) => {
           const { revision } = manifest;
@@ -100,14 +100,6 @@ export class Links {
         },
         supply: () => {},
         held: (hash) => (running?.hash === hash ? running.manifest : undefined),
-        check: async () => [],
-        fetchAhead: async () => {},
-        findPrograms: async () => [],
-        serviceReport: async () => [],
-        leftovers: { list: async () => [], purge: async () => {} },
-        serviceFiles: async () => [],
-        runAction: async ({ id }) => ({ id }),
-        repair: async () => ({ repaired: [], failure: null }),
         drain: async () => undefined,
       },
       minSampleInterval: (ms) => {

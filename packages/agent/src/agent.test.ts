@@ -2,6 +2,7 @@ import { appendFile, rename, stat, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import {
+  agentRequests,
   compressContent,
   createSigningKey,
   type Manifest,
@@ -207,6 +208,18 @@ t.test('answers requests on the link', async (t) => {
   controller.send({ reportFullState: true });
   await until('a report', () => controller.messages.length > before);
   t.equal(controller.messages.at(-1)?.report?.full, true);
+});
+
+t.test('announces the capability of each request, and responds with its id', async (t) => {
+  const { controller, start } = await world(t);
+  const { agent } = await start();
+  await until('the link', () => agent.status().cluster?.link === 'connected');
+  for (const [id, { response, capability, bareId }] of Object.entries(agentRequests)) {
+    if (capability) t.equal(controller.messages[0]?.hello?.[capability], true, capability);
+    controller.send({ [id]: bareId ? id : { id } });
+    const message = await until(response, () => controller.messages.find((one) => one[response]));
+    t.equal(message[response]?.id, id);
+  }
 });
 
 t.test('drained services become a tag, offers contain their gate, and logs become metrics', async (t) => {

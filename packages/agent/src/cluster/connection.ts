@@ -15,12 +15,12 @@ import { hostState } from './host-state.js';
 import type { ControllerAddresses } from './link/controller-addresses.js';
 import { createShippers } from './link/create-shippers.js';
 import { ControllerLink, type LinkOptions } from './link/link.js';
-import { answerPool } from './link/request-handlers.js';
+import { type RequestHandlers, requestHandlers } from './link/request-handlers.js';
 import type { ClusterOptions } from './options.js';
 import { withWarnings } from './service-warnings.js';
 
 /** Handles the messages whose effects outlast a connection. */
-type Owner = Required<Pick<LinkOptions, 'removed' | 'address'>>;
+type Owner = Pick<LinkOptions, 'removed'> & Pick<RequestHandlers, 'address'>;
 
 /**
  * The connection of an enrolled node to its cluster: the gossip with other nodes, and the link to the
@@ -153,13 +153,11 @@ export class Connection {
       report: () => this.#report(),
       refuses: () => whyNoManifests(lease),
       longestWait: () => longestWait(lease.state),
-      members: () => membership.members(),
+      handlers: requestHandlers({ ...this.#options, checkpoint: this.checkpoint, address: owner.address }),
       leased: (document) => void receiveLease(lease, document, identity.enrolled, logger),
       gossipKeys: (keys) => this.#keyChanges.take(keys),
       liveTraffic: ({ everyMs, forMs }) => telemetry.live(everyMs, forMs),
       minSampleInterval: (ms) => telemetry.setMinSampleInterval(ms),
-      answers: (request) => telemetry.traffic.answers(request),
-      pool: (request) => answerPool(request, converger),
       task: (task) => this.#maintenance.tasks.receive(task, identity.enrolled),
       checkUpdates: (request) => void this.#maintenance.updates?.check(request),
       seeds: (seeds) => {
@@ -168,7 +166,6 @@ export class Connection {
       },
       removed: () => owner.removed(),
       checkpoint: this.checkpoint,
-      address: (request) => owner.address(request),
       hostNames: (names) => void this.#options.hostNames.receive(names),
       nodeList: (list) => {
         const isFirst = membership.pool.nodeList.digest === '';

@@ -50,9 +50,6 @@ import type { SpecChecker, SpecText } from './spec-checker.js';
 import type { Pins, SpecResolver } from './spec-resolver.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
-/** Time limit for a dry run on a node, ms. */
-const checkTimeoutMs = 60_000;
-
 export interface SpecPlannerDeps {
   readonly checker: Pick<SpecChecker, 'check'>;
   readonly releases: Pick<Releases, 'check' | 'reverts'>;
@@ -289,7 +286,7 @@ export class SpecPlanner {
       const differences = await certificateDelivery.dryRun(
         session,
         { manifest: next.manifest, spec },
-        (supply) => session.ask.check({ ...request, supply }, checkTimeoutMs),
+        (supply) => session.ask.check({ ...request, supply }),
         creation.certificates,
       );
       return {

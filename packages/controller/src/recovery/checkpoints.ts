@@ -110,7 +110,8 @@ export class Checkpoints {
       const kept = this.#kept.get(session.node);
       if (kept?.mark === undefined || !kept.hasCopy || !isNewer(kept.mark)) return;
       try {
-        const copy = await openCopy(await session.ask.stateCopy(), cluster.signingKey);
+        const response = await session.ask.request('stateCopy', {});
+        const copy = await openCopy(response.copy, cluster.signingKey);
         if (isNewer(copy.mark)) this.#fetched = copy;
       } catch (error) {
         logger.warn({ node: session.node, reason: ShoalError.from(error).message }, 'state copy not usable');

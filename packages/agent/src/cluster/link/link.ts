@@ -1,46 +1,25 @@
 import {
-  type AddressRequest__Output,
-  type AddressResult,
-  type AnswersRequest__Output,
-  type AnswersResult,
+  agentCapabilities,
   Backoff,
   type ControllerMessage__Output,
   type ErrorCode,
   type Hello,
-  type HostNames__Output,
   type LinkClient,
-  type LiveTraffic__Output,
-  type Logger,
-  type MemberView,
-  type NodeList__Output,
   type NodeReport,
-  type PoolRequest__Output,
-  type PoolResult,
   ShoalError,
-  type SignedDocument__Output,
   type StepEvent,
   type Welcome__Output,
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
 import { retryFields } from '../../host/retry-fields.js';
-import { openSupply } from '../../trust/certificates/supply.js';
 import { explainConnection, linkClient } from '../../trust/enroll/channel.js';
-import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { ControlStream, type StreamEnd } from './control-stream.js';
 import type { ControllerAddresses } from './controller-addresses.js';
+import { type DispatchDeps, dispatch } from './dispatch.js';
 import { Offers } from './offers.js';
-import { Outbox, type ResponseMessage } from './outbox.js';
+import { Outbox } from './outbox.js';
 import { ReconnectWindow } from './reconnect-window.js';
-import {
-  answerCheck,
-  answerLeftovers,
-  answerProbe,
-  answerPrograms,
-  answerRepair,
-  answerServiceFiles,
-  answerServiceReport,
-} from './request-handlers.js';
 
 /** The controller's error code for a second host with the same identity. */
 const isCopyCode: ErrorCode = 'conflict';
@@ -48,64 +27,24 @@ const refusals: ReadonlySet<ErrorCode> = new Set(['unauthenticated', 'permission
 
 /** Longest random delay between seeing a controller in the gossip and connecting to it, milliseconds. */
 const longestDelayMs = 2000;
+const capabilities = agentCapabilities();
 
 /** What the link needs from the agent. */
-export interface LinkOptions {
+export interface LinkOptions extends DispatchDeps {
   readonly controller: Pick<
     ControllerAddresses,
     'address' | 'claim' | 'choose' | 'search' | 'check' | 'confirm'
   >;
-  readonly logger: Logger;
   readonly backoff?: Backoff;
-  /** Applies, checks and repairs what the controller asks for. */
-  readonly converger: Pick<
-    Converger,
-    | 'offer'
-    | 'supply'
-    | 'held'
-    | 'check'
-    | 'fetchAhead'
-    | 'repair'
-    | 'drain'
-    | 'findPrograms'
-    | 'serviceReport'
-    | 'runAction'
-    | 'serviceFiles'
-    | 'leftovers'
-  >;
-  /** Default: checkpoints are ignored. */
-  readonly checkpoint?: Pick<CheckpointFiles, 'keep' | 'copy'>;
+  readonly converger: Pick<Converger, 'offer' | 'supply' | 'held' | 'drain'>;
   identity(): NodeIdentity;
   hello(): Hello;
   report(): NodeReport;
-  members(): readonly MemberView[];
   /** Why manifests are rejected, for people; undefined (default): they are accepted. */
   refuses?(): string | undefined;
   /** The longest wait between two attempts now, milliseconds; undefined (default): the usual one. */
   longestWait?(): number | undefined;
-  leased(lease: SignedDocument__Output): void;
-  gossipKeys(keys: readonly Buffer[]): void;
-  /** Somebody is looking at this node's traffic. Default: ignored. */
-  liveTraffic?(request: LiveTraffic__Output): void;
-  /** The shortest interval of samples that the controller wants, milliseconds; 0: any. Default: ignored. */
-  minSampleInterval?(ms: number): void;
-  /** How a service has answered lately. Default: unknown. */
-  answers?(request: AnswersRequest__Output): AnswersResult;
-  /** Which backends its load balancers use. Default: no answer. */
-  pool?(request: PoolRequest__Output): PoolResult;
-  /** The maintenance that this node should do; null: none. Default: ignored. */
-  task?(task: SignedDocument__Output | null): void;
-  /** The controller asks to look for system updates. Default: ignored. */
-  checkUpdates?(request: number): void;
-  /** A step in changing a node's address. Never rejects. Default: ignored. */
-  address?(request: AddressRequest__Output): Promise<AddressResult>;
-  /** The nodes for /etc/hosts. Default: ignored. */
-  hostNames?(names: HostNames__Output): void;
-  /** The enrolled nodes; null: this controller sends none. Default: ignored. */
-  nodeList?(list: NodeList__Output | null): void;
   seeds(seeds: readonly string[]): void;
-  /** The controller removed the node from the cluster. */
-  removed(): void;
   /** The controller rejects this host, because another one with the same identity is connected. */
   copied(): void;
   /** A connection ended or was refused. */
@@ -286,29 +225,7 @@ export class ControllerLink {
       client,
       ...welcomeLimit(this.#options.longestWait?.()),
       outbox: this.#outbox,
-      hello: {
-        ...this.#options.hello(),
-        manifestDeltas: true,
-        compressedManifests: true,
-        sharedHeads: true,
-        fetchesAhead: true,
-        probes: true,
-        adopts: true,
-        makesReports: true,
-        givesEvidence: true,
-        reportsPools: true,
-        fetchesUploads: true,
-        takesCertificates: true,
-        takesSigningKeys: true,
-        runsContainers: true,
-        takesLongSecrets: true,
-        runsApplications: true,
-        streamsTasks: true,
-        runsLocalProxies: true,
-        waitsForLongStops: true,
-        takesLogPolicies: true,
-        claim: controller.claim ?? '',
-      },
+      hello: { ...this.#options.hello(), ...capabilities, claim: controller.claim ?? '' },
       report: () => this.#report(),
       checkClaim: (claim) => controller.check(claim),
       welcomed: (welcome) => this.#welcomed(welcome, identity),
@@ -346,95 +263,18 @@ export class ControllerLink {
 
   /** `identity`: the one of this connection. A renewed one is used from the next connection on. */
   #received(message: ControllerMessage__Output, identity: NodeIdentity): void {
-    const { converger } = this.#options;
     if (this.#state === 'connected') this.#linkClaim = this.#options.controller.claim;
-    if (message.removed) {
-      this.#options.removed();
-      return;
-    }
-    if (message.gossipKeys.length > 0) this.#options.gossipKeys(message.gossipKeys);
-    this.#servePace(message);
-    if (message.lease !== null) this.#options.leased(message.lease);
-    this.#serveCheckpoint(message);
-    this.#serveNames(message);
-    if (message.drain !== null) void converger.drain(message.drain.services);
-    if (message.taskOrder !== null) this.#options.task?.(message.taskOrder.task);
-    if (message.checkUpdates > 0) this.#options.checkUpdates?.(message.checkUpdates);
-    this.#serveSupply(message, identity);
-    if (message.offer !== null) this.#offers.receive(message.offer, identity);
-    if (message.pool) void this.#answer('poolResult', Promise.resolve(this.#options.pool?.(message.pool)));
-    this.#serveRequests(message, identity);
-  }
-
-  #serveRequests(message: ControllerMessage__Output, identity: NodeIdentity): void {
-    const { converger } = this.#options;
-    const { findPrograms, serviceReport, check, probe, repair, answers, action, serviceFiles } = message;
-    if (answers)
-      void this.#answer(
-        'answersResult',
-        Promise.resolve(this.#options.answers?.(answers) ?? { id: answers.id }),
-      );
-    if (findPrograms) void this.#answer('programsResult', answerPrograms(findPrograms, converger));
-    if (serviceReport)
-      void this.#answer('serviceReportResult', answerServiceReport(serviceReport, converger));
-    if (action) void this.#answer('actionResult', converger.runAction(action));
-    if (serviceFiles) void this.#answer('serviceFilesResult', answerServiceFiles(serviceFiles, converger));
-    if (message.leftovers)
-      void this.#answer('leftoversResult', answerLeftovers(message.leftovers, converger));
-    if (check) void this.#answer('checkResult', answerCheck(check, identity, converger));
-    if (probe) void this.#answer('probeResult', answerProbe(probe));
-    if (repair) void this.#answer('repairResult', answerRepair(repair, converger));
-    if (message.members !== null) {
-      const membersJson = JSON.stringify(this.#options.members());
-      this.#outbox.response({ membersResult: { id: message.members.id, membersJson } });
-      this.#flush();
-    }
-  }
-
-  #servePace({ liveTraffic, pace }: ControllerMessage__Output): void {
-    if (liveTraffic !== null) this.#options.liveTraffic?.(liveTraffic);
-    if (!pace) return;
-    this.#window.open(pace.reconnectWindowMs);
-    this.#options.minSampleInterval?.(pace.minSampleIntervalMs);
-  }
-
-  #serveSupply({ supply }: ControllerMessage__Output, identity: NodeIdentity): void {
-    const { converger, logger } = this.#options;
-    try {
-      if (supply) converger.supply(openSupply(supply, identity));
-    } catch (err) {
-      logger.error({ err }, "the controller's certificates were rejected; services keep the previous ones");
-    }
-  }
-
-  #serveNames({ address, hostNames, nodeList }: ControllerMessage__Output): void {
-    if (nodeList) this.#options.nodeList?.(nodeList);
-    if (hostNames) this.#options.hostNames?.(hostNames);
-    const answer = address && this.#options.address?.(address);
-    if (answer) void this.#answer('addressResult', answer);
-  }
-
-  #serveCheckpoint({ checkpoint, stateCopy }: ControllerMessage__Output): void {
-    const files = this.#options.checkpoint;
-    if (files === undefined) return;
-    if (checkpoint !== null) files.keep(checkpoint);
-    if (stateCopy !== null)
-      void this.#answer(
-        'stateCopy',
-        files.copy().then((copy) => ({ id: stateCopy.id, copy })),
-      );
-  }
-
-  /** Sends an answer when it is known, unless the connection that asked was closed meanwhile. */
-  async #answer<Kind extends keyof ResponseMessage>(
-    kind: Kind,
-    answer: Promise<ResponseMessage[Kind]>,
-  ): Promise<void> {
     const dialed = this.#dialed;
-    const known = await answer;
-    if (dialed === undefined || dialed !== this.#dialed) return;
-    this.#outbox.response({ [kind]: known });
-    this.#flush();
+    dispatch(message, this.#options, {
+      identity,
+      offers: this.#offers,
+      window: this.#window,
+      respond: (response) => {
+        if (dialed === undefined || dialed !== this.#dialed) return;
+        this.#outbox.response(response);
+        this.#flush();
+      },
+    });
   }
 
   #flush(): void {

@@ -1,10 +1,14 @@
-import type { AgentMessage, FullOfferRequest, Hello, NodeReport, StepEvent } from '@shoal/common';
+import type {
+  AgentMessage,
+  FullOfferRequest,
+  Hello,
+  NodeReport,
+  ResponseField,
+  StepEvent,
+} from '@shoal/common';
 
 /** The response to one request of the controller. */
-export type ResponseMessage = Omit<
-  AgentMessage,
-  'sequence' | 'hello' | 'report' | 'stepEvents' | 'fullOffer'
->;
+export type ResponseMessage = Pick<AgentMessage, ResponseField>;
 
 /** Most waiting step events; the oldest are dropped first and counted. */
 const defaultMaxEvents = 2000;

@@ -1,125 +1,78 @@
 import {
   backendId,
-  type CheckRequest__Output,
-  type CheckResult,
-  type LeftoversRequest__Output,
-  type LeftoversResult,
   messageOf,
-  type PoolRequest__Output,
-  type PoolResult,
-  type ProbeView,
-  type ProgramsResult,
   probeHost,
-  type RepairRequest__Output,
-  type RepairResult,
-  type ServiceFilesRequest__Output,
-  type ServiceFilesResult,
-  type ServiceReportRequest__Output,
-  type ServiceReportResult,
-  ShoalError,
+  type ReceivedRequest,
+  type RequestName,
+  type ResponseBody,
 } from '@shoal/common';
-import type { Converger } from '../../converge/converger.js';
 import { noSupply, openSupply } from '../../trust/certificates/supply.js';
+import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
+import type { ClusterOptions } from '../options.js';
 import { verifyManifest } from './verify-offer.js';
 
-/** What applying a manifest would change on this host; nothing with `fetchAhead`. An error is part of the answer. */
-export async function answerCheck(
-  { id, manifest, secrets, supply, fetchAhead }: CheckRequest__Output,
-  identity: NodeIdentity,
-  converger: Pick<Converger, 'check' | 'fetchAhead'>,
-): Promise<CheckResult> {
-  try {
-    const verified = verifyManifest(manifest, identity);
-    const certificates = supply ? openSupply(supply, identity) : noSupply;
-    const values = openSealed(secrets, identity);
-    if (fetchAhead) await converger.fetchAhead(verified, values, certificates);
-    const differences = fetchAhead ? [] : await converger.check(verified, values, certificates);
-    return { id, differences: [...differences], error: '' };
-  } catch (thrown) {
-    return { id, differences: [], error: ShoalError.from(thrown).message };
-  }
+/** A handler for each row of `agentRequests`. None may throw. `identity`: the one of the connection. */
+export type RequestHandlers = {
+  readonly [N in RequestName]: (
+    request: ReceivedRequest<N>,
+    identity: NodeIdentity,
+  ) => ResponseBody<N> | Promise<ResponseBody<N>>;
+};
+
+interface HandlerDeps extends ClusterOptions, Pick<RequestHandlers, 'address'> {
+  readonly checkpoint: Pick<CheckpointFiles, 'copy'>;
 }
 
-/** Whether this node reaches a host that is about to be added. */
-export async function answerProbe(request: {
-  id: string;
-  address: string;
-}): Promise<ProbeView & { id: string }> {
-  return { id: request.id, ...(await probeHost(request.address)) };
+/** How this node responds to the controller's requests. link.proto describes each. */
+export function requestHandlers(deps: HandlerDeps): RequestHandlers {
+  const { address, checkpoint, converger, membership, telemetry } = deps;
+  return {
+    stateCopy: async () => ({ copy: await checkpoint.copy() }),
+    address,
+    pool: ({ service, hosts }) => {
+      const { pools = {} } = converger.inForce();
+      if (!Object.hasOwn(pools, service)) return {};
+      const used = new Set(pools[service]?.map(backendId));
+      return { exists: true, hosts: hosts.filter((host) => used.has(host)) };
+    },
+    answers: (request) => telemetry.traffic.answers(request),
+    findPrograms: () =>
+      orError(async () => ({ programsJson: JSON.stringify(await converger.findPrograms()) })),
+    serviceReport: ({ service, report }) =>
+      orError(async () => ({ rowsJson: JSON.stringify(await converger.serviceReport(service, report)) })),
+    action: (request) => converger.runAction(request),
+    serviceFiles: ({ service }) =>
+      orError(async () => ({ filesJson: JSON.stringify(await converger.serviceFiles(service)) })),
+    leftovers: ({ service, purge }) =>
+      orError(async () => {
+        const { leftovers } = converger;
+        if (purge.length === 0) return { leftoversJson: JSON.stringify(await leftovers.list(service)) };
+        await leftovers.purge(service, purge);
+        return {};
+      }),
+    check: ({ manifest, secrets, supply, fetchAhead }, identity) =>
+      orError(async () => {
+        const verified = verifyManifest(manifest, identity);
+        const certificates = supply ? openSupply(supply, identity) : noSupply;
+        const values = openSealed(secrets, identity);
+        if (fetchAhead) await converger.fetchAhead(verified, values, certificates);
+        return {
+          differences: fetchAhead ? [] : [...(await converger.check(verified, values, certificates))],
+        };
+      }),
+    probe: (request) => probeHost(request.address),
+    repair: ({ service }) =>
+      orError(async () => {
+        const { repaired, failure } = await converger.repair(service);
+        return { repaired: [...repaired], failure };
+      }),
+    members: () => ({ membersJson: JSON.stringify(membership.members()) }),
+  };
 }
 
-/** Which of the hosts are in the pool in force. */
-export function answerPool(
-  { id, service, hosts }: PoolRequest__Output,
-  converger: Pick<Converger, 'inForce'>,
-): PoolResult {
-  const { pools = {} } = converger.inForce();
-  if (!Object.hasOwn(pools, service)) return { id };
-  const used = new Set(pools[service]?.map(backendId));
-  return { id, exists: true, hosts: hosts.filter((host) => used.has(host)) };
-}
-
-/** Repairs drifted steps. An error is part of the answer. */
-export async function answerRepair(
-  { id, service }: RepairRequest__Output,
-  converger: Pick<Converger, 'repair'>,
-): Promise<RepairResult> {
-  try {
-    const { repaired, failure } = await converger.repair(service);
-    return { id, repaired: [...repaired], failure };
-  } catch (thrown) {
-    return { id, error: ShoalError.from(thrown).message };
-  }
-}
-
-/** The running programs that can be adopted. An error is part of the answer. */
-export async function answerPrograms(
-  id: string,
-  converger: Pick<Converger, 'findPrograms'>,
-): Promise<ProgramsResult> {
-  try {
-    return { id, programsJson: JSON.stringify(await converger.findPrograms()) };
-  } catch (thrown) {
-    return { id, error: ShoalError.from(thrown).message };
-  }
-}
-
-/** The rows of a service's report. An error is part of the answer. */
-export async function answerServiceReport(
-  { id, service, report }: ServiceReportRequest__Output,
-  converger: Pick<Converger, 'serviceReport'>,
-): Promise<ServiceReportResult> {
-  try {
-    return { id, rowsJson: JSON.stringify(await converger.serviceReport(service, report)) };
-  } catch (thrown) {
-    return { id, error: ShoalError.from(thrown).message };
-  }
-}
-
-/** The files of a service. An error is part of the answer. */
-export async function answerServiceFiles(
-  { id, service }: ServiceFilesRequest__Output,
-  converger: Pick<Converger, 'serviceFiles'>,
-): Promise<ServiceFilesResult> {
-  try {
-    return { id, filesJson: JSON.stringify(await converger.serviceFiles(service)) };
-  } catch (thrown) {
-    return { id, error: messageOf(thrown) };
-  }
-}
-
-/** Lists or deletes what a removed service left. An error is part of the answer. */
-export async function answerLeftovers(
-  { id, service, purge }: LeftoversRequest__Output,
-  { leftovers }: Pick<Converger, 'leftovers'>,
-): Promise<LeftoversResult> {
-  try {
-    if (purge.length === 0) return { id, leftoversJson: JSON.stringify(await leftovers.list(service)) };
-    await leftovers.purge(service, purge);
-    return { id };
-  } catch (thrown) {
-    return { id, error: messageOf(thrown) };
-  }
+/** Makes what is thrown the `error` of the response. */
+function orError<Body>(handle: () => Promise<Body>): Promise<Body | { error: string }> {
+  return handle().catch((thrown: unknown) => ({ error: messageOf(thrown) }));
 }

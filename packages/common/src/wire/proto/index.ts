@@ -7,6 +7,8 @@ import type { ProtoGrpcType as OperationsTypes } from './generated/operations.js
 import type { ProtoGrpcType as PeersTypes } from './generated/peers.js';
 import { serviceDescriptor } from './service-descriptor.js';
 
+export * from './agent-requests.js';
+export * from './capabilities.js';
 export type { AddControllerRequest__Output } from './generated/shoal/v1/AddControllerRequest.js';
 export type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
 export type { AnswersRequest, AnswersRequest__Output } from './generated/shoal/v1/AnswersRequest.js';
@@ -41,8 +43,6 @@ export type { OperationResponse, OperationResponse__Output } from './generated/s
 export type { OperationsClient, OperationsHandlers } from './generated/shoal/v1/Operations.js';
 export type { PeerData, PeerData__Output } from './generated/shoal/v1/PeerData.js';
 export type { PeersClient, PeersHandlers } from './generated/shoal/v1/Peers.js';
-export type { PoolRequest__Output } from './generated/shoal/v1/PoolRequest.js';
-export type { PoolResult, PoolResult__Output } from './generated/shoal/v1/PoolResult.js';
 export type { PopularPath__Output } from './generated/shoal/v1/PopularPath.js';
 export type { ProgramsResult, ProgramsResult__Output } from './generated/shoal/v1/ProgramsResult.js';
 export type { Rehearsal, Rehearsal__Output } from './generated/shoal/v1/Rehearsal.js';

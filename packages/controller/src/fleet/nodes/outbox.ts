@@ -1,4 +1,4 @@
-import type { ControllerMessage } from '@shoal/common';
+import type { ControllerMessage, RequestName } from '@shoal/common';
 import type { LeadershipGuard } from '../../base/roster/leadership.js';
 
 /** The destination of an outbox: the writable side of a grpc-js stream. */
@@ -13,24 +13,7 @@ export interface MessageSink {
 /** Parts of which only the latest is sent. */
 type State = Omit<ControllerMessage, 'sequence' | keyof Request>;
 /** Parts that must all arrive, one per message. */
-export type Request = Pick<
-  ControllerMessage,
-  | 'check'
-  | 'probe'
-  | 'stateCopy'
-  | 'members'
-  | 'repair'
-  | 'findPrograms'
-  | 'serviceReport'
-  | 'serviceFiles'
-  | 'leftovers'
-  | 'action'
-  | 'answers'
-  | 'pool'
-  | 'address'
-  | 'hostNames'
-  | 'nodeList'
->;
+export type Request = Pick<ControllerMessage, RequestName | 'hostNames' | 'nodeList'>;
 
 /**
  * Messages to one agent. While the stream is blocked, pending parts are merged into one message with the

@@ -1,32 +1,27 @@
 import { randomUUID } from 'node:crypto';
-import { type AgentMessage__Output, ShoalError } from '@shoal/common';
-import type { Outbox, Request } from './outbox.js';
+import {
+  type AgentMessage__Output,
+  agentRequests,
+  type ReceivedResponse,
+  type RequestBody,
+  type RequestName,
+  ShoalError,
+  type TimeoutArgument,
+} from '@shoal/common';
+import type { Outbox } from './outbox.js';
 
-/** The parts of an agent's message that answer a request, and repeat its id. */
-const kinds = [
-  'checkResult',
-  'probeResult',
-  'membersResult',
-  'addressResult',
-  'answersResult',
-  'poolResult',
-  'stateCopy',
-  'programsResult',
-  'serviceReportResult',
-  'serviceFilesResult',
-  'leftoversResult',
-  'actionResult',
-  'repairResult',
-] as const;
+interface Waiting {
+  readonly name: RequestName;
+  settle(outcome: ReceivedResponse<RequestName> | ShoalError): void;
+}
 
-type Kind = (typeof kinds)[number];
-type Answer<K extends Kind = Kind> = NonNullable<AgentMessage__Output[K]>;
+const rows = Object.entries(agentRequests);
 
-/** Matches the answers of one agent with the requests that wait for them. */
+/** Matches the responses of one agent with the requests that wait for them. */
 export class PendingRequests {
   readonly #node: string;
   readonly #outbox: Outbox;
-  readonly #waiting = new Map<string, { kind: Kind; settle(outcome: Answer | ShoalError): void }>();
+  readonly #waiting = new Map<string, Waiting>();
 
   constructor(node: string, outbox: Outbox) {
     this.#node = node;
@@ -34,16 +29,18 @@ export class PendingRequests {
   }
 
   /**
-   * Sends a request with a new id, and resolves with its answer.
+   * Sends a request with a new id, and resolves with its response.
    * @throws ShoalError `deadline_exceeded`, `unavailable`
    */
-  async request<K extends Kind>(
-    kind: K,
-    timeoutMs: number,
-    make: (id: string) => Request,
-  ): Promise<Answer<K>> {
+  async send<N extends RequestName>(
+    name: N,
+    body: RequestBody<N>,
+    ...[ownTimeoutMs]: TimeoutArgument<N>
+  ): Promise<ReceivedResponse<N>> {
     if (this.#outbox.isClosed)
       throw new ShoalError('node-not-connected', `Node "${this.#node}" is not connected`);
+    const row = agentRequests[name];
+    const timeoutMs = ownTimeoutMs ?? row.timeoutMs ?? 0;
     const id = randomUUID();
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -51,24 +48,24 @@ export class PendingRequests {
           new ShoalError('node-timeout', `Node "${this.#node}" didn't answer within ${timeoutMs / 1000} s`),
         );
       }, timeoutMs);
-      const settle = (outcome: Answer<K> | ShoalError): void => {
+      const settle = (outcome: ReceivedResponse<N> | ShoalError): void => {
         clearTimeout(timer);
         this.#waiting.delete(id);
         if (ShoalError.is(outcome)) reject(outcome);
         else resolve(outcome);
       };
-      this.#waiting.set(id, { kind, settle });
-      this.#outbox.request(make(id));
+      this.#waiting.set(id, { name, settle });
+      this.#outbox.request({ [name]: row.bareId ? id : { ...body, id } });
     });
   }
 
-  /** Late answers are ignored. */
+  /** Late responses are ignored. */
   receive(message: AgentMessage__Output): void {
-    for (const kind of kinds) {
-      const answer = message[kind];
-      if (!answer) continue;
-      const waiting = this.#waiting.get(answer.id);
-      if (waiting?.kind === kind) waiting.settle(answer);
+    for (const [name, row] of rows) {
+      const response = message[row.response];
+      if (!response) continue;
+      const waiting = this.#waiting.get(response.id);
+      if (waiting?.name === name) waiting.settle(response);
     }
   }
 

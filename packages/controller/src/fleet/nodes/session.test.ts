@@ -198,10 +198,7 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
   ]);
   session.receive(message(3, { membersResult: { id, membersJson } }));
   await t.rejects(session.ask.members(1), { code: 'deadline_exceeded', message: /"a" didn't answer/ });
-  const check = session.ask.check(
-    { manifest: { payload: Buffer.alloc(0), signature: Buffer.alloc(0) } },
-    60_000,
-  );
+  const check = session.ask.check({ manifest: { payload: Buffer.alloc(0), signature: Buffer.alloc(0) } });
   await turn();
   session.receive(
     message(4, {
@@ -211,7 +208,7 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
   await t.rejects(check, { code: 'step_failed', message: 'no template' });
   let sequence = 5;
   const repair = async (part: Partial<RepairResult__Output>): Promise<unknown> => {
-    const repaired = session.ask.repair('web', 60_000);
+    const repaired = session.ask.repair('web');
     await turn();
     const { id = '', service } = sink.sent.at(-1)?.repair ?? {};
     t.equal(service, 'web');

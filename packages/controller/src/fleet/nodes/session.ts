@@ -1,6 +1,7 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import {
   type AgentMessage__Output,
+  type Capability,
   type FullOfferRequest__Output,
   type Hello__Output,
   type NodeReport__Output,
@@ -8,7 +9,7 @@ import {
   ShoalError,
   type StepEvent__Output,
 } from '@shoal/common';
-import { AgentClient, type Capability } from './agent-client.js';
+import { AgentClient } from './agent-client.js';
 import { type MessageSink, Outbox } from './outbox.js';
 import { PendingRequests } from './pending-requests.js';
 

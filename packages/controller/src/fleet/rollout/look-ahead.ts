@@ -8,9 +8,6 @@ import type { RolloutDriver } from './driver.js';
 import { nextNodes } from './next-nodes.js';
 import type { Observation, RolloutNode, RolloutState } from './state.js';
 
-/** Time limit for rendering the manifest on a node, ms. The fetching goes on after its answer. */
-const answerTimeoutMs = 60_000;
-
 export interface LookAheadDeps {
   readonly driver: Pick<RolloutDriver, 'onWaiting'>;
   readonly manifests: Pick<Manifests, 'at' | 'sign' | 'spec'>;
@@ -62,7 +59,7 @@ async function ask(
   nodes.offers.check(session, next);
   const request = { manifest: manifests.sign(next), secrets: nodes.offers.sealed(session, manifest) };
   await certificateDelivery.dryRun(session, { manifest, spec }, (supply) =>
-    session.ask.check({ ...request, supply, fetchAhead: true }, answerTimeoutMs),
+    session.ask.check({ ...request, supply, fetchAhead: true }),
   );
 }
 

@@ -36,7 +36,6 @@ export interface NodeQuestionsDeps {
 
 /** So many nodes of a load balancer stand for all. */
 const mostBalancers = 8;
-const timeoutMs = 2500;
 
 /** Asks agents how services have answered. Agents keep that, so a new controller can go on where another one stopped. */
 export class NodeQuestions {
@@ -78,7 +77,7 @@ export class NodeQuestions {
   async answers(node: string): Promise<boolean> {
     const session = this.#deps.nodes.connection(node);
     if (session === null || !session.can('givesEvidence')) return session !== null;
-    return (await session.ask.answers({}, timeoutMs).catch(() => undefined)) !== undefined;
+    return (await session.ask.request('answers', {}).catch(() => undefined)) !== undefined;
   }
 
   /** Connected nodes first. */
@@ -111,7 +110,7 @@ export class NodeQuestions {
     const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
     const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));
     const result = await session.ask
-      .answers({ service, periods: asked, paths }, timeoutMs)
+      .request('answers', { service, periods: asked, paths })
       .catch(() => undefined);
     if (result === undefined) return nothing(`${node}, which runs ${service}, didn't answer`);
     if (result.windows.length < periods.length) return nothing(`${service} has no access log on ${node}`);

@@ -3,6 +3,9 @@
 import type { KeptCheckpoint as _shoal_v1_KeptCheckpoint, KeptCheckpoint__Output as _shoal_v1_KeptCheckpoint__Output } from '../../shoal/v1/KeptCheckpoint.js';
 import type { Long } from '@grpc/proto-loader';
 
+/**
+ * Each boolean field is a capability. An agent sets all that its version of this file has.
+ */
 export interface Hello {
   'agentVersion'?: (string);
   /**
@@ -127,6 +130,9 @@ export interface Hello {
   '_claim'?: "claim";
 }
 
+/**
+ * Each boolean field is a capability. An agent sets all that its version of this file has.
+ */
 export interface Hello__Output {
   'agentVersion': (string);
   /**

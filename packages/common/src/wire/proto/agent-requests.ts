@@ -1,0 +1,53 @@
+import type { Capability } from './capabilities.js';
+import type { AgentMessage, AgentMessage__Output } from './generated/shoal/v1/AgentMessage.js';
+import type { ControllerMessage, ControllerMessage__Output } from './generated/shoal/v1/ControllerMessage.js';
+
+const table = {
+  stateCopy: { response: 'stateCopy', timeoutMs: 10_000, early: true },
+  address: { response: 'addressResult', timeoutMs: 10_000, early: true },
+  pool: { response: 'poolResult', capability: 'reportsPools', timeoutMs: 2500 },
+  answers: { response: 'answersResult', capability: 'givesEvidence', timeoutMs: 2500 },
+  findPrograms: { response: 'programsResult', capability: 'adopts', timeoutMs: 90_000, bareId: true },
+  serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },
+  action: { response: 'actionResult', capability: 'runsApplications' },
+  serviceFiles: { response: 'serviceFilesResult', capability: 'runsApplications', timeoutMs: 25_000 },
+  leftovers: { response: 'leftoversResult', capability: 'runsApplications', timeoutMs: 60_000 },
+  check: { response: 'checkResult', timeoutMs: 60_000 },
+  // Twice `probeTimeoutMs`.
+  probe: { response: 'probeResult', capability: 'probes', timeoutMs: 10_000 },
+  // Packages may have to be installed.
+  repair: { response: 'repairResult', timeoutMs: 600_000 },
+  members: { response: 'membersResult', timeoutMs: 10_000 },
+} as const;
+
+type Table = typeof table;
+type Body<Message> = Message extends object ? Omit<Message, 'id'> : Record<string, never>;
+
+interface Row {
+  /** The field of `AgentMessage` that has the response, which repeats the request's id. */
+  readonly response: ResponseField;
+  /** It is only sent to agents that have this. Default: to all. */
+  readonly capability?: Capability;
+  /** How long the controller waits by default. Without it, each caller must say so. */
+  readonly timeoutMs?: number;
+  /** Handled before the drains, task, certificates and offer of the same message. Default: after them. */
+  readonly early?: boolean;
+  /** The field of the request is its id, not a message. */
+  readonly bareId?: boolean;
+}
+
+/** All requests from the controller to agents, by their field of `ControllerMessage`. */
+export const agentRequests: Readonly<Record<RequestName, Row>> = table;
+
+export type RequestName = keyof Table;
+export type ResponseField<N extends RequestName = RequestName> = Table[N]['response'];
+/** A request as the controller writes it, and a response as the agent does. The link adds the id. */
+export type RequestBody<N extends RequestName> = Body<NonNullable<ControllerMessage[N]>>;
+export type ResponseBody<N extends RequestName> = Body<NonNullable<AgentMessage[ResponseField<N>]>>;
+/** The same as they arrive, with defaults. */
+export type ReceivedRequest<N extends RequestName> = NonNullable<ControllerMessage__Output[N]>;
+export type ReceivedResponse<N extends RequestName> = NonNullable<AgentMessage__Output[ResponseField<N>]>;
+/** A caller's timeout, which is optional if the row has one. */
+export type TimeoutArgument<N extends RequestName> = Table[N] extends { timeoutMs: number }
+  ? [timeoutMs?: number | undefined]
+  : [timeoutMs: number];
