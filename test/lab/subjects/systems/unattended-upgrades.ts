@@ -12,9 +12,6 @@ const patient = { timeoutMs: 300_000 };
 const repack = `set -e; cd /root; for name; do
   sh /usr/lib/shoal/keep-package.sh $name /root/old.deb gzip unedited
   rm -rf tree; dpkg-deb --raw-extract old.deb tree
-  for file in $(dpkg-query --control-list $name | grep -E '^(pre|post|config|templates|triggers)'); do
-    cp $(dpkg-query --control-path $name $file) tree/DEBIAN/$file
-  done
   sed -Ei 's/^Version: .*/&+fix/; /^Depends:/s/ \\([=<][^)]*\\)//g' tree/DEBIAN/control
   dpkg-deb -Zgzip -z1 --build tree ${repositoryMount}/pool/lab-security
 done`;

@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { chmodSync, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import { t } from 'tap';
 import { type CommandResult, isReal, type RunCommand, runCommand, wrapping } from '../../host/command.js';
@@ -358,6 +360,27 @@ t.test('what is installed can be packed again', { skip: needs('dpkg') }, async (
     installed.filter((path) => !packed.includes(path)),
     [],
   );
+});
+
+t.test('a kept package has its scripts, and its unedited conffiles', { skip: needs('dpkg') }, async (t) => {
+  const path = (name: string) => join(t.testdirName, name);
+  const files = ['same.conf', 'edited.conf', 'deleted.conf'].map(path);
+  const sum = createHash('md5').update('original').digest('hex');
+  const fields =
+    'Package: kept\nStatus: install ok installed\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: none';
+  t.testdir({
+    'same.conf': 'original',
+    'edited.conf': 'edited',
+    status: `${fields}\nConffiles:\n${files.map((file) => ` ${file} ${sum}\n`).join('')}`,
+    info: { 'kept.list': `${files.join('\n')}\n`, 'kept.postinst': '#!/bin/sh\n' },
+  });
+  chmodSync(path('info/kept.postinst'), 0o755);
+  const file = await keepPackage({ name: 'kept', version: '1' }, t.testdirName, (command, options) =>
+    runCommand(['env', `DPKG_ADMINDIR=${t.testdirName}`, ...command], options),
+  );
+  execFileSync('dpkg-deb', ['--control', file, path('control')]);
+  t.same(readdirSync(path('control')).sort(), ['conffiles', 'control', 'postinst']);
+  t.equal(readFileSync(path('control/conffiles'), 'utf8'), `${path('same.conf')}\n`);
 });
 
 t.test('a real host is asked once while its packages stay', { skip: needs('dpkg') }, async (t) => {

@@ -16,29 +16,28 @@ const packTimeoutMs = 15 * 60_000;
  * Packs what is installed: its files as they are, what dpkg knows of it, and its scripts. Directories that are links on hosts with a merged /usr are
  * directories in packages.
  *
- * Arguments: package, target file, compression, and `unedited` to leave out configuration files that were edited. dpkg would take those for the
- * package's own, and replace them at the next upgrade.
+ * Arguments: package, target file, compression, and `unedited` to leave out configuration files that were edited. Those are never listed as
+ * conffiles: dpkg would take them for the package's own, and replace them at the next upgrade.
  */
 export const keepPackageScript = `set -e
 name=$1 target=$2
 work=$(mktemp -d "$target.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/DEBIAN"
+conffiles() { dpkg-query --show --showformat='\${Conffiles}\\n' "$name"; }
+unedited() { echo "$2  $1" | md5sum --check --status 2> /dev/null; }
 edited=
-if [ "$4" = unedited ]; then edited=$(dpkg-query --show --showformat='\${Conffiles}\\n' "$name" | while read -r path sum _; do
-  echo "$sum  $path" | md5sum --check --status 2> /dev/null || echo "\${path#/}"
-done); fi
+if [ "$4" = unedited ]; then edited=$(conffiles | while read -r path sum _; do unedited "$path" "$sum" || echo "\${path#/}"; done); fi
 there() { grep -vxF -e "$edited" | while IFS= read -r path; do if [ -e "/$path" ] || [ -L "/$path" ]; then printf '%s\\n' "$path"; fi; done; }
 dpkg-query --listfiles "$name" | sed -n 's|^/||p' | grep -vxE '|[.]|s?bin|lib(|32|64|x32)' | there > "$work/DEBIAN/files"
 tar --create --directory=/ --no-recursion --verbatim-files-from --files-from="$work/DEBIAN/files" | tar --extract --directory="$work" --preserve-permissions
 rm "$work/DEBIAN/files"
 dpkg-query --status "$name" | awk '/^ / { if (kept) print; next } { kept = !/^(Status|Config-Version|Conffiles):/ } kept' > "$work/DEBIAN/control"
 for file in $(dpkg-query --control-list "$name"); do
-  case $file in
-    md5sums) ;;
-    conffiles) sed 's|^/||' "$(dpkg-query --control-path "$name" "$file")" | there | sed 's|^|/|' > "$work/DEBIAN/$file" ;;
-    *) cp -p "$(dpkg-query --control-path "$name" "$file")" "$work/DEBIAN/" ;;
-  esac
+  [ "$file" = md5sums ] || cp -p "$(dpkg-query --control-path "$name" "$file")" "$work/DEBIAN/$file"
+done
+conffiles | while read -r path sum _; do
+  if unedited "$work$path" "$sum"; then echo "$path" >> "$work/DEBIAN/conffiles"; fi
 done
 dpkg-deb -Z"$3" -z1 --build "$work" "$target" > /dev/null
 `;
