@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject, randomBytes } from 'node:crypto';
+import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { WireError } from '../core/index.js';
 
 const NONCE_BYTES = 12;
@@ -15,26 +15,6 @@ type Cipher = 'aes-128-gcm' | 'aes-192-gcm' | 'aes-256-gcm';
 function cipherFor(key: Uint8Array): Cipher {
   if (key.length === 16) return 'aes-128-gcm';
   return key.length === 24 ? 'aes-192-gcm' : 'aes-256-gcm';
-}
-
-/** Asking OpenSSL for random bytes takes as long as encrypting a packet, however few they are. */
-const NONCES_AT_ONCE = 256;
-let unusedNonces = Buffer.alloc(0);
-
-function randomNonce(): Uint8Array {
-  if (unusedNonces.length === 0) unusedNonces = randomBytes(NONCES_AT_ONCE * NONCE_BYTES);
-  const nonce = unusedNonces.subarray(0, NONCE_BYTES);
-  unusedNonces = unusedNonces.subarray(NONCE_BYTES);
-  return nonce;
-}
-
-const imported = new WeakMap<Uint8Array, KeyObject>();
-
-/** Node would check and convert a key's bytes for each packet. The keyring never changes them. */
-function importKey(key: Uint8Array): KeyObject {
-  const known = imported.get(key) ?? createSecretKey(key);
-  imported.set(key, known);
-  return known;
 }
 
 /** PKCS#7 as encryption version 0 applies it before GCM. */
@@ -58,15 +38,15 @@ export interface SealOptions {
 /** Encrypts with AES-GCM: version, nonce, ciphertext, tag. The `aad` is authenticated but not carried. */
 export function seal(key: Uint8Array, plain: Uint8Array, aad: Uint8Array, options: SealOptions = {}): Buffer {
   const version = options.version ?? UNPADDED;
-  const nonce = options.nonce ?? randomNonce();
-  const cipher = createCipheriv(cipherFor(key), importKey(key), nonce);
+  const nonce = options.nonce ?? randomBytes(NONCE_BYTES);
+  const cipher = createCipheriv(cipherFor(key), key, nonce);
   if (aad.length > 0) cipher.setAAD(aad);
   const sealed = cipher.update(version === PADDED ? pad(plain) : plain);
   return Buffer.concat([Buffer.of(version), nonce, sealed, cipher.final(), cipher.getAuthTag()]);
 }
 
 function openWith(key: Uint8Array, blob: Uint8Array, aad: Uint8Array): Buffer | undefined {
-  const decipher = createDecipheriv(cipherFor(key), importKey(key), blob.subarray(1, 1 + NONCE_BYTES), {
+  const decipher = createDecipheriv(cipherFor(key), key, blob.subarray(1, 1 + NONCE_BYTES), {
     authTagLength: TAG_BYTES,
   });
   if (aad.length > 0) decipher.setAAD(aad);

@@ -1,6 +1,7 @@
-import { type Task, TaskHeap } from './task-heap.js';
-
-export type { Task };
+/** Something that happens at one moment of virtual time. */
+export interface Task {
+  run(): void;
+}
 
 /** Length of a period, virtual ms. */
 const PERIOD_MS = 4;
@@ -16,7 +17,8 @@ interface Period {
  * millions of timers waiting, so only those of the current period are sorted.
  */
 export class Scheduler {
-  readonly #current = new TaskHeap();
+  /** The tasks of the current period; the next one is last. */
+  #current: { readonly time: number; readonly task: Task }[] = [];
   readonly #later = new Map<number, Period>();
   /** Number of the first period that is not in `#current`. */
   #nextPeriod = 0;
@@ -45,7 +47,7 @@ export class Scheduler {
     const number = Math.floor(time / PERIOD_MS);
     this.#size++;
     if (number < this.#nextPeriod) {
-      this.#current.add(time, task);
+      this.#current.splice(this.#placeOf(time), 0, { time, task });
       return;
     }
     const period = this.#later.get(number);
@@ -67,20 +69,33 @@ export class Scheduler {
     this.#nextPeriod = Math.max(this.#nextPeriod, Math.floor(end / PERIOD_MS));
   }
 
+  /** How many tasks of the current period are due after `time`, by bisection. */
+  #placeOf(time: number): number {
+    let [low, high] = [0, this.#current.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#current[middle]?.time ?? 0) > time) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
   #beginPeriod(): void {
     const number = this.#nextPeriod++;
     const period = this.#later.get(number);
     if (!period) return;
     this.#later.delete(number);
-    for (const [i, task] of period.tasks.entries()) this.#current.add(period.times[i] as number, task);
+    const entries = period.tasks.map((task, i) => ({ time: period.times[i] as number, task }));
+    this.#current = entries.sort((a, b) => a.time - b.time).reverse();
   }
 
   #runUntil(end: number): void {
-    while (this.#current.firstAt <= end) {
-      this.#now = this.#current.firstAt;
+    for (let next = this.#current.at(-1); next && next.time <= end; next = this.#current.at(-1)) {
+      this.#current.pop();
+      this.#now = next.time;
       this.#size--;
       this.#done++;
-      this.#current.pop()?.run();
+      next.task.run();
     }
   }
 }
