@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { arch, cpus, hostname, release, totalmem } from 'node:os';
 import type { SupervisorKind } from './config.js';
 import { hasSelinux } from './selinux.js';
+import { readSystemFile } from './try-read.js';
 
 /**
  * Facts about the host for people and templates: `os`, `osVersion`, `osName`, `kernel`, `arch`, `cores`,
@@ -24,8 +25,8 @@ export async function hostFacts(supervisor: SupervisorKind): Promise<Readonly<Re
     hostname: hostname(),
     supervisor,
     ...(supervisor === 'systemd' &&
-      hasCapability(textOf('/proc/1/status'), mayChangeNetwork) && { firewall: 'nftables' }),
-    ...fixedLimits(textOf('/proc/1/status'), textOf('/proc/1/limits')),
+      hasCapability(readSystemFile('/proc/1/status'), mayChangeNetwork) && { firewall: 'nftables' }),
+    ...fixedLimits(readSystemFile('/proc/1/status'), readSystemFile('/proc/1/limits')),
   };
 }
 
@@ -64,15 +65,7 @@ export function familyOf(os: ReadonlyMap<string, string>): 'debian' | 'redhat' |
 }
 
 function osRelease(): ReadonlyMap<string, string> {
-  return parseOsRelease(textOf('/etc/os-release'));
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return parseOsRelease(readSystemFile('/etc/os-release'));
 }
 
 /** os-release(5): values by name, without quotes. */

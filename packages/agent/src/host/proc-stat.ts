@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { readSystemFile } from './try-read.js';
 
 /** Fields of `/proc/PID/stat` (proc(5)). */
 export interface ProcessStat {
@@ -29,11 +30,7 @@ export function parseStat(line: string): ProcessStat | undefined {
 
 /** The process's present state; undefined if it doesn't exist. */
 export function readStat(pid: number): ProcessStat | undefined {
-  try {
-    return parseStat(readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  } catch {
-    return undefined;
-  }
+  return parseStat(readSystemFile(`/proc/${pid}/stat`));
 }
 
 /** Identifies a process even after its id was reused. */
@@ -97,12 +94,8 @@ export function descendsFrom(pid: number, group: number): boolean {
  * process is gone.
  */
 export function isEndedBy(pid: number, signal: NodeJS.Signals): boolean {
-  let status: string;
-  try {
-    status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  } catch {
-    return false;
-  }
+  const status = readSystemFile(`/proc/${pid}/status`);
+  if (status === '') return false;
   const masks = [...status.matchAll(/^Sig(?:Cgt|Ign):\s*([0-9a-f]+)$/gm)].map(([, mask]) =>
     BigInt(`0x${mask}`),
   );

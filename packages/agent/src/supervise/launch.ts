@@ -6,6 +6,7 @@ import { commandEnvironment } from '../host/command.js';
 import { mirrorOf } from '../host/mirrored-file.js';
 import { isAlive, type ProcessIdentity, parseStat } from '../host/proc-stat.js';
 import { StepError } from '../host/step-error.js';
+import { tryRead } from '../host/try-read.js';
 import type { ProcessSpec } from './supervisor.js';
 
 /**
@@ -50,11 +51,7 @@ export function noteOf(directory: string, service: string): string {
 
 /** The process in this file; undefined if there is none. */
 export function readNote(path: string): ProcessIdentity | undefined {
-  try {
-    return parseNote(readFileSync(path, 'utf8'));
-  } catch {
-    return undefined;
-  }
+  return tryRead(() => parseNote(readFileSync(path, 'utf8')));
 }
 
 /** For `recoverFile`: of two notes, the one whose process runs is the newer one. */

@@ -1,4 +1,4 @@
-import { ShoalError } from '@shoal/common';
+import { jsonObject, ShoalError } from '@shoal/common';
 
 /** What the log of an agent that hasn't joined yet reveals. */
 export interface JoinTrouble {
@@ -29,9 +29,5 @@ export function joinTrouble(journal: string): JoinTrouble {
 }
 
 function recordOf(line: string): Partial<Record<'level' | 'msg' | 'reason' | 'hint', string>> {
-  try {
-    return JSON.parse(line) ?? {};
-  } catch {
-    return {};
-  }
+  return jsonObject(line) ?? {};
 }

@@ -1,4 +1,4 @@
-import { type LogBatch, parseLine, type StatBatch, type TrafficCounts } from '@shoal/common';
+import { type LogBatch, lineCount, parseLine, type StatBatch, type TrafficCounts } from '@shoal/common';
 import {
   expandRecord,
   type SpooledBlock,
@@ -36,7 +36,7 @@ export function logBatch(
 
 function logBlock(last: number, { v, s, x, f = {}, ...block }: SpooledBlock): LogBlock {
   return {
-    firstSequence: block.lineCounts.reduce((first, count) => first - count, last + 1),
+    firstSequence: last + 1 - lineCount(block),
     service: v,
     source: s,
     parser: x ?? '',

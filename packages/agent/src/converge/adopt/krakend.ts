@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { jsonObject } from '@shoal/common';
 import { filesAt } from '../existing/existing-files.js';
 import type { ConfigFiles } from './config-files.js';
 import { checksOf, flagValues, type Invocation, originOf, type Program } from './program.js';
@@ -32,22 +33,14 @@ async function readTree(directory: string, files: ConfigFiles): Promise<void> {
   }
 }
 
-function settingsOf(text: string): Settings | undefined {
-  try {
-    return JSON.parse(text) as Settings;
-  } catch {
-    // A template, or another format.
-    return undefined;
-  }
-}
-
 /** KrakenD: its file, and the directories of a flexible configuration. */
 export const krakend: Program = {
   checkArguments: (invocation) => ['check', '-c', mainFile(invocation)],
 
   async read(invocation, files) {
     const { environment, directory } = invocation;
-    const settings = settingsOf(await files.read(mainFile(invocation)));
+    // Undefined for a template, or another format.
+    const settings: Settings | undefined = jsonObject(await files.read(mainFile(invocation)));
     for (const name of environment['FC_ENABLE'] ? ['FC_SETTINGS', 'FC_PARTIALS', 'FC_TEMPLATES'] : []) {
       const path = environment[name];
       if (path) await readTree(resolve(directory, path), files);

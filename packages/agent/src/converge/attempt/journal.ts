@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import {
   diskError,
   type GatePolicy,
+  jsonObject,
   type Manifest,
   readIfExists,
   redactTexts,
@@ -322,19 +323,11 @@ export function journalFiles(directory: string): { readonly begin: string; reado
 /** Skips torn lines. Throws if an entry can't be decrypted. */
 export function parseEntries(text: string, encryption: Encryption): Entry[] {
   return text.split('\n').flatMap((line) => {
-    const entry = parseLine(line);
+    const entry = jsonObject(line) as Entry | SealedEntry | undefined;
     if (entry?.kind !== 'sealed') return entry === undefined ? [] : [entry];
     // This isn't a torn line. Ignoring it could leave a change that is never undone.
     return [JSON.parse(encryption.open(entry.sealed, 'an entry of the journal')) as Entry];
   });
-}
-
-function parseLine(line: string): Entry | SealedEntry | undefined {
-  try {
-    return JSON.parse(line) as Entry | SealedEntry;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Process definitions and undo data may contain secrets. */

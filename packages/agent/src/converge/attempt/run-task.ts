@@ -1,12 +1,11 @@
 import { messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { Interrupted, throwIfStopped } from '../context/signals.js';
-import { mustRun } from '../context/step-handler.js';
 import type { RenderedTask } from '../model/rendered.js';
 import { taskStep } from '../model/task-names.js';
 import type { RunName } from '../tasks/run-files.js';
 import type { ServiceChange } from './service-change.js';
-import { undoContext } from './step-context.js';
+import { validateService } from './step-context.js';
 
 const claimEveryMs = 1000;
 const lookEveryMs = 250;
@@ -34,9 +33,7 @@ export async function runBeforeRollout(task: RenderedTask, change: ServiceChange
   };
   const isStarted = (await tasks.look(run)) !== undefined;
   // A program that can't run at all gets a clearer error here.
-  const { validate } = service.steps.find((one) => one.type === 'service') ?? {};
-  if (!isStarted && validate)
-    await mustRun(undoContext(service.name, step, attempt).run, validate, { timeoutMs: 60_000 });
+  if (!isStarted) await validateService(service, step, attempt);
   const answer = isStarted ? undefined : await claim(run, version, change);
   if (answer?.verdict === 'run') await tasks.start(run, 'rollout');
   progress.event(

@@ -1,6 +1,6 @@
 import type { CommandOptions, RunCommand } from '../../host/command.js';
 import { identifyProcess } from '../../host/proc-stat.js';
-import type { StepContext, UndoContext } from '../context/step-handler.js';
+import { mustRun, type StepContext, type UndoContext } from '../context/step-handler.js';
 import { imagesOf } from '../images/fetch-image.js';
 import type { RenderedService } from '../model/rendered.js';
 import { setApplied } from '../model/state.js';
@@ -44,6 +44,16 @@ export function undoContext(service: string, step: string, attempt: StepDeps): U
     signal: signals.ending,
     superseded: signals.superseded,
   };
+}
+
+/** Runs the `validate` command of a service, if it has one, as part of `step`. Throws StepError. */
+export async function validateService(
+  service: RenderedService,
+  step: string,
+  attempt: StepDeps,
+): Promise<void> {
+  const { validate } = service.steps.find((one) => one.type === 'service') ?? {};
+  if (validate) await mustRun(undoContext(service.name, step, attempt).run, validate, { timeoutMs: 60_000 });
 }
 
 /** Reports output as it arrives, and journals the process so that the next agent waits for it. */

@@ -1,12 +1,11 @@
 import type { SurgePorts } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
-import { mustRun } from '../context/step-handler.js';
 import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
 import { drainService, isServedElsewhere } from './drain.js';
 import { passGate } from './gate.js';
 import { rehearse } from './rehearse.js';
-import { undoContext } from './step-context.js';
+import { validateService } from './step-context.js';
 
 /** Name of the step in events. */
 const step = 'surge';
@@ -34,6 +33,7 @@ export async function surgeService(
   const { name } = service;
   // The copy of an earlier agent may be serving.
   if (!attempt.drains.surges.has(name)) {
+    await validateService(service, step, attempt);
     await startCopy(service, drain, surge, attempt);
     await rehearse(service, attempt, (origin) => atCopy(origin, surge));
     attempt.progress.event(name, step, 'done', `the copy on port ${surge.port} takes over`);
@@ -43,14 +43,12 @@ export async function surgeService(
 }
 
 async function startCopy(
-  { name, process: own, health, steps }: RenderedService,
+  { name, process: own, health }: RenderedService,
   drain: RenderedDrain,
   surge: RenderedSurge,
   attempt: AttemptContext,
 ): Promise<void> {
   const { journal, host, progress } = attempt;
-  const { validate } = steps.find((one) => one.type === 'service') ?? {};
-  if (validate) await mustRun(undoContext(name, step, attempt).run, validate, { timeoutMs: 60_000 });
   const process = { ...own, unit: surge.unit };
   await journal.append({ kind: 'surge', service: name, process, drain });
   progress.event(name, step, 'started', `starting a second copy on port ${surge.port}`);

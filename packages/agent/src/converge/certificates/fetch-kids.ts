@@ -1,6 +1,6 @@
 import { get as getHttp, type IncomingMessage } from 'node:http';
 import { get as getHttps } from 'node:https';
-import { isMapping, messageOf } from '@shoal/common';
+import { isMapping, jsonObject, messageOf } from '@shoal/common';
 
 /** The kids of a JWKS, or why they are unknown. */
 export type ServedKeyIds = { readonly kids: readonly string[] } | { readonly unknown: string };
@@ -40,15 +40,11 @@ async function bodyOf(url: string, signal: AbortSignal): Promise<string> {
 }
 
 function kidsIn(body: string): string[] {
-  try {
-    const { keys } = JSON.parse(body) as { keys: unknown[] };
-    const kids = keys.flatMap((key) => (isMapping(key) && typeof key['kid'] === 'string' ? key['kid'] : []));
-    return kids
-      .filter((kid) => kid.length <= longestKid)
-      .slice(0, mostKids)
-      .sort();
-  } catch {
-    // The parser's message would quote the answer.
-    throw new Error("the answer isn't a JWKS");
-  }
+  const { keys } = jsonObject(body) ?? {};
+  if (!Array.isArray(keys)) throw new Error("the answer isn't a JWKS");
+  const kids = keys.flatMap((key) => (isMapping(key) && typeof key['kid'] === 'string' ? key['kid'] : []));
+  return kids
+    .filter((kid) => kid.length <= longestKid)
+    .slice(0, mostKids)
+    .sort();
 }

@@ -1,4 +1,4 @@
-import { servingMembers, type TemplateMember, withSurges } from '@shoal/common';
+import { hasSurge, servingMembers, type TemplateMember, withSurges } from '@shoal/common';
 import type { PoolMember } from '../../membership/pool.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import { isHolding, phaseOf, type ReleasePhase, versionOf } from '../../membership/release-tags.js';
@@ -34,7 +34,7 @@ export function awaitedInstance(members: readonly Instance[], service: string): 
 export function askLevel(members: readonly Instance[], service: string): number {
   const running = members.filter(({ services }) => Object.hasOwn(services, service));
   if (awaitedInstance(running, service) !== undefined) return askLevels.all;
-  const areSeveral = running.length > 1 || running.some(({ tags }) => 'srg' in tags);
+  const areSeveral = running.length > 1 || running.some(hasSurge);
   const isChanging = running.some((one) => livePhase(one, service) !== undefined);
   // At the same revision, only overrides make versions differ, and those last.
   const revisions = new Set(running.map(({ tags }) => tags['rev']));

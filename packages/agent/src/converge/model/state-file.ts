@@ -1,4 +1,4 @@
-import { readIfExists, redactTexts, SerialQueue, ShoalError } from '@shoal/common';
+import { jsonObject, readIfExists, redactTexts, SerialQueue, ShoalError } from '@shoal/common';
 import { writeMirrored } from '../../host/mirrored-file.js';
 import { type Encryption, noEncryption } from './encryption.js';
 import type { ConvergeState, ServiceInForce } from './state.js';
@@ -117,13 +117,9 @@ function redactedFailure(change: Fields, { redactor }: Encryption): Fields {
 }
 
 function parseState(text: string, path: string): StoredState {
-  try {
-    // Files of earlier versions also contain the members.
-    const { members: _, ...state } = JSON.parse(text) as StoredState & { readonly members?: unknown };
-    if (state.format === 1) return { ...nothing, ...state };
-  } catch {
-    // An agent has repaired invalid JSON before it gets here.
-  }
+  // Files of earlier versions also contain the members.
+  const { members: _, ...state } = jsonObject(text) ?? {};
+  if (state['format'] === 1) return { ...nothing, ...state };
   throw new ShoalError('converge-state-unreadable', `this version of Shoal can't read ${path}`, {
     hint: 'restore it from a backup, or delete it; the agent then applies the configuration again',
   });

@@ -2,6 +2,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setImmediate as pause } from 'node:timers/promises';
+import { tryRead } from '../../host/try-read.js';
 
 /** Open files that are looked at between two pauses. */
 const filesPerTurn = 500;
@@ -15,21 +16,12 @@ export async function* holdersOf(inodes: ReadonlySet<string>): AsyncGenerator<nu
   const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   let seen = 0;
   for (const pid of processes.map(Number).sort((a, b) => a - b)) {
-    for (const file of unlessGone(() => readdirSync(`/proc/${pid}/fd`), [])) {
+    for (const file of tryRead(() => readdirSync(`/proc/${pid}/fd`)) ?? []) {
       if (++seen % filesPerTurn === 0) await pause();
-      if (!targets.has(unlessGone(() => readlinkSync(`/proc/${pid}/fd/${file}`), ''))) continue;
+      if (!targets.has(tryRead(() => readlinkSync(`/proc/${pid}/fd/${file}`)) ?? '')) continue;
       yield pid;
       break;
     }
-  }
-}
-
-/** Processes end and files close meanwhile. */
-function unlessGone<T>(read: () => T, otherwise: T): T {
-  try {
-    return read();
-  } catch {
-    return otherwise;
   }
 }
 

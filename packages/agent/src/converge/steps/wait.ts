@@ -1,7 +1,7 @@
 import { formatDuration } from '@shoal/common';
 import { connectionProblem } from '../../host/connection-problem.js';
 import { StepError } from '../../host/step-error.js';
-import { Superseded } from '../context/signals.js';
+import { neverSuperseded, Superseded } from '../context/signals.js';
 import { aborted, holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedWait } from '../model/rendered.js';
 
@@ -19,7 +19,7 @@ export const waitHandler: StepHandler<RenderedWait, Record<string, never>> = {
   prepareUndo: async () => ({}),
 
   async apply(step, context) {
-    const { clock, signal, superseded = never } = context;
+    const { clock, signal, superseded = neverSuperseded } = context;
     const wakes = AbortSignal.any([signal, superseded]);
     const cancelled = aborted(superseded).then(() => 'the wait was cancelled');
     const began = clock.elapsed();
@@ -40,8 +40,6 @@ export const waitHandler: StepHandler<RenderedWait, Record<string, never>> = {
 
   undo: async () => 'nothing to undo',
 };
-
-const never = new AbortController().signal;
 
 /** Why it doesn't answer now; undefined if it does. */
 async function whyNot(step: RenderedWait, context: StepContext): Promise<string | undefined> {

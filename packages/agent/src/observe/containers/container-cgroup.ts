@@ -1,5 +1,6 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { readSystemFile, tryRead } from '../../host/try-read.js';
 
 /** How much is in use. Absent: the kernel doesn't report it, or there is no limit. */
 export interface Usage {
@@ -61,9 +62,11 @@ export function readContainerCgroup(root: string, unit: string): ContainerCgroup
   const filesOf =
     (child: string): Files =>
     (name) =>
-      readKernelFile(join(folder(name.split('.')[0] ?? ''), child, name));
+      readSystemFile(join(folder(name.split('.')[0] ?? ''), child, name));
   const isRunning = (child: string): boolean => (amount(filesOf(child)('pids.current')) ?? 0) > 0;
-  const id = namesIn(folder('pids')).find((name) => name.startsWith('libpod-payload-') && isRunning(name));
+  const id = tryRead(() => readdirSync(folder('pids')))?.find(
+    (name) => name.startsWith('libpod-payload-') && isRunning(name),
+  );
   if (id === undefined) return undefined;
   const own = filesOf(id);
   const levels = [own, filesOf('')];
@@ -86,7 +89,7 @@ export function readContainerCgroup(root: string, unit: string): ContainerCgroup
 
 /** How many processes the kernel has killed for lack of memory since boot, in any cgroup. */
 export function readHostOomKills(proc: string): number {
-  return field(readKernelFile(join(proc, 'vmstat')), 'oom_kill') ?? 0;
+  return field(readSystemFile(join(proc, 'vmstat')), 'oom_kill') ?? 0;
 }
 
 function cpuLimitOf(files: Files, version: Version): { limit: number | undefined; stat: string } {
@@ -120,21 +123,4 @@ function field(text: string, name: string): number | undefined {
 
 function divided(value: number | undefined, by: number | undefined): number | undefined {
   return value === undefined || by === undefined ? undefined : value / by;
-}
-
-/** Synchronous, because these files never wait for a disk. */
-function readKernelFile(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { listIfExists } from '@shoal/common';
+import { lineCount, listIfExists } from '@shoal/common';
 import type { SpooledLog } from '../blocks/spooled-lines.js';
 import type { Position, SpoolRecord } from '../spool/entry.js';
 import { savedPositions } from '../spool/recover.js';
@@ -65,7 +65,7 @@ export class ExportSpool {
       .filter(({ sequence }) => sequence > this.#returned)
       .map(({ sequence, payload }) => ({
         payload,
-        count: 'l' in payload ? 1 : payload.lineCounts.reduce((sum, count) => sum + count, 0),
+        count: 'l' in payload ? 1 : lineCount(payload),
         key: this.#returnedKey,
         position: { spool: this.spool.id, sequence },
       }));

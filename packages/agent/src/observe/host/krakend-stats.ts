@@ -1,3 +1,4 @@
+import { jsonObject } from '@shoal/common';
 import type { MetricValues } from './host-sampler.js';
 
 /** Most endpoints, and most backends, that are reported by name; totals include all. */
@@ -143,13 +144,4 @@ function named(kind: 'endpoint' | 'backend', counts: ReadonlyMap<string, Counts>
     if (of.p95 !== undefined) values[`${prefix}.latency_p95_s`] = of.p95 / 1e9;
   }
   return values;
-}
-
-function jsonObject(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
 }

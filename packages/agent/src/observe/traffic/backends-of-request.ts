@@ -1,4 +1,4 @@
-import { memoizeLast } from './memoize-last.js';
+import { memoizeLast } from '@shoal/common';
 import { type LoggedRequest, numberOf } from './request-of-line.js';
 
 /** A request that was passed on to a backend. */

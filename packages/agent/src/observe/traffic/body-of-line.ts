@@ -1,5 +1,4 @@
-import type { BodyKind } from '@shoal/common';
-import { memoizeLast } from './memoize-last.js';
+import { type BodyKind, memoizeLast } from '@shoal/common';
 
 /** The fields of a load balancer's log line that describe the body. Absent: it doesn't log them. */
 export interface LoggedBody {

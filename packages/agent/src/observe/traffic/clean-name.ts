@@ -10,8 +10,3 @@ export function cleanName(text: string): string {
   const visible = text.slice(0, 2 * longestName).replace(control, '');
   return visible.slice(0, longestName).replace(/\p{Cs}$/u, '');
 }
-
-/** Part of a string keeps all of it in memory, here a whole log line. A copy doesn't. */
-export function copied(name: string): string {
-  return ` ${name}`.slice(1);
-}

@@ -1,4 +1,5 @@
-import { cleanName, copied } from './clean-name.js';
+import { copyString } from '@shoal/common';
+import { cleanName } from './clean-name.js';
 
 /** Stands for all names without a place. */
 export const otherNames = 'other';
@@ -49,7 +50,7 @@ export class FrequentNames {
       placed.count += 1;
       return placed.name;
     }
-    if (this.#placed.size < this.#places) return this.#place(copied(name), 1);
+    if (this.#placed.size < this.#places) return this.#place(copyString(name), 1);
     const count = this.#wait(name);
     if (!isClearlyMore(count, this.#lowest)) return otherNames;
     const [rarest, { count: fewest }] = this.#rarest();
@@ -58,7 +59,7 @@ export class FrequentNames {
     this.#placed.delete(rarest);
     this.#waiting.delete(name);
     this.#waiting.set(rarest, fewest);
-    return this.#place(copied(name), count);
+    return this.#place(copyString(name), count);
   }
 
   #place(name: string, count: number): string {
@@ -72,7 +73,7 @@ export class FrequentNames {
   #wait(name: string): number {
     const count = (this.#waiting.get(name) ?? 0) + 1;
     if (count > 1 || this.#waiting.size < mostWaiting) {
-      this.#waiting.set(count > 1 ? name : copied(name), count);
+      this.#waiting.set(count > 1 ? name : copyString(name), count);
       return count;
     }
     this.#reduceWaiting((other) => other - 1);

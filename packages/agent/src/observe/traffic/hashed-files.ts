@@ -1,5 +1,4 @@
-import { isHashedFile, outcomeOf } from '@shoal/common';
-import { copied } from './clean-name.js';
+import { copyString, isHashedFile, outcomeOf } from '@shoal/common';
 import type { LoggedRequest } from './request-of-line.js';
 
 /** It remembers at least so many names, and at most twice as many. */
@@ -22,7 +21,7 @@ export class HashedFiles {
       return this.#recent.has(name) || this.#earlier.has(name) ? 'replaced' : 'unknown';
     if (outcomeOf(status) !== 'served' || this.#recent.has(name)) return undefined;
     if (this.#recent.size >= generationSize) [this.#earlier, this.#recent] = [this.#recent, new Set()];
-    this.#recent.add(copied(name));
+    this.#recent.add(copyString(name));
     return undefined;
   }
 }

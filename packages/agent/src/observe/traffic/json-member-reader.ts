@@ -1,5 +1,4 @@
-import { jsonObject } from '@shoal/common';
-import { memoizeLast } from './memoize-last.js';
+import { jsonObject, memoizeLast } from '@shoal/common';
 
 /** What stands between the quotes of a JSON string. */
 const stringContent = String.raw`[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*`;

@@ -1,4 +1,5 @@
-import { cleanName, copied } from './clean-name.js';
+import { copyString } from '@shoal/common';
+import { cleanName } from './clean-name.js';
 import { keptSeconds } from './service-traffic.js';
 
 /** How often a full list is searched for unused numbers, seconds. */
@@ -28,7 +29,7 @@ export class NumberedNames {
     }
     const number = mayAdd ? this.#freeNumber(at) : undefined;
     if (number === undefined) return 0;
-    const own = copied(name);
+    const own = copyString(name);
     this.#known.set(own, { number, usedAt: at });
     this.#names[number] = this.#shown(cleanName(own));
     return number;

@@ -1,6 +1,5 @@
-import { isHashedFile, type PopularPath__Output } from '@shoal/common';
+import { copyString, isHashedFile, type PopularPath__Output } from '@shoal/common';
 import { backendsOfRequest } from './backends-of-request.js';
-import { copied } from './clean-name.js';
 import type { LoggedRequest } from './request-of-line.js';
 import { routeOfPath } from './route-of-path.js';
 
@@ -47,7 +46,7 @@ export class PopularPaths {
     candidate.requests += 1;
     candidate.seenAt = now;
     const { clients } = candidate;
-    if (clients.length < leastClients && !clients.includes(client)) clients.push(copied(client));
+    if (clients.length < leastClients && !clients.includes(client)) clients.push(copyString(client));
   }
 
   #add(request: LoggedRequest, host: string, path: string, now: number): Candidate | undefined {
@@ -59,7 +58,14 @@ export class PopularPaths {
     if (isHashedFile(path) || !isPlainPath(path) || this.#shown(host + path) !== host + path)
       return undefined;
     const port = Number(backendsOfRequest(request).at(-1)?.backend.split(':').at(-1)) || 0;
-    const candidate = { host: copied(host), path: copied(path), port, clients: [], requests: 0, seenAt: now };
+    const candidate = {
+      host: copyString(host),
+      path: copyString(path),
+      port,
+      clients: [],
+      requests: 0,
+      seenAt: now,
+    };
     this.#candidates.set(candidate.host + candidate.path, candidate);
     return candidate;
   }

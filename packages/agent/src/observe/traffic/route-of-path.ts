@@ -1,4 +1,4 @@
-import { memoizeLast } from './memoize-last.js';
+import { memoizeLast } from '@shoal/common';
 
 /** Longer paths are cut first, so that they don't take longer. */
 const longestPath = 500;

@@ -1,4 +1,4 @@
-import { createKeyAndCsr, type KeyAndCsr, readIfExists } from '@shoal/common';
+import { createKeyAndCsr, jsonObject, type KeyAndCsr, readIfExists } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 
@@ -24,13 +24,9 @@ export async function clearPendingKey(dataDir: string): Promise<void> {
 
 async function readPendingKey(dataDir: string): Promise<KeyAndCsr | undefined> {
   const text = await readIfExists(pathOf(dataDir));
-  try {
-    const { keyPem, csrPem } = JSON.parse(text ?? '{}') as Partial<KeyAndCsr>;
-    return typeof keyPem === 'string' && typeof csrPem === 'string' ? { keyPem, csrPem } : undefined;
-  } catch {
-    // The file is damaged, so create a new key.
-    return undefined;
-  }
+  // A damaged file gets a new key.
+  const { keyPem, csrPem } = jsonObject(text ?? '') ?? {};
+  return typeof keyPem === 'string' && typeof csrPem === 'string' ? { keyPem, csrPem } : undefined;
 }
 
 function pathOf(dataDir: string): string {

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { jsonObject } from '@shoal/common';
 import { dataFile } from '../../host/data-files.js';
 import { isLost, removeMirrored, writeMirrored } from '../../host/mirrored-file.js';
 
@@ -11,8 +12,8 @@ export interface RemovedMark {
 
 /** Whether this node was removed while it had this join token (empty: none). A lost mark counts for every token. */
 export async function isRemovedWithToken(dataDir: string, tokenId: string): Promise<boolean> {
-  const mark = await readRemovedMark(dataDir);
-  return mark?.tokenId === tokenId || isLost(pathOf(dataDir));
+  const mark = jsonObject(await readFile(pathOf(dataDir), 'utf8').catch(() => ''));
+  return mark?.['tokenId'] === tokenId || isLost(pathOf(dataDir));
 }
 
 export async function writeRemovedMark(dataDir: string, mark: RemovedMark): Promise<void> {
@@ -21,14 +22,6 @@ export async function writeRemovedMark(dataDir: string, mark: RemovedMark): Prom
 
 export async function clearRemovedMark(dataDir: string): Promise<void> {
   await removeMirrored(pathOf(dataDir));
-}
-
-async function readRemovedMark(dataDir: string): Promise<RemovedMark | undefined> {
-  try {
-    return JSON.parse(await readFile(pathOf(dataDir), 'utf8')) as RemovedMark;
-  } catch {
-    return undefined;
-  }
 }
 
 function pathOf(dataDir: string): string {

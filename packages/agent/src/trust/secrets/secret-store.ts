@@ -1,6 +1,7 @@
 import {
   atRest,
   createRedactor,
+  jsonObject,
   type Manifest,
   type ManifestService,
   type NamedValue,
@@ -203,12 +204,8 @@ export class SecretStore {
   }
 
   #parse(text: string): StoredValues['values'] {
-    try {
-      const stored = JSON.parse(text) as StoredValues;
-      if (stored.format === 1) return stored.values;
-    } catch {
-      // Invalid JSON is handled like a format of a later version.
-    }
+    const stored = jsonObject(text) as StoredValues | undefined;
+    if (stored?.format === 1) return stored.values;
     throw new ShoalError('node-secrets-unreadable', `this version of Shoal can't read ${this.#path}`, {
       hint: 'restore it from a backup, or delete it together with state.json; the agent then applies the configuration again',
     });

@@ -17,6 +17,9 @@ export function surgeTag(surges: ReadonlyMap<string, SurgePorts>): Readonly<Reco
   return entries.length === 0 ? {} : { srg: entries.join() };
 }
 
+/** Whether a member runs a copy of any service. */
+export const hasSurge = ({ tags }: TemplateMember): boolean => 'srg' in tags;
+
 /** Adds a member with its own `port` for each copy. A copy serves while its instance drains, and drains afterwards. */
 export function withSurges(
   members: readonly TemplateMember[],

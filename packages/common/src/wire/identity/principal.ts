@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { ErrorReason } from '../../base/errors/reasons.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { memoizeLast } from '../../base/memoize-last.js';
 import { clockHint } from '../rpc/clock-error.js';
-import { memoizeLast } from './memoize-last.js';
 
 /** Roles in operator certificates. Each includes the ones before it. */
 export type OperatorRole = 'viewer' | 'operator' | 'admin';
@@ -49,7 +49,7 @@ export function generationUri(clusterId: string, generation: number): string {
   return `shoal://${clusterId}/generation/${generation}`;
 }
 
-const authorities = memoizeLast((pems) => splitPem(pems).map((pem) => new X509Certificate(pem)));
+const authorities = memoizeLast((pems: string) => splitPem(pems).map((pem) => new X509Certificate(pem)));
 
 /**
  * Identifies the holder of a certificate at `now` (ms since the epoch). `caPem` can contain several CAs.

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { memoizeLast } from '../../base/memoize-last.js';
 import { canonicalJson } from './canonical-json.js';
-import { memoizeLast } from './memoize-last.js';
 
 /** An Ed25519 key pair, PEM (PKCS#8 and SPKI). */
 export interface SigningKey {

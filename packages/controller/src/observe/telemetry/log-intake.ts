@@ -1,7 +1,7 @@
-import type { Logger } from '@shoal/common';
+import { type Logger, lineCount } from '@shoal/common';
 import { type LogItem, toJournalRecord } from './log-line.js';
 import type { JournalRecord } from './new-blocks.js';
-import { compressedRecord, type Inspection, inspectBlock, lineCount } from './packs/compressed-lines.js';
+import { compressedRecord, type Inspection, inspectBlock } from './packs/compressed-lines.js';
 import { inWorker } from './search/workers.js';
 import type { ReceivedBlock, ReceivedLine } from './storage.js';
 

@@ -1,4 +1,5 @@
 import { inflateSync } from 'node:zlib';
+import { copyString, lineCount } from '@shoal/common/log-threads';
 import type { Columns } from '../block.js';
 import { longestLine, type StoredLine, storedTime } from '../log-line.js';
 import type { JournalRecord } from '../new-blocks.js';
@@ -8,7 +9,7 @@ import type { Rows } from './columns.js';
 import { decodeNumbers, encodeNumbers } from './numbers.js';
 import type { ReadFilter } from './pieces.js';
 import { Prefilter, type RequiredMatch } from './prefilter.js';
-import { detached, textParts } from './text-parts.js';
+import { textParts } from './text-parts.js';
 
 /**
  * A `LogBlock` as it is stored. `text` has the agent's bytes. `details` has a `Description` as JSON, a line end, and two
@@ -37,11 +38,6 @@ const mostLines = 999_999;
 /** Smaller blocks are merged when they are packed, because each chunk costs a search a read and a filter. */
 export const wholeBytes: number = 64 * 1024;
 const newline = 0x0a;
-
-/** How many lines a block claims to have. */
-export function lineCount({ lineCounts }: ReceivedBlock): number {
-  return lineCounts.reduce((sum, count) => sum + count, 0);
-}
 
 function inflatedSize(block: ReceivedBlock): number {
   return block.textBytes + lineCount(block) * JSON.stringify(block.fields).length;
@@ -144,7 +140,7 @@ function eachLine(
     ) {
       if (!prefilter.passes(start, end)) continue;
       const line = part.slice(start, Math.min(end, start + longestLine));
-      use(row, traces.length === 0 ? line : detached(line));
+      use(row, traces.length === 0 ? line : copyString(line));
     }
   }
 }

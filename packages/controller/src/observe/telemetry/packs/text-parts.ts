@@ -1,3 +1,4 @@
+import { copyString } from '@shoal/common/log-threads';
 import { Prefilter, type RequiredMatch } from './prefilter.js';
 
 /** A long text in parts that end with a line. V8 gets new memory for each string over 128 KB, which is slow. */
@@ -49,11 +50,6 @@ export function lineReader(
     if (end >= part.length) return acrossParts(length);
     start = end + 1;
     if (traces.length === 0) return part.slice(from, end);
-    return prefilter.passes(from, end) ? detached(part.slice(from, end)) : undefined;
+    return prefilter.passes(from, end) ? copyString(part.slice(from, end)) : undefined;
   };
-}
-
-/** A copy of a line, because a slice would keep its whole part in memory. */
-export function detached(line: string): string {
-  return `${line}\n`.slice(0, -1);
 }

@@ -1,4 +1,4 @@
-/** Repeats the last result for the same argument. Several counters ask the same about each request, one after another. */
+/** Repeats the last result for the same argument. */
 export function memoizeLast<A extends object | string, R>(compute: (argument: A) => R): (argument: A) => R {
   let lastArgument: A | undefined;
   let lastResult: R;
