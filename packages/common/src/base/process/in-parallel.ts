@@ -1,5 +1,5 @@
 /**
- * Works on up to `runBlocking` items at a time, and returns the results in the items' order. It rejects with the
+ * Works on up to `atOnce` items at a time, and returns the results in the items' order. It rejects with the
  * first error, while the other workers continue with the remaining items.
  */
 export async function inParallel<Item, Result>(

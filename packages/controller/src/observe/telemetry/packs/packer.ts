@@ -20,7 +20,7 @@ export class Packer {
   #isDue = false;
   #stopped = false;
 
-  /** `pack`: see `packSegment`. `runBlocking`: how many segments are packed at the same time. */
+  /** `pack`: see `packSegment`. `atOnce`: how many segments are packed at the same time. */
   constructor(
     journals: JournalSet<LogItem>,
     pack: (place: SegmentPlace) => Promise<Segment>,
