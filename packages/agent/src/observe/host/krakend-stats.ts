@@ -1,4 +1,4 @@
-import { jsonObject } from '@shoal/common';
+import { getOrAdd, jsonObject } from '@shoal/common';
 import type { MetricValues } from './host-sampler.js';
 
 /** Most endpoints, and most backends, that are reported by name; totals include all. */
@@ -113,12 +113,7 @@ function settle(kind: string, counts: ReadonlyMap<string, Counts>, periods: Krak
 }
 
 function countsOf(counts: Map<string, Counts>, name: string): Counts {
-  let of = counts.get(name);
-  if (of === undefined) {
-    of = { requests: 0, errors: 0 };
-    counts.set(name, of);
-  }
-  return of;
+  return getOrAdd(counts, name, () => ({ requests: 0, errors: 0 }));
 }
 
 function summed(endpoints: ReadonlyMap<string, Counts>): MetricValues {
