@@ -3,7 +3,7 @@ import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js';
 import { type Arrival, usesPerToken } from './messages.js';
-import { inTurn } from './work-queue.js';
+import { enqueue } from './work-queue.js';
 
 const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
 const { ControllerLink: Link } = (await import(
@@ -67,7 +67,7 @@ export class Links {
       controller: {
         address: this.#controller,
         claim: undefined,
-        choose: () => new Promise<void>(inTurn),
+        choose: () => new Promise<void>(enqueue),
         check: () => undefined,
         search: nothing,
         confirm: nothing,

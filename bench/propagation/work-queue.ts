@@ -8,7 +8,7 @@ const { Offers } = (await import(
 const waiting: (() => void)[] = [];
 
 /** Runs `work` after earlier work, each in its own turn of the event loop. */
-export function inTurn(work: () => void): void {
+export function enqueue(work: () => void): void {
   if (waiting.push(work) === 1) setImmediate(runNext);
 }
 
@@ -22,6 +22,6 @@ function runNext(): void {
 export function queueVerifications(): void {
   const { receive } = Offers.prototype;
   Offers.prototype.receive = function (...offer) {
-    inTurn(() => receive.apply(this, offer));
+    enqueue(() => receive.apply(this, offer));
   };
 }
