@@ -32,6 +32,15 @@ t.test('a circle in a layer is refused', async (t) => {
   t.strictSame(violations({ folder: '', layers: ['layer'] }, sources), ['new circle in layer: . a b']);
 });
 
+t.test('a circle among the files at the root is refused, even of types or lazy imports', async (t) => {
+  const sources = new Map([
+    ['main.ts', "import './a.js';"],
+    ['a.ts', "export const later = () => import('./b.js');"],
+    ['b.ts', "import type { A } from './a.js';"],
+  ]);
+  t.strictSame(violations({ folder: '', layers: [] }, sources), ['new circle in .: a b']);
+});
+
 t.test('an eleventh layer is refused', async (t) => {
   t.strictSame(violations({ folder: '', layers: [...'abcdefghijk'] }, new Map()), [
     '11 layers are more than 10',
