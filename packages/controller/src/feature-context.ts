@@ -11,7 +11,7 @@ import type { Timeline } from './observe/timeline/timeline.js';
 import type { ConsoleAddress } from './people/access/console-address.js';
 import type { ConsoleCertificate } from './records/cluster/console-certificate.js';
 import type { ServerCertificate } from './records/cluster/server-certificate.js';
-import type { Condition } from './records/feature/condition.js';
+import type { AlertCodes, Condition } from './records/feature/condition.js';
 import type { NodePlace, RevisionContent } from './records/manifests/manifests.js';
 import type { Dispatcher } from './serve/operations/dispatcher.js';
 import type { PackageDirectories } from './upkeep/packages/catalog.js';
@@ -41,6 +41,8 @@ export interface FeatureContext
   readonly isLeading: () => boolean;
   /** True while this controller must change nothing by itself: it doesn't lead, or is on hold. */
   readonly isPaused: () => boolean;
+  /** Of all features. */
+  readonly alertCodes: AlertCodes;
   /** What all features find wrong. Not while they open. */
   readonly conditions: () => Promise<readonly Condition[]>;
   /** Runs operations with their audit records. Not while features open. */

@@ -35,7 +35,12 @@ export async function openFeatures(
   stops: ShutdownStack,
 ): Promise<LeaderApi> {
   const opened: OpenFeatures<FeatureModules> = await features.open(
-    { ...context, conditions: () => opened.conditions(), operations: () => dispatcher },
+    {
+      ...context,
+      alertCodes: features.alertCodes,
+      conditions: () => opened.conditions(),
+      operations: () => dispatcher,
+    },
     stops,
   );
   const parts = { ...opened.parts, ...createViews(modules, opened) };

@@ -1,48 +1,42 @@
 import { numberKey } from './json.js';
 
-/** The layout of the store; docs/internals/decisions/0003-store-shape.md lists what each key holds. */
+/** A key, a prefix that ends with `/`, or a function that appends its arguments to such a prefix. */
+export type StoreKey = string | ((...parts: never[]) => string);
+
+/** Whether both can name the same entry. */
+export function overlap(one: StoreKey, other: StoreKey): boolean {
+  const [short = '', long = ''] = [one, other]
+    .map((key) => (typeof key === 'string' ? key : key(0 as never, 0 as never).replace(/\/0.*/, '/')))
+    .sort();
+  return short.endsWith('/') ? long.startsWith(short) : long === short;
+}
+
+/** The keys that no single feature owns. docs/internals/decisions/0003-store-shape.md lists what each key holds. */
 export const keys = {
   cluster: 'cluster/identity',
   gossipKeys: 'cluster/gossip-keys',
   secretsKey: 'cluster/secrets-key',
   version: 'cluster/version',
-  backups: 'cluster/backups',
   restored: 'cluster/restored',
   move: 'cluster/move',
   users: 'users/',
-  userIdentities: 'user-identities/',
-  userLink: (userId: string): string => `user-links/${userId}`,
   sessions: 'sessions/',
   controllers: 'cluster/controllers',
-  ssoClient: 'cluster/sso-client',
   peers: 'cluster/peers',
   adminGeneration: 'cluster/admin-generation',
-  cliLogins: 'cli-logins/',
-  alerts: 'cluster/alerts',
   settings: (name: string): string => `settings/${name}`,
   settingSecrets: 'setting-secrets/',
   settingSecret: (name: string): string => `setting-secrets/${name}`,
-  underAttack: 'cluster/under-attack',
-  gitSource: 'cluster/git-source',
-  auditChain: 'audit-chain',
-  auditSyslog: 'audit-syslog',
   checkpoints: 'recovery/checkpoints',
   nodesAhead: 'recovery/ahead/',
   nodeAhead: (name: string): string => `recovery/ahead/${name}`,
   head: 'spec/head',
   removedRevisions: 'spec/removed',
-  upgrade: 'cluster/upgrade',
-  leaseSerials: 'license/lease-serials',
   licenseClock: 'license/clock',
-  licenseFile: 'license/file',
   licenses: 'licenses/',
   license: (name: string): string => `licenses/${name}`,
-  seenLicenses: 'license/seen',
   tokens: 'tokens/',
   token: (secretHash: string): string => `tokens/${secretHash}`,
-  additions: 'additions/',
-  addition: (id: number): string => `additions/${numberKey(id)}`,
-  additionOutput: (id: number, host: string): string => `addition-output/${numberKey(id)}/${host}`,
   apiTokens: 'api-tokens/',
   apiToken: (name: string): string => `api-tokens/${name}`,
   nodes: 'nodes/',
@@ -88,13 +82,9 @@ export const keys = {
   maintenanceRuns: 'maintenance/',
   maintenanceRun: (id: number): string => `maintenance/${numberKey(id)}`,
   maintenanceNodes: (id: number): string => `maintenance-nodes/${numberKey(id)}/`,
-  databases: 'databases',
-  uploads: 'uploads/',
-  upload: (service: string, sha256: string): string => `uploads/${service}/${sha256}`,
   taskRuns: 'task-runs/',
   taskRun: (id: string): string => `task-runs/${id}`,
   taskOutput: (id: string): string => `task-output/${id}`,
-  taskSchedules: 'task-schedules/',
   timeline: 'timeline/',
   timelineEvent: (id: string): string => `timeline/${id}`,
   timelineNodes: 'timeline-nodes/',

@@ -23,6 +23,9 @@ import { moveAfterMs, type Placer } from '../placement/placer.js';
 import { movesText } from '../placement/reasons.js';
 import type { SpecChanges } from '../spec-changes.js';
 
+export const alertCodes = { 'instances-missing': 'warning', 'instances-waiting': 'warning' } as const;
+type CountCondition = Condition<keyof typeof alertCodes>;
+
 const intervalMs = 1000;
 
 export interface InstanceMoverDeps {
@@ -50,7 +53,7 @@ export class InstanceMover {
   #awaited: { readonly revision: number; readonly moves: readonly PlanPlacement[] } | undefined;
   /** The running revision at the last check. */
   #active = 0;
-  #conditions: readonly Condition[] = [];
+  #conditions: readonly CountCondition[] = [];
   #timer: NodeJS.Timeout | undefined;
   #work: Promise<void> = Promise.resolve();
 
@@ -74,7 +77,7 @@ export class InstanceMover {
   }
 
   /** Services that lack instances, and moves that have to wait. */
-  conditions(): readonly Condition[] {
+  conditions(): readonly CountCondition[] {
     return this.#conditions;
   }
 
@@ -87,7 +90,7 @@ export class InstanceMover {
     else this.#conditions = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
   }
 
-  async #keepCounts(): Promise<Condition[]> {
+  async #keepCounts(): Promise<CountCondition[]> {
     const { head, newest } = this.#deps.rollouts;
     if (newest !== undefined && !isRolloutEnded(newest.status)) return this.#during(newest);
     this.#judge(newest);
@@ -107,7 +110,7 @@ export class InstanceMover {
   }
 
   /** Moves wait for a rollout, unless all that it still needs is a node that is lost. */
-  async #during({ revision, status, waits, nodes }: RolloutState): Promise<Condition[]> {
+  async #during({ revision, status, waits, nodes }: RolloutState): Promise<CountCondition[]> {
     if (waits === '' && status !== 'paused' && status !== 'awaiting-promotion') return [];
     const { placer, manifests, rollouts } = this.#deps;
     const hasTurns = nodes.some((node) => node.status === 'pending' || node.status === 'offered');
@@ -212,6 +215,6 @@ export class InstanceMover {
   }
 }
 
-function condition(code: Condition['code'], service: string, text: string): Condition {
+function condition(code: CountCondition['code'], service: string, text: string): CountCondition {
   return { code, subject: { kind: 'service', name: service }, text: `${service}: ${text}`, nodes: [] };
 }

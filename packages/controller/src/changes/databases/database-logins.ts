@@ -2,10 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { createNotice, type Logger, messageOf, type Notice } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { type Database, databasesIn, disableAction, removedDatabases } from './removed-databases.js';
+
+export const databasesKey = 'databases';
 
 export interface DatabaseLoginsDeps {
   readonly store: Store;
@@ -89,7 +90,7 @@ export class DatabaseLogins {
       : undefined;
     if (last !== undefined && now() < last.retryAt) return;
 
-    this.#known ??= (await getJson<Database[]>(store, keys.databases))?.value ?? [];
+    this.#known ??= (await getJson<Database[]>(store, databasesKey))?.value ?? [];
     const [known, failures] = [databasesIn(active), [] as (Database & { error: string })[]];
     for (const { canDisable, ...database } of removedDatabases(this.#known, active)) {
       if (!canDisable || this.#stop.signal.aborted) continue;
@@ -100,7 +101,7 @@ export class DatabaseLogins {
     }
     if (this.#stop.signal.aborted) return;
     if (!isDeepStrictEqual(known, this.#known))
-      await store.transact({ writes: [putJson(keys.databases, known)] });
+      await store.transact({ writes: [putJson(databasesKey, known)] });
     const tries = last?.tries ?? 0;
     const waitMs =
       failures.length === 0

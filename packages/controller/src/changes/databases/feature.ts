@@ -1,6 +1,6 @@
 import { type Actor, byController } from '../../base/callers/actor.js';
 import { feature } from '../../records/feature/feature.js';
-import { DatabaseLogins, type DatabaseLoginsDeps } from './database-logins.js';
+import { DatabaseLogins, type DatabaseLoginsDeps, databasesKey } from './database-logins.js';
 import { disableAction } from './removed-databases.js';
 
 interface Deps extends Omit<DatabaseLoginsDeps, 'disable'> {
@@ -11,6 +11,7 @@ interface Deps extends Omit<DatabaseLoginsDeps, 'disable'> {
 
 export const databases = feature({
   name: 'databases',
+  storeKeys: [databasesKey],
   open(deps: Deps) {
     const logins = new DatabaseLogins({
       ...deps,

@@ -5,7 +5,8 @@ import type { Rows } from '../../records/feature/rows.js';
 import { Follower } from './follower.js';
 import { GitSource, type GitSourceDeps } from './git-source.js';
 import { withoutLogin } from './remote.js';
-import { gitConditions } from './view.js';
+import { gitSourceKey } from './source.js';
+import { alertCodes, gitConditions } from './view.js';
 import { addGitWebhookRoute } from './webhook-route.js';
 
 export interface OperationDeps {
@@ -107,6 +108,8 @@ const operations: Rows<GitOperations, OperationDeps> = {
 /** The cluster follows a branch of a Git repository. */
 export const git = feature({
   name: 'Git source',
+  alertCodes,
+  storeKeys: [gitSourceKey],
   operations,
   open(deps: GitSourceDeps & RefusalDeps) {
     const follower = new Follower(deps);

@@ -35,6 +35,7 @@ import { changedSetup, type Setup } from './settings.js';
 import {
   credentialsKey,
   credentialsWrite,
+  gitSourceKey,
   readCredentials,
   readSource,
   required,
@@ -135,7 +136,7 @@ export class GitSource {
     const url = await this.#setups.run(async () => {
       const { settings } = required(await readSource(store)).value;
       await store.transact({
-        writes: [keys.gitSource, credentialsKey].map((key): Write => ({ type: 'delete', key })),
+        writes: [gitSourceKey, credentialsKey].map((key): Write => ({ type: 'delete', key })),
       });
       return settings.url;
     });
@@ -251,7 +252,7 @@ export class GitSource {
     if (stored === undefined) return undefined;
     const progress = await caughtUp(this.#deps, stored.value.progress);
     // The source's own revision, if it was stored meanwhile, would look like a change by hand.
-    const isOutdated = (await store.get(keys.gitSource))?.modRevision !== stored.modRevision;
+    const isOutdated = (await store.get(gitSourceKey))?.modRevision !== stored.modRevision;
     return isOutdated ? this.#current() : { ...stored.value, progress };
   }
 
@@ -300,8 +301,8 @@ export class GitSource {
     const { store } = this.#deps;
     return commitWithRetry(store, 'The Git source', async () => {
       const stored = await readSource(store);
-      const compare = [{ key: keys.gitSource, modRevision: stored?.modRevision ?? 0 }];
-      const writes = [putJson(keys.gitSource, await change(stored?.value)), ...more];
+      const compare = [{ key: gitSourceKey, modRevision: stored?.modRevision ?? 0 }];
+      const writes = [putJson(gitSourceKey, await change(stored?.value)), ...more];
       return { result: undefined, transaction: { compare, writes } };
     });
   }

@@ -6,6 +6,8 @@ import type { Progress } from './progress.js';
 import { serverOf } from './remote.js';
 import type { Signers } from './signers.js';
 
+export const gitSourceKey = 'cluster/git-source';
+
 /** What an administrator has chosen. Texts that don't apply are empty. */
 export interface Settings {
   readonly url: string;
@@ -49,7 +51,7 @@ export const credentialsKey: string = keys.settingSecret('git');
 
 /** Undefined: the cluster follows no branch. */
 export function readSource(store: Store): Promise<Stored<Source> | undefined> {
-  return getJson<Source>(store, keys.gitSource);
+  return getJson<Source>(store, gitSourceKey);
 }
 
 /** @throws ShoalError `git-source-none` */

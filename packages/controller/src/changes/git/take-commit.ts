@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { isRolloutEnded, type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { putJson, type Stored } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Transaction } from '../../base/store/store.js';
 import { onlyRetries } from '../../fleet/rollout/retrying.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -16,7 +15,7 @@ import { decide, type Facts, type Obstacle } from './decide.js';
 import { type Progress, withAttempt, withSameContent } from './progress.js';
 import { type Head, obstacleOf } from './read-head.js';
 import { type RemovalSources, removalsOf } from './removals.js';
-import type { Settings, Source } from './source.js';
+import { gitSourceKey, type Settings, type Source } from './source.js';
 
 export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
@@ -50,8 +49,8 @@ function actorOf({ branch, rights }: Settings): Actor {
 /** Stores the progress only if nobody has changed the source since it was read. */
 function transactionOf({ value, modRevision }: Stored<Source>, progress: Progress): Transaction {
   return {
-    compare: [{ key: keys.gitSource, modRevision }],
-    writes: [putJson(keys.gitSource, { ...value, progress })],
+    compare: [{ key: gitSourceKey, modRevision }],
+    writes: [putJson(gitSourceKey, { ...value, progress })],
   };
 }
 

@@ -17,6 +17,8 @@ import type { Attempt } from './progress.js';
 import { parseRemote } from './remote.js';
 import type { Source } from './source.js';
 
+export const alertCodes = { 'git-blocked': 'warning' } as const;
+
 const link = '/git';
 const see = seeAction('shoal git status', link);
 const action = (name: string, text: string, more = ''): NoticeAction => ({
@@ -120,7 +122,11 @@ function waitingNotice({ commit, reason, text }: WaitingCommit) {
 }
 
 /** Wrong while a person has to act, unless one has asked for the pause. */
-export function gitConditions({ branch, paused, notices }: GitSourceView): Condition[] {
+export function gitConditions({
+  branch,
+  paused,
+  notices,
+}: GitSourceView): Condition<keyof typeof alertCodes>[] {
   const [notice] = notices.filter(({ severity }) => severity !== 'info');
   if (notice === undefined || paused?.cause === 'request') return [];
   const text = `Commits of Git branch ${branch} aren't applied`;

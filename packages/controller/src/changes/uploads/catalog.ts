@@ -1,7 +1,6 @@
 import { getOrAdd, runsOn, type Scope, ShoalError, scopeListHas, uploadUses } from '@shoal/common';
 import type { Caller } from '../../base/callers/outside-scope.js';
 import { listJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
@@ -12,6 +11,9 @@ import { asWritten, type Manifests, type RevisionContent } from '../../records/m
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { type Download, manifestDownloads } from './manifest-downloads.js';
+
+export const uploadsPrefix = 'uploads/';
+export const uploadKey = (service: string, sha256: string): string => `uploads/${service}/${sha256}`;
 
 /** An upload as stored, key `uploads/<service>/<sha256>`. Its content is in `UploadFiles`. */
 export interface UploadRecord {
@@ -49,7 +51,7 @@ export class UploadCatalog {
    */
   async records(caller?: Caller): Promise<UploadRecord[]> {
     const { store, manifests, rollouts, resolver } = this.#deps;
-    const all = (await listJson<UploadRecord>(store, keys.uploads)).sort(
+    const all = (await listJson<UploadRecord>(store, uploadsPrefix)).sort(
       (a, b) => b.uploadedAt - a.uploadedAt,
     );
     if (caller?.scope === undefined) return all;

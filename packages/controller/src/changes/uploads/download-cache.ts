@@ -11,9 +11,8 @@ import { byController } from '../../base/callers/actor.js';
 import { OutgoingError } from '../../base/outgoing/outgoing-error.js';
 import { stream } from '../../base/outgoing/send.js';
 import { getJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import { avoidLocal } from '../images/local-addresses.js';
-import type { UploadRecord } from './catalog.js';
+import { type UploadRecord, uploadKey } from './catalog.js';
 import type { Download } from './manifest-downloads.js';
 import { partialName } from './upload-files.js';
 import type { Uploads, UploadsDeps } from './uploads.js';
@@ -70,7 +69,7 @@ export class DownloadCache {
 
   /** Everyone can read checksums in the spec, so naming one must not give access to somebody's release. */
   async #isStored({ service, sha256, takesUploads }: Download): Promise<boolean> {
-    const record = await getJson<UploadRecord>(this.#deps.store, keys.upload(service, sha256));
+    const record = await getJson<UploadRecord>(this.#deps.store, uploadKey(service, sha256));
     return record !== undefined && (!takesUploads || record.value.uploadedBy === byController.name);
   }
 

@@ -1,6 +1,7 @@
 import type { UploadOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import { uploadKey, uploadsPrefix } from './catalog.js';
 import { DownloadCache, type DownloadCacheDeps } from './download-cache.js';
 import { uploadsSection } from './settings.js';
 import { UploadKeeper, type UploadKeeperDeps } from './upload-keeper.js';
@@ -47,6 +48,7 @@ const operations: Rows<UploadOperations, OperationDeps> = {
 
 export const uploads = feature({
   name: 'uploads',
+  storeKeys: [uploadsPrefix, uploadKey],
   settings: uploadsSection,
   operations,
   open(deps: UploadKeeperDeps & DownloadCacheDeps) {

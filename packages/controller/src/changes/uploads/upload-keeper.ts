@@ -1,9 +1,9 @@
 import { createNotice, isChecksum, type Logger, type Notice, SerialQueue, uploadUses } from '@shoal/common';
 import { byController } from '../../base/callers/actor.js';
 import type { Roster } from '../../base/roster/roster.js';
-import { keys } from '../../base/store/keys.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
+import { uploadKey } from './catalog.js';
 import type { UploadsDeps } from './uploads.js';
 
 const syncEveryMs = 60_000;
@@ -96,7 +96,7 @@ export class UploadKeeper {
           input,
           outcome: 'ok',
         });
-        await store.transact({ writes: [{ type: 'delete', key: keys.upload(service, sha256) }, audit] });
+        await store.transact({ writes: [{ type: 'delete', key: uploadKey(service, sha256) }, audit] });
       }
       for (const { replica, files } of inventories)
         for (const { file, modifiedAt } of files.values())

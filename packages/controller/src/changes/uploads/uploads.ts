@@ -12,9 +12,8 @@ import {
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import type { UploadCatalog, UploadRecord } from './catalog.js';
+import { type UploadCatalog, type UploadRecord, uploadKey } from './catalog.js';
 import type { UploadReplicas } from './replicas.js';
 import type { UploadSettings } from './settings.js';
 import { freeSpaceHint, partialName, type Transfer } from './upload-files.js';
@@ -83,7 +82,7 @@ export class Uploads {
       uploadedAt: now(),
       uploadedBy: caller.name,
     };
-    await queue.run(() => store.transact({ writes: [putJson(keys.upload(service, sha256), record)] }));
+    await queue.run(() => store.transact({ writes: [putJson(uploadKey(service, sha256), record)] }));
     return reference;
   }
 
@@ -128,7 +127,7 @@ export class Uploads {
             ? 'Nodes run it, or need it for a retry or an undo.'
             : "To remove it anyway, add --force. Then that revision can't be restored.",
         });
-      await store.transact({ writes: [{ type: 'delete', key: keys.upload(service, sha256) }] });
+      await store.transact({ writes: [{ type: 'delete', key: uploadKey(service, sha256) }] });
       if (!(await uploadCatalog.records()).some((one) => one.sha256 === sha256))
         for (const { replica } of await uploadReplicas.inventories()) await replica.remove(sha256);
       return { reference };

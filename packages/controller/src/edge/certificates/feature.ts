@@ -8,7 +8,7 @@ import { Authorities, type AuthoritiesDeps } from './authorities.js';
 import { Certificates, type CertificatesDeps } from './certificates.js';
 import { lifetimeNotices } from './lifetime-notices.js';
 import { operations } from './operations.js';
-import { certificateProblems } from './problems.js';
+import { alertCodes, certificateProblems } from './problems.js';
 import { Revocations, type RevocationsDeps } from './revocations.js';
 import { type CertificateScopes, scopedCertificates } from './scoped.js';
 
@@ -23,6 +23,7 @@ export interface FeatureDeps
 
 export const certificates = feature({
   name: 'certificates',
+  alertCodes,
   operations,
   async open(deps: FeatureDeps) {
     const { acme, certificateDelivery, now } = deps;

@@ -2,12 +2,22 @@ import { type CertificateView, lengthOfTime, listed, plainText } from '@shoal/co
 import { renewsInTime } from '@shoal/common/renews-in-time';
 import type { Condition } from '../../records/feature/condition.js';
 
+export const alertCodes = {
+  'certificate-expiring': 'warning',
+  'certificate-refused': 'warning',
+  'certificate-renewal-failing': 'warning',
+} as const;
+type CertificateCondition = Condition<keyof typeof alertCodes>;
+
 const dayMs = 86_400_000;
 /** Days before the expiry at which receivers get a new message. */
 const thresholds = [0, 1, 7, 21];
 
 /** Certificates that expire soon, that nodes have refused, or whose renewal fails. */
-export function certificateProblems(certificates: readonly CertificateView[], now: number): Condition[] {
+export function certificateProblems(
+  certificates: readonly CertificateView[],
+  now: number,
+): CertificateCondition[] {
   return certificates.flatMap((certificate) => {
     const { name, usedBy } = certificate;
     const about = { subject: { kind: 'certificate', name }, nodes: [], usedBy } as const;
@@ -17,7 +27,7 @@ export function certificateProblems(certificates: readonly CertificateView[], no
   });
 }
 
-type Found = Pick<Condition, 'code' | 'text' | 'expiry'> | undefined;
+type Found = Pick<CertificateCondition, 'code' | 'text' | 'expiry'> | undefined;
 
 function expiry(certificate: CertificateView, now: number): Found {
   const { name, source, notAfter, nodes, usedBy } = certificate;

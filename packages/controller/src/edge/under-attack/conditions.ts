@@ -8,6 +8,15 @@ import {
 } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
 
+export const alertCodes = {
+  'flood-threshold-unused': 'warning',
+  'provider-failing': 'warning',
+  'provider-not-switched': 'critical',
+  'under-attack': 'warning',
+  'under-attack-paused': 'warning',
+} as const;
+export type ProtectionCondition = Condition<keyof typeof alertCodes>;
+
 interface Trouble {
   /** Providers whose problem needs a person. */
   readonly failing: readonly ProtectionProviderView[];
@@ -16,7 +25,11 @@ interface Trouble {
   readonly missing: readonly string[];
 }
 
-function condition(code: Condition['code'], text: string, name = 'under-attack'): Condition {
+function condition(
+  code: ProtectionCondition['code'],
+  text: string,
+  name = 'under-attack',
+): ProtectionCondition {
   return { code, subject: { kind: 'protection', name }, text, nodes: [] };
 }
 
@@ -24,7 +37,7 @@ function condition(code: Condition['code'], text: string, name = 'under-attack')
 export function underAttackConditions(
   view: UnderAttackView,
   { failing, isFlood, missing }: Trouble,
-): Condition[] {
+): ProtectionCondition[] {
   const conditions = failing.map(providerCondition);
   if (view.attack !== null) conditions.push(attackCondition(view.attack, view.providers));
   const pausedUntil = view.threshold?.pausedUntil ?? null;
@@ -40,15 +53,23 @@ export function underAttackConditions(
 }
 
 /** Users with a scope see it too, so it has no figures. */
-function attackCondition({ by, until }: AttackView, providers: readonly ProtectionProviderView[]): Condition {
+function attackCondition(
+  { by, until }: AttackView,
+  providers: readonly ProtectionProviderView[],
+): ProtectionCondition {
   const on = providers.filter(({ state }) => state === 'on').map(({ name }) => name);
   const where = on.length > 0 ? `on at ${listed(on, 3)}` : 'requested';
   const why = by === null ? 'started by a flood, at least' : `started by ${by},`;
   return condition('under-attack', `Under-attack mode is ${where} (${why} until ${utcTime(until)})`);
 }
 
-function providerCondition({ name, state, previousLevel, problem }: ProtectionProviderView): Condition {
-  const about = (code: Condition['code'], what: string, more = ''): Condition => ({
+function providerCondition({
+  name,
+  state,
+  previousLevel,
+  problem,
+}: ProtectionProviderView): ProtectionCondition {
+  const about = (code: ProtectionCondition['code'], what: string, more = ''): ProtectionCondition => ({
     ...condition(code, `Protection provider ${name} ${what}`, name),
     details: `${capitalized(problem ?? '')}${more}`,
   });

@@ -3,7 +3,9 @@ import type { Registry } from 'prom-client';
 import { addGauge, addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import { alertCodes } from './conditions.js';
 import { type UnderAttackSettings, underAttackSection } from './settings.js';
+import { underAttackKey } from './state.js';
 import { UnderAttack, type UnderAttackDeps } from './under-attack.js';
 
 export interface OperationDeps {
@@ -50,6 +52,8 @@ export interface FeatureDeps extends Omit<UnderAttackDeps, 'settings'> {
 
 export const underAttack = feature({
   name: 'under-attack mode',
+  alertCodes,
+  storeKeys: [underAttackKey],
   settings: underAttackSection,
   operations,
   async open(deps: FeatureDeps) {

@@ -1,9 +1,10 @@
 import { type ProtectionProviderView, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import { type Mode, neverAttacked } from './decide.js';
 import type { Change } from './provider.js';
+
+export const underAttackKey = 'cluster/under-attack';
 
 /** A change with its provider, which may have left the configuration since. */
 export type NamedChange = Change & Pick<ProtectionProviderView, 'name' | 'kind'>;
@@ -29,7 +30,7 @@ export class StoredState {
   }
 
   static async open(store: Store): Promise<StoredState> {
-    const stored = await getJson<State>(store, keys.underAttack);
+    const stored = await getJson<State>(store, underAttackKey);
     return new StoredState(store, stored?.value ?? { mode: neverAttacked, changes: {} });
   }
 
@@ -53,7 +54,7 @@ export class StoredState {
   }
 
   async #write(next: State): Promise<void> {
-    if (next !== this.#written) await this.#store.transact({ writes: [putJson(keys.underAttack, next)] });
+    if (next !== this.#written) await this.#store.transact({ writes: [putJson(underAttackKey, next)] });
     this.#value = next;
     this.#written = next;
   }

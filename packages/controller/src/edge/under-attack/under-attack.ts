@@ -9,9 +9,8 @@ import {
 } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
-import type { Condition } from '../../records/feature/condition.js';
 import { createCloudflare } from './cloudflare.js';
-import { underAttackConditions } from './conditions.js';
+import { type ProtectionCondition, underAttackConditions } from './conditions.js';
 import {
   decide,
   isFlood,
@@ -122,7 +121,7 @@ export class UnderAttack {
   }
 
   /** For alerts. */
-  conditions(): readonly Condition[] {
+  conditions(): readonly ProtectionCondition[] {
     const failing = this.#switchers.filter(({ isFailing }) => isFailing).map((switcher) => switcher.view());
     return underAttackConditions(this.view(), {
       failing: [...failing, ...this.#abandoned()],

@@ -3,7 +3,7 @@ import { outsideScope } from '../../base/callers/outside-scope.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { NodeNeeds, type NodeNeedsDeps } from '../certificate-delivery/node-needs.js';
-import { signingKeyProblems } from './problems.js';
+import { alertCodes, signingKeyProblems } from './problems.js';
 import { SigningKeys, type SigningKeysDeps } from './signing-keys.js';
 
 export interface OperationDeps {
@@ -47,6 +47,7 @@ const operations: Rows<SigningKeyOperations, OperationDeps> = {
 
 export const signingKeys = feature({
   name: 'signing keys',
+  alertCodes,
   operations,
   open(deps: Omit<SigningKeysDeps, 'needs'> & NodeNeedsDeps) {
     const signingKeys = new SigningKeys({ ...deps, needs: new NodeNeeds(deps) });

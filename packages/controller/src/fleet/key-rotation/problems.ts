@@ -1,12 +1,17 @@
 import { type KeyHolderView, type KeySetView, listed, plainText } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
 
+export const alertCodes = { 'signing-key-unconfirmed': 'warning' } as const;
+
 /** How long a connected node may take for a new version, in ms. Restarts take turns. */
 const lateAfterMs = 120_000;
 
 /** Sets whose rotation waits for a node, or that a service refuses or doesn't serve. It quotes the first node. */
-export function signingKeyProblems(sets: readonly KeySetView[], now: number): Condition[] {
-  return sets.flatMap(({ name, holders, waitsFor, updatedAt }): Condition[] => {
+export function signingKeyProblems(
+  sets: readonly KeySetView[],
+  now: number,
+): Condition<keyof typeof alertCodes>[] {
+  return sets.flatMap(({ name, holders, waitsFor, updatedAt }): Condition<keyof typeof alertCodes>[] => {
     const isLate = now - updatedAt >= lateAfterMs;
     const troubled = holders.filter(({ node, state }) => {
       if (state === 'offline') return waitsFor.includes(node);

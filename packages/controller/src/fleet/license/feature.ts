@@ -4,8 +4,11 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { type ClusterLicense, renewLeases } from './cluster-license.js';
+import { licenseFileKey } from './license-file.js';
 import type { LicenseKeeper } from './license-keeper.js';
 import { addLicenseMetrics } from './metrics.js';
+import { seenLicensesKey } from './seen-licenses.js';
+import { leaseSerialsKey } from './serials.js';
 
 export interface OperationDeps {
   readonly license: Pick<LicenseKeeper, 'view' | 'install' | 'preview' | 'remove'>;
@@ -55,6 +58,7 @@ export interface FeatureDeps extends ClusterLicense {
 
 export const license = feature({
   name: 'license',
+  storeKeys: [leaseSerialsKey, licenseFileKey, seenLicensesKey],
   operations,
   open(deps: FeatureDeps) {
     let timer: NodeJS.Timeout | undefined;

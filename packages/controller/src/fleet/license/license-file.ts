@@ -12,6 +12,8 @@ import { type StoredLicense, textHash } from './installed-licenses.js';
 import { judgeText, problemOf } from './judge.js';
 import { summaryOf } from './summary.js';
 
+export const licenseFileKey = 'license/file';
+
 /** The last valid license in the file, as stored. */
 interface KnownFile {
   readonly path: string;
@@ -38,7 +40,7 @@ export class LicenseFile {
 
   /** `installs`: a valid license is also stored as an installed one. */
   static async open(store: Store, path: string, installs = false): Promise<LicenseFile> {
-    const known = (await getJson<KnownFile>(store, keys.licenseFile))?.value;
+    const known = (await getJson<KnownFile>(store, licenseFileKey))?.value;
     return new LicenseFile(path, known?.path === path ? known : undefined, installs);
   }
 
@@ -70,7 +72,7 @@ export class LicenseFile {
     if (license === undefined || isStored) return { judged, writes: [] };
     this.#known = { path, hash, known: summaryOf(license), ...(this.#installs && { isInstalled: true }) };
     const install = this.#installs ? [installWrite(this.#known, text, context.now, 'controller')] : [];
-    return { judged, writes: [putJson(keys.licenseFile, this.#known), ...install] };
+    return { judged, writes: [putJson(licenseFileKey, this.#known), ...install] };
   }
 
   /** Adds the last valid license to the problem of a file whose content has changed. */
@@ -92,7 +94,7 @@ export async function installFileWrites(
   at: number,
   by: string,
 ): Promise<Write[]> {
-  const file = (await getJson<KnownFile>(store, keys.licenseFile))?.value;
+  const file = (await getJson<KnownFile>(store, licenseFileKey))?.value;
   return file?.hash === textHash(text) ? [installWrite(file, text, at, by)] : [];
 }
 

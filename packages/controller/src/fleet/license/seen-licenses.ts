@@ -1,6 +1,7 @@
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
+
+export const seenLicensesKey = 'license/seen';
 
 /** How many ids are stored; the oldest are dropped. */
 const maxSeen = 500;
@@ -14,7 +15,7 @@ export class SeenLicenses {
   }
 
   static async open(store: Store): Promise<SeenLicenses> {
-    return new SeenLicenses((await getJson<string[]>(store, keys.seenLicenses))?.value ?? []);
+    return new SeenLicenses((await getJson<string[]>(store, seenLicensesKey))?.value ?? []);
   }
 
   has(id: string): boolean {
@@ -27,7 +28,7 @@ export class SeenLicenses {
     if (fresh.length === 0) return { writes: [], apply: () => undefined };
     const all = [...this.#ids, ...fresh].slice(-maxSeen);
     return {
-      writes: [putJson(keys.seenLicenses, all)],
+      writes: [putJson(seenLicensesKey, all)],
       apply: () => {
         this.#ids = all;
       },

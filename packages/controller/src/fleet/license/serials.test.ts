@@ -1,9 +1,8 @@
 import { createLogger } from '@shoal/common';
 import t from 'tap';
 import { putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { Serials } from './serials.js';
+import { leaseSerialsKey, Serials } from './serials.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
 
@@ -50,7 +49,7 @@ t.test('serials are only used once their block is stored', async (t) => {
 
 t.test('serials are integers, whatever time they start from', async (t) => {
   const store = new MemoryStore();
-  await store.transact({ writes: [putJson(keys.leaseSerials, { reserved: 1000.25 })] });
+  await store.transact({ writes: [putJson(leaseSerialsKey, { reserved: 1000.25 })] });
   const open = (now: number) => Serials.open({ store, now: () => now, logger });
   t.equal((await open(999.5)).next(), 1001, 'even if an earlier version stored a fraction');
   t.equal((await open(200_000.5)).next(), 200_001);

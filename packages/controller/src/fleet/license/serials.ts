@@ -1,7 +1,8 @@
 import { type Logger, ShoalError } from '@shoal/common';
 import { updateJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
+
+export const leaseSerialsKey = 'license/lease-serials';
 
 /** How many serials are reserved at a time. */
 const blockSize = 100_000;
@@ -73,7 +74,7 @@ export class Serials {
 
 async function reserve(store: Store, now: number): Promise<{ start: number; end: number }> {
   let start = Math.ceil(now);
-  await updateJson<StoredSerials>(store, keys.leaseSerials, (present) => {
+  await updateJson<StoredSerials>(store, leaseSerialsKey, (present) => {
     start = Math.ceil(Math.max(present?.reserved ?? 0, now));
     return { reserved: start + blockSize };
   });

@@ -6,17 +6,17 @@ import {
   seeAction,
   utcTime,
 } from '@shoal/common';
-import { alertSeverities } from '../../records/feature/condition.js';
+import type { AlertCodes } from '../../records/feature/condition.js';
 import type { Alert } from './track-alerts.js';
 
 /** The alert as people and programs see it. */
-export function alertNotice(alert: Alert): Notice {
+export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
   const { code, subject, text, since, expiry } = alert;
   if (expiry !== undefined) return expiryNotice(alert, expiry);
   const more = causeOf(alert);
   return createNotice({
     code,
-    severity: alertSeverities[code],
+    severity: codes[code] ?? 'warning',
     subject: { kind: subject.kind, name: subject.name },
     text: `${text}, since ${utcTime(since)}${more === '' ? '' : `. ${more}`}`,
     parts: { what: text, more },
@@ -31,8 +31,13 @@ function causeOf({ switchover, revision, since, details = '' }: Alert): string {
   return `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
 }
 
+/** Whether a certificate that is in use has a day left at most. */
+export function isCriticalExpiry({ expiry, usedBy = [] }: Alert): boolean {
+  return expiry !== undefined && expiry.days <= 1 && usedBy.length > 0;
+}
+
 function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert['expiry']>): Notice {
-  const { subject, text, usedBy = [] } = alert;
+  const { subject, text } = alert;
   const add: NoticeAction = {
     code: 'certificate-add',
     text: 'Add its new files',
@@ -41,7 +46,7 @@ function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert[
   };
   return createNotice({
     code: days === 0 ? 'certificate-expired' : 'certificate-expiring',
-    severity: days <= 1 && usedBy.length > 0 ? 'critical' : 'warning',
+    severity: isCriticalExpiry(alert) ? 'critical' : 'warning',
     subject,
     text,
     at,

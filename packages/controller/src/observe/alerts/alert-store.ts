@@ -1,9 +1,10 @@
 import { type Logger, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { NotifiedAlerts } from './delivery/next-message.js';
 import { type Alert, idOf, isActive } from './track-alerts.js';
+
+export const alertsKey = 'cluster/alerts';
 
 /** What has to survive a restart, so that each alert is sent once, and followed by "resolved". */
 export interface AlertState {
@@ -26,7 +27,7 @@ export class AlertStore {
 
   /** `now`: ms since the epoch. Nothing was measured while the controller was stopped, so no alert ends. */
   async read(now: number): Promise<AlertState> {
-    const stored = await getJson<AlertState>(this.#store, keys.alerts);
+    const stored = await getJson<AlertState>(this.#store, alertsKey);
     const { alerts = [], told = {} } = stored?.value ?? {};
     return { alerts: alerts.map((alert) => (isActive(alert) ? { ...alert, seenAt: now } : alert)), told };
   }
@@ -47,7 +48,7 @@ export class AlertStore {
     this.#written = summary;
     void this.#queue.run(async () => {
       try {
-        await this.#store.transact({ writes: [putJson(keys.alerts, state)] });
+        await this.#store.transact({ writes: [putJson(alertsKey, state)] });
       } catch (thrown) {
         this.#written = '';
         this.#logger.warn({ err: thrown }, 'alerts not stored');

@@ -6,6 +6,7 @@ import { certificateProblems } from '../../edge/certificates/problems.js';
 import { certificate } from '../../serve/operations/fake-certificates.test.support.js';
 import { rollout } from '../../serve/operations/fake-views.test.support.js';
 import type { RecentTraffic } from '../telemetry/storage.js';
+import { alertCodes } from './alert-codes.js';
 import { Alerts } from './alerts.js';
 import type { AlertMessage } from './delivery/receiver.js';
 import { figures, nodeNamed, traffic } from './facts.test.support.js';
@@ -32,6 +33,7 @@ function createWorld() {
   const nodes = rollout.nodes.map((node) => ({ ...node, ...times, node: 'web2' }));
   const start = async (t: Test): Promise<Alerts> => {
     const alerts = new Alerts({
+      alertCodes,
       settings: readAlertSettings(alertDefaults),
       receivers: [
         {

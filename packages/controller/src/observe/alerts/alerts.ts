@@ -11,7 +11,7 @@ import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { withoutFailureDrains } from '../../fleet/nodes/failure-drains.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { Condition } from '../../records/feature/condition.js';
+import type { AlertCodes, Condition } from '../../records/feature/condition.js';
 import type { RecentTraffic, StatStorage, TrafficStorage } from '../telemetry/storage.js';
 import type { Watcher } from '../watch/watcher.js';
 import { alertNotice } from './alert-notice.js';
@@ -61,6 +61,7 @@ export interface AlertsDeps {
   readonly nodes: Pick<Nodes, 'views'>;
   /** Default: all drains were requested by operators. */
   readonly drains?: Pick<DrainRequests, 'all'>;
+  readonly alertCodes: AlertCodes;
   /** What the features find wrong. */
   readonly conditions: () => Promise<readonly Condition[]>;
   /** What load balancers did with this traffic. Default: there are none. */
@@ -133,7 +134,7 @@ export class Alerts {
     const shown = this.#alerts
       .filter((alert) => isActive(alert) && !alert.isConsequence && isShown(alert))
       .filter((alert) => isCurrent(alert, this.#checkedAt))
-      .map(alertNotice);
+      .map((alert) => alertNotice(alert, this.#deps.alertCodes));
     const isCritical = ({ severity }: Notice) => severity === 'critical';
     return [
       ...shown.filter(isCritical),
@@ -248,7 +249,7 @@ export class Alerts {
   /** Adds alerts that began or ended to the log and the timeline. */
   #record(before: readonly Alert[]): void {
     const { timeline, logger } = this.#deps;
-    for (const event of alertEvents(before, this.#alerts)) {
+    for (const event of alertEvents(before, this.#alerts, this.#deps.alertCodes)) {
       const { kind, node, service, text } = event;
       logger[kind === 'alert' ? 'warn' : 'info']({ node, service }, `${kind}: ${text}`);
       timeline?.add(event);
@@ -257,7 +258,7 @@ export class Alerts {
 
   #compose({ active, resolved }: Message): AlertMessage {
     const alerts = [...active, ...resolved].map((alert) => {
-      return { ...alertNotice(alert), at: alert.since, endedAt: alert.endedAt };
+      return { ...alertNotice(alert, this.#deps.alertCodes), at: alert.since, endedAt: alert.endedAt };
     });
     return { cluster: this.#deps.cluster.name, console: this.#deps.console(), alerts };
   }

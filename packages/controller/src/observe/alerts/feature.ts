@@ -4,6 +4,8 @@ import { addSeries } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
+import { alertCodes } from './alert-codes.js';
+import { alertsKey } from './alert-store.js';
 import { Alerts, type AlertsDeps } from './alerts.js';
 import { createReceivers } from './delivery/create-receiver.js';
 import { type AlertSettings, alertsSection } from './settings.js';
@@ -32,6 +34,8 @@ export interface FeatureDeps extends Omit<AlertsDeps, 'settings' | 'receivers' |
 
 export const alerts = feature({
   name: 'alerts',
+  alertCodes,
+  storeKeys: [alertsKey],
   settings: alertsSection,
   operations,
   async open(deps: FeatureDeps) {

@@ -1,5 +1,5 @@
 import type { EventView, Timestamp } from '@shoal/common';
-import type { AlertCode } from '../../records/feature/condition.js';
+import type { AlertCodes } from '../../records/feature/condition.js';
 import { alertNotice } from './alert-notice.js';
 import { type Alert, idOf, isActive } from './track-alerts.js';
 
@@ -14,8 +14,8 @@ export interface AlertTimeline {
   add(event: AlertEvent): void;
 }
 
-function eventOf(alert: Alert): AlertEvent {
-  const { text, parts, severity, actions, subject } = alertNotice(alert);
+function eventOf(alert: Alert, codes: AlertCodes): AlertEvent {
+  const { text, parts, severity, actions, subject } = alertNotice(alert, codes);
   return {
     at: alert.endedAt ?? (alert.expiry === undefined ? alert.since : alert.seenAt),
     kind: isActive(alert) ? 'alert' : 'alert-resolved',
@@ -30,10 +30,14 @@ function eventOf(alert: Alert): AlertEvent {
 }
 
 /** The timeline has events of its own about nodes and under-attack mode. */
-const recordedElsewhere: readonly AlertCode[] = ['node-down', 'node-unhealthy', 'under-attack'];
+const recordedElsewhere: readonly string[] = ['node-down', 'node-unhealthy', 'under-attack'];
 
 /** What happened between two states. Alerts that another one explains are left out. */
-export function alertEvents(before: readonly Alert[], after: readonly Alert[]): readonly AlertEvent[] {
+export function alertEvents(
+  before: readonly Alert[],
+  after: readonly Alert[],
+  codes: AlertCodes,
+): readonly AlertEvent[] {
   const wasActive = new Map(before.map((alert) => [idOf(alert), isActive(alert)]));
   const thresholds = new Map(before.map((alert) => [idOf(alert), alert.expiry?.days]));
   const isNew = (alert: Alert) =>
@@ -44,5 +48,5 @@ export function alertEvents(before: readonly Alert[], after: readonly Alert[]): 
       (alert) =>
         !alert.isConsequence && !recordedElsewhere.includes(alert.code) && (isNew(alert) || isOver(alert)),
     )
-    .map(eventOf);
+    .map((alert) => eventOf(alert, codes));
 }

@@ -1,5 +1,6 @@
 import { doubledWait } from '@shoal/common';
-import { type AlertCode, type Condition, keyOf } from '../../records/feature/condition.js';
+import { type Condition, keyOf } from '../../records/feature/condition.js';
+import type { AlertCode } from './alert-codes.js';
 import { consequencesIn } from './conditions/consequences.js';
 
 /** A revision that was rolled out shortly before an alert. */
@@ -56,7 +57,7 @@ const fluctuationMs = 15_000;
  * each time it returns.
  */
 export function isCurrent({ code, seenAt }: Alert, checkedAt: number): boolean {
-  return checkedAt - seenAt <= (fluctuating.includes(code) ? fluctuationMs : 0);
+  return checkedAt - seenAt <= (fluctuating.some((one) => one === code) ? fluctuationMs : 0);
 }
 
 function updated(

@@ -5,12 +5,13 @@ import type { ConsoleCertificate } from '../../records/cluster/console-certifica
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { Account } from './account.js';
+import { firstRunKey } from './first-run.js';
 import { addInvitationRoutes, type InvitationRoutesDeps } from './invitation-routes.js';
 import { createLogin } from './login.js';
 import { People, type PeopleDeps } from './people.js';
 import { Proxies } from './proxies.js';
 import { createSessions } from './sessions.js';
-import { createUsers } from './users.js';
+import { createUsers, userIdentitiesPrefix, userLinkKey } from './users.js';
 
 export interface OperationDeps {
   readonly people: Pick<People, keyof People>;
@@ -103,6 +104,7 @@ export interface FeatureDeps extends Omit<PeopleDeps, 'users' | 'sessions'> {
 
 export const access = feature({
   name: 'users',
+  storeKeys: [userIdentitiesPrefix, userLinkKey, firstRunKey],
   operations,
   open(deps: FeatureDeps & InvitationRoutesDeps) {
     const { config, store, consoleCertificate, logger, now } = deps;

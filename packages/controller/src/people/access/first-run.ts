@@ -10,7 +10,7 @@ import { createSessions } from './sessions.js';
 import { checkUserName } from './user-name.js';
 import { createUsers, isLocalAdmin, newUser, ownedKeys, requireLocal, type User, userKey } from './users.js';
 
-const key = 'first-run';
+export const firstRunKey = 'first-run';
 /** How long a link is valid in a cluster that has users. */
 const resetMs = 3_600_000;
 
@@ -19,13 +19,14 @@ const deletions = (keys: readonly string[]) => keys.map((key): Write => ({ type:
 /** Invalidates the earlier token. Returns a new one, unless there are users already. */
 export async function offerFirstRun(store: Store): Promise<string | undefined> {
   if (!(await createUsers(store).exist())) return createToken(store, {}, []);
-  if ((await store.get(key)) !== undefined) await store.transact({ writes: deletions([key]) });
+  if ((await store.get(firstRunKey)) !== undefined)
+    await store.transact({ writes: deletions([firstRunKey]) });
   return undefined;
 }
 
 /** Whether a link was handed out that somebody may still need. */
 export async function isFirstRunPending(store: Store): Promise<boolean> {
-  const link = (await getJson<Link>(store, key))?.value;
+  const link = (await getJson<Link>(store, firstRunKey))?.value;
   return link !== undefined && (link.expiresAt !== undefined || !(await createUsers(store).exist()));
 }
 
@@ -57,7 +58,7 @@ async function createToken(
   alongside: readonly Write[],
 ): Promise<string> {
   const token = newSecret();
-  await store.transact({ writes: [...alongside, putJson(key, { ...limits, hash: hashOf(token) })] });
+  await store.transact({ writes: [...alongside, putJson(firstRunKey, { ...limits, hash: hashOf(token) })] });
   return token;
 }
 
@@ -94,10 +95,10 @@ export async function completeFirstRun(
       outcome: 'ok',
     });
     const compare = [
-      { key, modRevision },
+      { key: firstRunKey, modRevision },
       { key: write.key, modRevision: earlier?.modRevision ?? 0 },
     ];
-    const writes = [write, record, ...deletions([key, ...dropped])];
+    const writes = [write, record, ...deletions([firstRunKey, ...dropped])];
     return { result: earlier?.value, transaction: { compare, writes } };
   });
   if (replaced !== undefined) await createSessions(store, () => now).endAll(replaced);
@@ -106,14 +107,14 @@ export async function completeFirstRun(
 
 /** Returns the store revision of a valid token. */
 async function checkToken(store: Store, token: string, now: number): Promise<number> {
-  const offered = await getJson<Link>(store, key);
+  const offered = await getJson<Link>(store, firstRunKey);
   if (offered === undefined) throw linkUsed();
   const { value: link, modRevision } = offered;
   if (isSecretOf(token, link.hash) && (await isLinkValid(store, link, now))) {
     // The link in the log never expires, so it must end when an admin has joined by invitation instead.
     if (link.expiresAt !== undefined || !(await createUsers(store).list()).some(isLocalAdmin))
       return modRevision;
-    if ((await store.get(key)) === undefined) throw linkUsed();
+    if ((await store.get(firstRunKey)) === undefined) throw linkUsed();
   }
   throw new ShoalError('first-run-link-outdated', 'The first-run link is no longer valid', {
     hint: "Use the newest one in the controller's log, or create one on its host: shoal console reset",

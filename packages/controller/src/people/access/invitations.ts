@@ -1,13 +1,12 @@
 import { ShoalError } from '@shoal/common';
 import { putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { type Link, linkRemoval, type UserLink, validUserLink } from './links.js';
 import { hashNewPassword } from './password-policy.js';
 import { hashOf, isSecretOf, newSecret } from './secrets.js';
 import { createSessions } from './sessions.js';
-import { createUsers, type User, withPassword } from './users.js';
+import { createUsers, type User, userLinkKey, withPassword } from './users.js';
 
 /** The token of a new link for a user, and the write that replaces the earlier link. */
 export function newInvitation(
@@ -16,7 +15,7 @@ export function newInvitation(
 ): { token: string; write: Write } {
   const token = `${id}.${newSecret()}`;
   const link: UserLink = { ...limits, name, hash: hashOf(token) };
-  return { token, write: putJson(keys.userLink(id), link) };
+  return { token, write: putJson(userLinkKey(id), link) };
 }
 
 /**
@@ -44,7 +43,7 @@ export async function acceptInvitation(
   const record = auditWrite({ at: now, actor, operation: 'user.set-password', input: {}, outcome: 'ok' });
   await createUsers(store)
     .update(user, (present) => withPassword(present, password, now), {
-      compare: [{ key: keys.userLink(user.id), modRevision }],
+      compare: [{ key: userLinkKey(user.id), modRevision }],
       writes: [...linkRemoval(user).writes, record],
     })
     .catch(async (error: unknown) => {

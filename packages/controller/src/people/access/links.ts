@@ -3,7 +3,7 @@ import { getJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store, Transaction } from '../../base/store/store.js';
-import { createUsers, type User, type UserReference } from './users.js';
+import { createUsers, type User, type UserReference, userLinkKey } from './users.js';
 
 /** A one-time link as it is stored. */
 export interface Link {
@@ -62,7 +62,7 @@ export async function validUserLink(
   userId: string,
   now: number,
 ): Promise<Stored<UserLink> | undefined> {
-  const key = keys.userLink(userId);
+  const key = userLinkKey(userId);
   const link = await getJson<UserLink>(store, key);
   if (link === undefined || (await isRestored(store, key))) return undefined;
   return (await isLinkValid(store, link.value, now)) ? link : undefined;
@@ -70,5 +70,5 @@ export async function validUserLink(
 
 /** Deletes a user's link. */
 export function linkRemoval({ id }: User): Transaction {
-  return { writes: [{ type: 'delete', key: keys.userLink(id) }] };
+  return { writes: [{ type: 'delete', key: userLinkKey(id) }] };
 }

@@ -16,6 +16,9 @@ import type { PasswordHash } from './password.js';
 import { hashOf } from './secrets.js';
 import { nameKey } from './user-name.js';
 
+export const userIdentitiesPrefix = 'user-identities/';
+export const userLinkKey = (userId: string): string => `user-links/${userId}`;
+
 /** Who a person is at a single sign-on provider. Unlike a name, this never changes. */
 export interface ProviderIdentity {
   readonly issuer: string;
@@ -81,11 +84,11 @@ export function userKey(name: string): string {
 
 /** The keys besides the record itself that are deleted with a user. */
 export function ownedKeys({ id, provider }: User): string[] {
-  return [keys.userLink(id), ...(provider === undefined ? [] : [identityKey(provider)])];
+  return [userLinkKey(id), ...(provider === undefined ? [] : [identityKey(provider)])];
 }
 
 function identityKey({ issuer, subject }: ProviderIdentity): string {
-  return `${keys.userIdentities}${hashOf(JSON.stringify([issuer, subject]))}`;
+  return `${userIdentitiesPrefix}${hashOf(JSON.stringify([issuer, subject]))}`;
 }
 
 /** Whether the user is an admin who can log in without a provider. */

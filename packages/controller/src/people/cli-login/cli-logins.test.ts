@@ -1,12 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { CertificateAuthority, createKeyAndCsr, identify } from '@shoal/common';
 import t from 'tap';
-import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { createSessions, sessionActor } from '../access/sessions.js';
 import { createUsers } from '../access/users.js';
 import { CliLogins } from './cli-logins.js';
-import { maxRequests, requestMs } from './login-requests.js';
+import { cliLoginsPrefix, maxRequests, requestMs } from './login-requests.js';
 
 const authority = await CertificateAuthority.create({ clusterName: 'harbor', now: Date.now() });
 const { csrPem } = await createKeyAndCsr();
@@ -98,5 +97,5 @@ t.test('requests are limited by address and in total, and expired ones are delet
   await t.rejects(logins.start({ ...laptop, address: '127.0.2.1' }), limited);
   clock.at += requestMs;
   for (let count = 0; count < 6; count += 1) await logins.start(laptop);
-  t.equal((await store.list(keys.cliLogins)).length, 6);
+  t.equal((await store.list(cliLoginsPrefix)).length, 6);
 });

@@ -6,6 +6,7 @@ import type { Rows } from '../../records/feature/rows.js';
 import { type AdminCredentialsDeps, AdminCredentialsKeeper } from './admin-credentials.js';
 import { CliLogins, type CliLoginsDeps } from './cli-logins.js';
 import { CommandAddresses } from './command-addresses.js';
+import { cliLoginsPrefix } from './login-requests.js';
 import { renewRegularly } from './renew-regularly.js';
 import { addCliLoginRoutes, type CliLoginRoutesDeps } from './routes.js';
 
@@ -72,6 +73,7 @@ export type FeatureDeps = Omit<
 
 export const cliLogin = feature({
   name: 'credentials of the command',
+  storeKeys: [cliLoginsPrefix],
   operations,
   open(deps: FeatureDeps) {
     const commandAddresses = new CommandAddresses(deps.config.grpc, deps.roster);

@@ -1,8 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { ShoalError } from '@shoal/common';
 import { decodeJson, getJson, putJson, type Stored } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
+
+export const cliLoginsPrefix = 'cli-logins/';
 
 /** How long a request can be approved and collected, ms. */
 export const requestMs: number = 10 * 60_000;
@@ -30,7 +31,7 @@ function newCode(): string {
 
 function keyOf(code: string): string {
   return (
-    keys.cliLogins +
+    cliLoginsPrefix +
     code
       .normalize('NFKC')
       .toUpperCase()
@@ -58,7 +59,7 @@ export class LoginRequests {
    * @throws ShoalError `resource_exhausted` if too many are open
    */
   async add(fields: Omit<LoginRequest, 'code' | 'createdAt'>): Promise<string> {
-    const all = await this.#store.list(keys.cliLogins);
+    const all = await this.#store.list(cliLoginsPrefix);
     const expired = all.filter((entry) => !this.#isOpen(decodeJson(entry)));
     if (all.length - expired.length >= maxRequests) {
       throw new ShoalError('cli-login-rate-limited', 'Too many logins are waiting for approval', {

@@ -2,6 +2,7 @@ import { addNoticeCount } from '../../base/metrics/metric-kinds.js';
 import { feature } from '../../records/feature/feature.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import type { SsoDeps } from './deps.js';
+import { ssoClientKey } from './registration.js';
 import { addSsoRoutes, type SsoRoutesDeps } from './routes.js';
 import { type SsoSettings, ssoSection } from './settings.js';
 import { SignOn } from './sign-on.js';
@@ -15,6 +16,7 @@ export interface FeatureDeps extends SsoRoutesDeps {
 /** Single sign-on. It has routes instead of operations, because its callers aren't logged in yet. */
 export const sso = feature({
   name: 'single sign-on',
+  storeKeys: [ssoClientKey],
   settings: ssoSection,
   async open(deps: FeatureDeps) {
     const sso = new SignOn({ ...deps, key: deps.sealingKey });

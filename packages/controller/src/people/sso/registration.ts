@@ -3,11 +3,12 @@ import { type ClientMetadata, type DiscoveryRequestOptions, dynamicClientRegistr
 import { byController } from '../../base/callers/actor.js';
 import { readSecretFile } from '../../base/config/secret-file.js';
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import { hashOf } from '../access/secrets.js';
 import { callbackPath, type SsoDeps } from './deps.js';
 import { providerError } from './provider-error.js';
 import { sealedWith } from './sealed.js';
+
+export const ssoClientKey = 'cluster/sso-client';
 
 interface Registration {
   readonly client: ClientMetadata;
@@ -25,7 +26,7 @@ export async function registeredClient(
 ): Promise<ClientMetadata> {
   const { settings, store, key, consoleAddress, audit, now } = deps;
   const sealed = sealedWith<Registration>(key, 'client', settings.issuer, consoleAddress.url);
-  const stored = (await getJson<string>(store, keys.ssoClient))?.value;
+  const stored = (await getJson<string>(store, ssoClientKey))?.value;
   const known = sealed.open(stored);
   const expiresAt = Number(known?.client['client_secret_expires_at']) * 1000 || Number.POSITIVE_INFINITY;
   const usable = now() < expiresAt ? known : undefined;
@@ -35,10 +36,10 @@ export async function registeredClient(
   if (usable && (typeof token !== 'string' || hashOf(token) === usable.tokenHash)) return usable.client;
   if (ShoalError.is(token)) throw token;
   // On a full disk this fails first. Otherwise each try would leave another client at the provider.
-  await store.transact({ writes: [putJson(keys.ssoClient, stored ?? '')] });
+  await store.transact({ writes: [putJson(ssoClientKey, stored ?? '')] });
   const client = await register(deps, { ...options, ...(token && { initialAccessToken: token }) });
   const registration = sealed.seal({ client, tokenHash: token && hashOf(token) });
-  await store.transact({ writes: [putJson(keys.ssoClient, registration)] });
+  await store.transact({ writes: [putJson(ssoClientKey, registration)] });
   const input = { issuer: settings.issuer, clientId: client.client_id };
   await audit.record({ at: now(), actor: byController, operation: 'sso.register', input, outcome: 'ok' });
   return client;

@@ -1,9 +1,9 @@
 import { SerialQueue, ShoalError } from '@shoal/common';
-import { keys } from '../../base/store/keys.js';
 import type { Entry, Store, Transaction, TransactionResult, Write } from '../../base/store/store.js';
 import { auditPages, decodeEntry, keyOf, type StoredEntry, sequenceOf, viewOf } from './entries.js';
 import { type ChainState, emptyChain, extend, type Lane, laneOf, linkTo, Signer } from './links.js';
 
+export const auditChainKey = 'audit-chain';
 const attempts = 100;
 /** Earlier versions only ran on LMDB, which allows large transactions. */
 const importedAtOnce = 2000;
@@ -26,7 +26,7 @@ export class Chain {
 
   /** The state after all commits that were requested so far. */
   state(): Promise<ChainState> {
-    return this.#queue.run(async () => this.#stateIn(await this.store.get(keys.auditChain)));
+    return this.#queue.run(async () => this.#stateIn(await this.store.get(auditChainKey)));
   }
 
   /** Resolves when no commit is waiting. */
@@ -67,7 +67,7 @@ export class Chain {
     entries: readonly StoredEntry[],
     change: Partial<ChainState> = {},
   ): Promise<TransactionResult> {
-    const key = keys.auditChain;
+    const key = auditChainKey;
     return this.#queue.run(async () => {
       for (let attempt = 0; attempt < attempts; attempt += 1) {
         const stored = await this.store.get(key);

@@ -7,7 +7,10 @@ import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
 import { type AuditLog, createAuditLog } from './audit.js';
 import { AuditKeeper, type AuditKeeperDeps } from './audit-keeper.js';
+import { auditChainKey } from './chain.js';
+import { auditPrefix } from './entries.js';
 import { type AuditSettings, auditSection } from './settings.js';
+import { auditSyslogKey } from './syslog/forwarder.js';
 
 export interface OperationDeps {
   readonly audit: Pick<AuditLog, 'search'>;
@@ -80,6 +83,7 @@ export type FeatureDeps = Omit<AuditKeeperDeps, 'retention' | 'syslog'> & {
 
 export const audit = feature({
   name: 'audit',
+  storeKeys: [auditPrefix, auditChainKey, auditSyslogKey],
   settings: auditSection,
   operations,
   open({ config, store, chain, logger, now }: FeatureDeps) {

@@ -1,7 +1,7 @@
 import t from 'tap';
-import { keys } from '../../base/store/keys.js';
 import type { Write } from '../../base/store/store.js';
 import { auditWrite } from './audit.js';
+import { auditChainKey } from './chain.js';
 import { change, openLog, refusal } from './chain.test.support.js';
 import { keyOf } from './entries.js';
 
@@ -29,10 +29,10 @@ const damages: [string, (text: (n: number) => string) => Write[], string[]][] = 
   ['a removed end', () => remove(6, 7, 8), ['removed 6-6', 'removed 1-8']],
   [
     'a removed end and state',
-    () => [...remove(6, 7, 8), { type: 'delete', key: keys.auditChain }],
+    () => [...remove(6, 7, 8), { type: 'delete', key: auditChainKey }],
     ['end 0-5'],
   ],
-  ['a forged state', () => [put(keys.auditChain, '{"sequence":8}')], ['end 0-8']],
+  ['a forged state', () => [put(auditChainKey, '{"sequence":8}')], ['end 0-8']],
   ['swapped entries', (text) => [put(keyOf(2), text(3)), put(keyOf(3), text(2))], ['moved 2-3']],
   ['an entry inserted in between', (text) => [put(`${keyOf(3)}a`, text(3))], ['inserted 0-0']],
   ['an entry inserted at the end', (text) => [put(keyOf(10), text(3))], ['inserted 0-0']],
@@ -57,11 +57,11 @@ for (const [name, damage, expected] of damages) {
 
 t.test('an earlier copy of the store is found by the running controller, or by a noted head', async (t) => {
   const { plain, log, keeper, problems } = await written();
-  const earlier = Buffer.from((await plain.get(keys.auditChain))?.value ?? []).toString();
+  const earlier = Buffer.from((await plain.get(auditChainKey))?.value ?? []).toString();
   await log.record(change(9));
   const { head } = await keeper().verify();
   t.same((await keeper().verify(head)).problems, []);
-  await plain.transact({ writes: [...remove(9), put(keys.auditChain, earlier)] });
+  await plain.transact({ writes: [...remove(9), put(auditChainKey, earlier)] });
   t.same(await problems(), ['removed 7-9']);
   const restarted = await openLog(plain);
   await restarted.log.record(change(10));

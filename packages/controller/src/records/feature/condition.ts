@@ -1,64 +1,11 @@
 import type { CertificateUse, Notice, NoticeSubject } from '@shoal/common';
 
-export type AlertCode =
-  | 'access-log-silent'
-  | 'backend-down'
-  | 'certificate-expiring'
-  | 'certificate-refused'
-  | 'certificate-renewal-failing'
-  | 'change-bad'
-  | 'client-errors-high'
-  | 'disk-nearly-full'
-  | 'errors-high'
-  | 'flood-threshold-unused'
-  | 'git-blocked'
-  | 'instances-missing'
-  | 'instances-waiting'
-  | 'latency-high'
-  | 'memory-nearly-full'
-  | 'node-down'
-  | 'node-unhealthy'
-  | 'provider-failing'
-  | 'provider-not-switched'
-  | 'service-warning'
-  | 'signing-key-unconfirmed'
-  | 'task-failed'
-  | 'task-missed'
-  | 'under-attack'
-  | 'under-attack-paused';
-
-/** `critical`: requests fail, or fewer servers than expected answer them. */
-export const alertSeverities: Readonly<Record<AlertCode, Notice['severity']>> = {
-  'access-log-silent': 'warning',
-  'backend-down': 'critical',
-  'certificate-expiring': 'warning',
-  'certificate-refused': 'warning',
-  'certificate-renewal-failing': 'warning',
-  'change-bad': 'critical',
-  'client-errors-high': 'critical',
-  'disk-nearly-full': 'warning',
-  'errors-high': 'critical',
-  'flood-threshold-unused': 'warning',
-  'git-blocked': 'warning',
-  'instances-missing': 'warning',
-  'instances-waiting': 'warning',
-  'latency-high': 'warning',
-  'memory-nearly-full': 'warning',
-  'node-down': 'critical',
-  'node-unhealthy': 'critical',
-  'provider-failing': 'warning',
-  'provider-not-switched': 'critical',
-  'service-warning': 'warning',
-  'signing-key-unconfirmed': 'warning',
-  'task-failed': 'warning',
-  'task-missed': 'warning',
-  'under-attack': 'warning',
-  'under-attack-paused': 'warning',
-};
+/** Alert codes with their severities. `critical`: requests fail, or fewer servers than expected answer them. */
+export type AlertCodes<Code extends string = string> = Readonly<Record<Code, Notice['severity']>>;
 
 /** Something that is wrong according to the latest measurements. */
-export interface Condition {
-  readonly code: AlertCode;
+export interface Condition<Code extends string = string> {
+  readonly code: Code;
   readonly subject: NoticeSubject & {
     readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' | 'protection' | 'git';
   };

@@ -4,6 +4,7 @@ import t from 'tap';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { joinSections } from '../../base/config/config-reader.js';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
+import type { StoreKey } from '../../base/store/keys.js';
 import type { Condition } from './condition.js';
 import { feature } from './feature.js';
 import { FeatureList } from './feature-list.js';
@@ -116,9 +117,10 @@ t.test('a row can only respect scopes if its feature has a scoped view', async (
   t.strictSame(limited.scoped({ who: 'everyone' }, reach), { who: 'wim' });
 });
 
-async function openWithFault(fault: () => void, conditions: readonly Condition[] = []) {
+async function openWithFault(fault: () => void, conditions: readonly Condition<'toast-burnt'>[] = []) {
   const faulty = feature({
     name: 'toaster',
+    alertCodes: { 'toast-burnt': 'warning' },
     open: () => ({
       parts: {},
       notices() {
@@ -137,7 +139,7 @@ async function openWithFault(fault: () => void, conditions: readonly Condition[]
 
 t.test("an exception in a feature becomes a notice beside the others', and its alerts stay", async (t) => {
   let isBroken = false;
-  const condition = { code: 'toast-burnt' } as unknown as Condition;
+  const condition = { code: 'toast-burnt' } as unknown as Condition<'toast-burnt'>;
   const opened = await openWithFault(() => {
     if (isBroken) throw new TypeError('a private value is not a function');
   }, [condition]);
@@ -157,4 +159,23 @@ t.test('a refusal in a feature stays a refusal', async (t) => {
     throw new ShoalError('outside-scope', 'Not yours');
   });
   await t.rejects(opened.notices([], false), { code: 'permission_denied' });
+});
+
+t.test("a store key that overlaps another feature's or a shared one is refused", async (t) => {
+  const owner = (...storeKeys: StoreKey[]) =>
+    feature({ name: 'pot', storeKeys, open: () => ({ parts: {} }) });
+  const first = new FeatureList().add(owner('cups/', 'shelf/top', (name: string) => `spoons/${name}`));
+  for (const key of ['cups/', 'cups/blue', 'shelf/', 'shelf/top', 'spoons/x', 'nodes/x', 'rollout-nodes/x'])
+    t.throws(() => first.add(owner(key)), { message: `The feature pot declares ${key}, which is taken` });
+  t.doesNotThrow(() => first.add(owner('cups', 'shelf/top-left', 'cluster/pot')));
+});
+
+t.test('an alert code belongs to one feature, which must declare it', async (t) => {
+  const open = () => ({ parts: {}, conditions: (): Condition<'boiling'>[] => [] });
+  const pot = feature({ name: 'pot', alertCodes: { boiling: 'critical' }, open });
+  const first = new FeatureList().add(pot);
+  t.strictSame(first.alertCodes, { boiling: 'critical' });
+  t.throws(() => first.add(pot), { message: 'The feature pot declares boiling, which is taken' });
+  // @ts-expect-error: the code isn't declared
+  feature({ name: 'pan', open });
 });

@@ -3,7 +3,8 @@ import type { FastifyInstance } from 'fastify';
 import type { Registry } from 'prom-client';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
-import type { Condition } from './condition.js';
+import { keys, overlap } from '../../base/store/keys.js';
+import type { AlertCodes, Condition } from './condition.js';
 import { ContainedFailures, failureNotice } from './contained-failures.js';
 import type { Feature, OpenedFeature } from './feature.js';
 import type { Rows } from './rows.js';
@@ -43,7 +44,8 @@ export class FeatureList<
 
   /**
    * The list with one more feature. It compiles only if all that the feature needs is given, or built before it.
-   * @throws Error if one of its rows claims to respect scopes, but it has no scoped view
+   * @throws Error if one of its rows claims to respect scopes, but it has no scoped view; or if one of its store
+   * keys or alert codes is taken
    */
   add<P, U, G, F, C>(
     feature: Feature<All & { readonly config: NoInfer<C> }, P, U, G, F, C>,
@@ -61,7 +63,16 @@ export class FeatureList<
       throw new Error(
         `${name} accepts callers with a scope, but the feature ${feature.name} has no scoped view`,
       );
+    const takenKeys = [...Object.values(keys), ...this.#features.flatMap(({ storeKeys = [] }) => storeKeys)];
+    const taken =
+      feature.storeKeys?.find((key) => takenKeys.some((other) => overlap(key, other))) ??
+      Object.keys(feature.alertCodes ?? {}).find((code) => code in this.alertCodes);
+    if (taken !== undefined) throw new Error(`The feature ${feature.name} declares ${taken}, which is taken`);
     return new FeatureList([...this.#features, feature as unknown as Listed]);
+  }
+
+  get alertCodes(): AlertCodes {
+    return Object.assign({}, ...this.#features.map(({ alertCodes }) => alertCodes));
   }
 
   get settings(): readonly Section<File, Config>[] {

@@ -3,7 +3,8 @@ import type { FastifyInstance } from 'fastify';
 import type { Registry } from 'prom-client';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Section } from '../../base/config/base-config.js';
-import type { Condition } from './condition.js';
+import type { StoreKey } from '../../base/store/keys.js';
+import type { AlertCodes, Condition } from './condition.js';
 import type { Rows } from './rows.js';
 
 declare module 'fastify' {
@@ -16,7 +17,7 @@ declare module 'fastify' {
 type Notices = readonly Notice[] | Promise<readonly Notice[]>;
 
 /** What a feature offers during one term of a leader. */
-export interface OpenedFeature<Modules> {
+export interface OpenedFeature<Modules, Code extends string = string> {
   /** For its operations, and for the features after it. */
   readonly parts: Modules;
   /** Started before the next feature opens, and stopped in reverse order. */
@@ -28,7 +29,7 @@ export interface OpenedFeature<Modules> {
   /** The same for callers with a scope. Default: none. */
   readonly scopedNotices?: (nodes: readonly NodeView[]) => Notices;
   /** What is wrong now. Alerts are made from it every two seconds. */
-  readonly conditions?: () => readonly Condition[] | Promise<readonly Condition[]>;
+  readonly conditions?: () => readonly Condition<Code>[] | Promise<readonly Condition<Code>[]>;
   /** Adds HTTP routes that aren't operations. They need no session, so they must check their callers themselves. */
   readonly routes?: (app: FastifyInstance) => void | Promise<void>;
   readonly metrics?: (registry: Registry) => void;
@@ -41,19 +42,32 @@ export interface OpenedFeature<Modules> {
  * - `Group`: its operations in `@shoal/common`
  * - `File` and `Config`: its settings as written, and as read
  */
-export interface Feature<Deps, Modules, OperationDeps, Group, File, Config> {
+export interface Feature<Deps, Modules, OperationDeps, Group, File, Config, Code extends string = string> {
   /** For logs. */
   readonly name: string;
+  /** The keys in the store that only this feature uses. */
+  readonly storeKeys?: readonly StoreKey[];
+  readonly alertCodes?: AlertCodes<Code>;
   readonly settings?: Section<File, Config>;
   readonly operations?: Rows<Group, OperationDeps>;
   /** What its operations get instead for a caller with a scope. Required if a row limits itself to the scope. */
   readonly scoped?: (parts: NoInfer<Deps & Modules>, scope: ResolvedScope) => NoInfer<OperationDeps>;
-  readonly open: (deps: Deps) => OpenedFeature<Modules> | Promise<OpenedFeature<Modules>>;
+  readonly open: (
+    deps: Deps,
+  ) => OpenedFeature<Modules, NoInfer<Code>> | Promise<OpenedFeature<Modules, NoInfer<Code>>>;
 }
 
 /** Declares a feature. It only serves to infer the types. */
-export function feature<Deps, Modules extends OperationDeps, OperationDeps, Group, File, Config>(
-  declared: Feature<Deps, Modules, OperationDeps, Group, File, Config>,
+export function feature<
+  Deps,
+  Modules extends OperationDeps,
+  OperationDeps,
+  Group,
+  File,
+  Config,
+  Code extends string = never,
+>(
+  declared: Feature<Deps, Modules, OperationDeps, Group, File, Config, Code>,
 ): Feature<Deps, Modules, OperationDeps, Group, File, Config> {
   return declared;
 }

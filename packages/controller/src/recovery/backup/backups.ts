@@ -32,6 +32,7 @@ import {
   nextBackupAt,
 } from './schedule.js';
 import type { BackupConfig, BackupSettings } from './settings.js';
+import { backupsKey } from './write-data.js';
 
 /** What backups need. */
 export interface BackupDeps {
@@ -73,7 +74,7 @@ export class Backups {
 
   /** Starts the schedule. A backup that is due begins immediately. */
   async start(): Promise<void> {
-    this.#state = (await getJson<BackupState>(this.#deps.store, keys.backups))?.value ?? {};
+    this.#state = (await getJson<BackupState>(this.#deps.store, backupsKey))?.value ?? {};
     await this.#reportRestore();
     this.#timer = setInterval(() => void this.runIfDue(), checkEveryMs);
     void this.runIfDue();
@@ -271,7 +272,7 @@ export class Backups {
   async #save(change: BackupState, ...alongside: Write[]): Promise<void> {
     this.#state = { ...this.#state, ...change };
     await this.#deps.store
-      .transact({ writes: [putJson(keys.backups, this.#state), ...alongside] })
+      .transact({ writes: [putJson(backupsKey, this.#state), ...alongside] })
       .catch((error: unknown) => this.#deps.logger.warn({ err: error }, 'state of backups not stored'));
   }
 

@@ -6,6 +6,7 @@ import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import { type BackupDeps, Backups } from './backups.js';
 import { backupSection, resolveFolder } from './settings.js';
+import { backupsKey } from './write-data.js';
 
 export interface OperationDeps {
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
@@ -63,6 +64,7 @@ function addBackupMetrics(registry: Registry, backups: Backups): void {
 
 export const backups = feature({
   name: 'backups',
+  storeKeys: [backupsKey],
   settings: backupSection,
   operations,
   async open(deps: BackupDeps & { readonly followSettings: FollowSettings }) {

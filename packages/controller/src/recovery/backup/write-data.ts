@@ -12,6 +12,8 @@ import { type BackupRecord, clusterFiles } from './records.js';
 import type { BackupState } from './schedule.js';
 import { withStore } from './store-copies.js';
 
+export const backupsKey = 'cluster/backups';
+
 /** The configuration from the backup, in the data directory. It isn't used: hosts differ. */
 export const restoredConfigFile = 'controller.yaml.restored';
 
@@ -72,6 +74,6 @@ export function writeData(
     );
     if (license !== undefined) last.push(...(await installFileWrites(store, license, at, by)));
     const chained = await openChainedStore(store, await openSealingKey(directory, store));
-    await updateJson<BackupState>(chained.store, keys.backups, (stored) => ({ ...stored, ...state }), last);
+    await updateJson<BackupState>(chained.store, backupsKey, (stored) => ({ ...stored, ...state }), last);
   });
 }

@@ -1,7 +1,6 @@
 import { SerialQueue, ShoalError } from '@shoal/common';
 import { byController } from '../../base/callers/actor.js';
-import { listJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
+import { listJson, numberKey, putJson } from '../../base/store/json.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
@@ -9,6 +8,10 @@ import { auditWrite } from '../../records/audit/audit.js';
 import { type Addition, isOpen, startClosing } from './addition.js';
 import { eventOf, keyLeftOn } from './view.js';
 
+export const additionsPrefix = 'additions/';
+export const additionKey = (id: number): string => `additions/${numberKey(id)}`;
+export const additionOutputKey = (id: number, host: string): string =>
+  `addition-output/${numberKey(id)}/${host}`;
 const most = { open: 5, stored: 20 };
 
 /** What an `AdditionStore` needs. */
@@ -31,8 +34,8 @@ export class AdditionStore {
   /** Additions from a backup are canceled, because that may have happened after the backup. */
   async load(): Promise<void> {
     const { store } = this.#deps;
-    for (const addition of await listJson<Addition>(store, keys.additions)) {
-      const isStale = isOpen(addition) && (await isRestored(store, keys.addition(addition.id)));
+    for (const addition of await listJson<Addition>(store, additionsPrefix)) {
+      const isStale = isOpen(addition) && (await isRestored(store, additionKey(addition.id)));
       this.#byId.set(addition.id, isStale ? startClosing(addition, 'canceled') : addition);
     }
   }
@@ -81,7 +84,7 @@ export class AdditionStore {
 
   async #put(addition: Addition, alongside: readonly Write[]): Promise<void> {
     await this.#deps.store.transact({
-      writes: [putJson(keys.addition(addition.id), addition), ...alongside],
+      writes: [putJson(additionKey(addition.id), addition), ...alongside],
     });
     this.#byId.set(addition.id, addition);
   }
@@ -103,8 +106,8 @@ function checkRoom(open: readonly Addition[], { hosts }: Pick<Addition, 'hosts'>
 }
 
 function deletesOf({ id, hosts }: Addition): Write[] {
-  const outputs = hosts.map(({ target }) => keys.additionOutput(id, target.name));
-  return [keys.addition(id), ...outputs].map((key) => ({ type: 'delete', key }));
+  const outputs = hosts.map(({ target }) => additionOutputKey(id, target.name));
+  return [additionKey(id), ...outputs].map((key) => ({ type: 'delete', key }));
 }
 
 function endRecord(addition: Addition, at: number): Write {

@@ -1,6 +1,7 @@
 import type { AdditionOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import { additionKey, additionOutputKey, additionsPrefix } from './addition-store.js';
 import { Additions, type AdditionsDeps } from './additions.js';
 import { type Operations, sshTools } from './ssh-tools.js';
 import { readHostList, withoutPassword } from './targets.js';
@@ -67,6 +68,7 @@ const operations: Rows<AdditionOperations, OperationDeps> = {
 
 export const additions = feature({
   name: 'additions',
+  storeKeys: [additionsPrefix, additionKey, additionOutputKey],
   operations,
   async open(deps: Omit<AdditionsDeps, 'createTools'> & { readonly operations: () => Operations }) {
     const additions = await Additions.open({

@@ -1,8 +1,8 @@
 import { type AdditionLine, plainText, SerialQueue } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import { redact } from '../../records/audit/redact.js';
+import { additionOutputKey } from './addition-store.js';
 
 const most = { lines: 200, characters: 300 };
 
@@ -21,7 +21,7 @@ export class AdditionOutput {
 
   /** Oldest first. */
   async read(name: string): Promise<AdditionLine[]> {
-    const key = keys.additionOutput(this.#id, name);
+    const key = additionOutputKey(this.#id, name);
     return this.#lines.get(name) ?? (await getJson<AdditionLine[]>(this.#store, key))?.value ?? [];
   }
 
@@ -48,7 +48,7 @@ export class AdditionOutput {
       for (const name of [...this.#unsaved]) {
         const last = this.latest(name);
         await this.#store.transact({
-          writes: [putJson(keys.additionOutput(this.#id, name), this.#lines.get(name))],
+          writes: [putJson(additionOutputKey(this.#id, name), this.#lines.get(name))],
         });
         if (this.latest(name) === last) this.#unsaved.delete(name);
       }

@@ -1,7 +1,8 @@
 import type { TaskOperations } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
-import { ScheduleWatch, type ScheduleWatchDeps } from './schedule-watch.js';
+import { ScheduleWatch, type ScheduleWatchDeps, taskSchedulesPrefix } from './schedule-watch.js';
+import { alertCodes } from './task-conditions.js';
 import { Tasks, type TasksDeps } from './tasks.js';
 
 export interface OperationDeps {
@@ -50,6 +51,8 @@ const operations: Rows<TaskOperations, OperationDeps> = {
 
 export const tasks = feature({
   name: 'tasks',
+  alertCodes,
+  storeKeys: [taskSchedulesPrefix],
   operations,
   open(deps: TasksDeps & ScheduleWatchDeps) {
     const tasks = new Tasks(deps);

@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Logger, runsOn } from '@shoal/common';
 import { listJson, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { missedRuns, obsoleteRuns, punctualMs, scheduledTimes } from './missed-runs.js';
+
+export const taskSchedulesPrefix = 'task-schedules/';
 
 export interface ScheduleWatchDeps {
   readonly store: Store;
@@ -52,7 +53,7 @@ export class ScheduleWatch {
   async start(): Promise<void> {
     const { store, taskRuns, logger } = this.#deps;
     this.#checked = new Map(
-      (await listJson<Checked>(store, keys.taskSchedules)).map((one) => [one.key, one]),
+      (await listJson<Checked>(store, taskSchedulesPrefix)).map((one) => [one.key, one]),
     );
     this.#timer = setInterval(() => {
       taskRuns.queue
@@ -76,7 +77,7 @@ export class ScheduleWatch {
     const isShared = (task: ServiceTask) =>
       others.every((tasks) => tasks.map(definitionKey).includes(definitionKey(task)));
     for (const task of active.filter((one) => one.schedule !== undefined && isShared(one))) {
-      const key = `${keys.taskSchedules}${task.service}/${task.name}`;
+      const key = `${taskSchedulesPrefix}${task.service}/${task.name}`;
       unused.delete(key);
       await this.#checkSchedule(key, task, this.#expected(task.service, contents));
     }

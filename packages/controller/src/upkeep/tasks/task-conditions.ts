@@ -1,6 +1,9 @@
 import { listed, plainText, type TaskRunView } from '@shoal/common';
 import type { Condition } from '../../records/feature/condition.js';
 
+export const alertCodes = { 'task-failed': 'warning', 'task-missed': 'warning' } as const;
+export type TaskCondition = Condition<keyof typeof alertCodes>;
+
 /** A run, and when the controller learned its result, ms since the epoch. */
 export type NotedRun = TaskRunView & { readonly notedAt: number };
 
@@ -20,7 +23,7 @@ export function openProblems(runs: readonly NotedRun[], isOnEach: boolean, now: 
 }
 
 /** One condition for each service and kind of problem. It quotes the newest run. */
-export function taskConditions(problems: readonly TaskRunView[]): Condition[] {
+export function taskConditions(problems: readonly TaskRunView[]): TaskCondition[] {
   const groups = new Map<string, TaskRunView[]>();
   for (const run of problems.toSorted((a, b) => b.startedAt - a.startedAt)) {
     const key = `${run.service} ${run.result === 'missed'}`;
@@ -29,7 +32,7 @@ export function taskConditions(problems: readonly TaskRunView[]): Condition[] {
       .get(key)
       ?.push(run);
   }
-  return [...groups.values()].flatMap((runs): Condition[] => {
+  return [...groups.values()].flatMap((runs): TaskCondition[] => {
     const [run] = runs;
     if (run === undefined) return [];
     const { service, task, node, result, detail } = run;

@@ -21,11 +21,10 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { type ServiceTask, tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import { begunRun, mayBeRunning, type RunRecord, runView } from '../../fleet/tasks/run-record.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
-import type { Condition } from '../../records/feature/condition.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { chooseNode } from '../service-control/choose-node.js';
 import { doubledRuns, scheduledTimes } from './missed-runs.js';
-import { openProblems, taskConditions } from './task-conditions.js';
+import { openProblems, type TaskCondition, taskConditions } from './task-conditions.js';
 
 export interface TasksDeps {
   readonly taskRuns: TaskRuns;
@@ -221,7 +220,7 @@ export class Tasks {
     });
   }
 
-  async conditions(): Promise<Condition[]> {
+  async conditions(): Promise<TaskCondition[]> {
     const { taskRuns, nodes, now } = this.#deps;
     const { tasks, content } = await this.#find(undefined, undefined);
     return taskConditions(

@@ -2,6 +2,7 @@ import type { UpgradeOperations } from '@shoal/common';
 import { type NodeView, packageKeysFile, stagedDirectory, version } from '@shoal/common';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
+import { upgradeKey } from './after-rollback.js';
 import { controllerHost } from './controller-host.js';
 import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
@@ -36,6 +37,7 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
 
 export const upgrades = feature({
   name: 'upgrades',
+  storeKeys: [upgradeKey],
   operations,
   async open(deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version'>) {
     const installed = {

@@ -22,13 +22,13 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { Roster } from '../../base/roster/roster.js';
 import { getJson, updateJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import { isRestored } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
 import { storeFormat } from '../../base/store/store-version.js';
 import { WorkScheduler } from '../../fleet/rollout/work-scheduler.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import type { RunEvent } from '../maintenance/messages.js';
+import { upgradeKey } from './after-rollback.js';
 import { checkControllers } from './check-controllers.js';
 import { checkStaged } from './check-staged.js';
 import { nextStep, type StoredUpgrade, type UpgradeFacts } from './next-step.js';
@@ -76,8 +76,8 @@ export class Upgrades {
 
   /** Continues the stored upgrade. */
   async open(): Promise<void> {
-    this.#upgrade = (await getJson<StoredUpgrade>(this.#deps.store, keys.upgrade))?.value;
-    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#deps.store, keys.upgrade))) {
+    this.#upgrade = (await getJson<StoredUpgrade>(this.#deps.store, upgradeKey))?.value;
+    if (this.#upgrade?.view.endedAt === null && (await isRestored(this.#deps.store, upgradeKey))) {
       await this.#change(this.#upgrade, { status: 'aborted', message: 'The controller was restored' });
     }
     await this.#stopWithoutPackages();
@@ -258,7 +258,7 @@ export class Upgrades {
     const { store, timeline, logger } = this.#deps;
     const { id, status, by } = upgrade.view;
     const before = this.#upgrade?.view.status;
-    await updateJson(store, keys.upgrade, () => upgrade);
+    await updateJson(store, upgradeKey, () => upgrade);
     this.#upgrade = upgrade;
     this.#scheduler.now();
     if (status === before) return;

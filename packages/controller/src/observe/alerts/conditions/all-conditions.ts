@@ -1,4 +1,5 @@
 import { type Condition, keyOf } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 import type { AlertSettings } from '../settings.js';
 import { clientErrors } from './client-errors.js';
@@ -13,9 +14,9 @@ export function allConditions(
   facts: Facts,
   settings: AlertSettings,
   active: readonly Condition[],
-): readonly Condition[] {
+): readonly MeasuredCondition[] {
   const known = new Map(active.map((condition) => [keyOf(condition), condition]));
-  const aboutService = (code: Condition['code'], name: string) =>
+  const aboutService = (code: MeasuredCondition['code'], name: string) =>
     known.get(keyOf({ code, subject: { kind: 'service', name } }));
   return [
     ...failingRequests(facts, settings, (name) => aboutService('errors-high', name) !== undefined),

@@ -1,6 +1,6 @@
 import { plainText } from '@shoal/common';
 import type { NodeAt } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 
 /** A server as people can find it: `10.0.0.2:80 (web2)`. */
 export function backendName(address: string, nodeAt: NodeAt): string {
@@ -11,7 +11,10 @@ export function backendName(address: string, nodeAt: NodeAt): string {
 /**
  * The nodes behind these addresses, if all of them are in the cluster: others have no alerts of their own.
  */
-export function behind(addresses: readonly string[], nodeAt: NodeAt): Pick<Condition, 'backendNodes'> {
+export function behind(
+  addresses: readonly string[],
+  nodeAt: NodeAt,
+): Pick<MeasuredCondition, 'backendNodes'> {
   const backendNodes = addresses.flatMap((address) => nodeAt(address) ?? []);
   return backendNodes.length > 0 && backendNodes.length === addresses.length ? { backendNodes } : {};
 }

@@ -1,9 +1,9 @@
 import type { RolloutState } from '../../../fleet/rollout/state.js';
-import type { Condition } from '../../../records/feature/condition.js';
 import { alertMs } from '../../watch/after-end.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 
 /** Services went bad after the newest rollout, and the watch has left the decision to a person. */
-export function badChange(rollout: RolloutState | undefined, now: number): Condition[] {
+export function badChange(rollout: RolloutState | undefined, now: number): MeasuredCondition[] {
   if (rollout?.watch?.status !== 'alerted' || now >= rollout.watch.until + alertMs) return [];
   const { revision, from, watch } = rollout;
   return [

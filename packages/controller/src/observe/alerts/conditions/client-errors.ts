@@ -1,6 +1,6 @@
 import { statusShare, type TrafficPoint, type TrafficView } from '@shoal/common';
 import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 import { percent } from '../percent.js';
 import type { AlertSettings } from '../settings.js';
@@ -63,8 +63,8 @@ export function clientErrors(
   { routes = new Map(), recentOf, nodes }: Pick<Facts, 'routes' | 'recentOf' | 'nodes'>,
   { minRequests }: Pick<AlertSettings, 'minRequests'>,
   usualOf: (service: string) => number | undefined,
-): readonly Condition[] {
-  return [...routes].flatMap(([service, view]): Condition[] => {
+): readonly MeasuredCondition[] {
+  return [...routes].flatMap(([service, view]): MeasuredCondition[] => {
     const { now, before, moved, seconds } = compare(view);
     const known = usualOf(service);
     const usual = known ?? before.good;

@@ -1,5 +1,6 @@
 import t from 'tap';
-import type { AlertCode, Condition } from '../../../records/feature/condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
+import type { AlertCode } from '../alert-codes.js';
 import { consequencesIn } from './consequences.js';
 
 /** `errors-high web on web2` or `errors-high lb on lb1 behind web2,web3`. */

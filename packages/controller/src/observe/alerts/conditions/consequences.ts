@@ -1,4 +1,5 @@
-import type { AlertCode, Condition } from '../../../records/feature/condition.js';
+import type { Condition } from '../../../records/feature/condition.js';
+import type { AlertCode } from '../alert-codes.js';
 
 /** Conditions of the same group explain each other. */
 const groups: readonly (readonly AlertCode[])[] = [
@@ -14,7 +15,7 @@ const groups: readonly (readonly AlertCode[])[] = [
 export function consequencesIn(conditions: readonly Condition[]): ReadonlySet<Condition> {
   const consequences = new Set<Condition>();
   for (const codes of groups) {
-    const group = conditions.filter(({ code }) => codes.includes(code));
+    const group = conditions.filter(({ code }) => codes.some((one) => one === code));
     const explained = new Set<string>();
     let found = group.filter(({ backendNodes }) => backendNodes === undefined);
     while (found.length > 0) {

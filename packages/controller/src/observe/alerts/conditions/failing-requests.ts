@@ -1,6 +1,6 @@
 import { listed } from '@shoal/common';
 import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 import { percent } from '../percent.js';
 import type { AlertSettings } from '../settings.js';
@@ -51,7 +51,7 @@ function judgeService(
   traffic: Facts['traffic'],
   limits: Limits,
   { isActive, nodeAt }: { readonly isActive: boolean; readonly nodeAt: NodeAt },
-): Condition[] {
+): MeasuredCondition[] {
   const nodes = countBy(traffic, ({ node, backend }) => (backend === null ? node : undefined));
   const all = addCounts(nodes.values());
   // Fewer requests are enough to continue: clients and load balancers avoid a service that fails.
@@ -64,7 +64,7 @@ function judgeService(
   );
   const explains = (cause: Failing | undefined): cause is Failing =>
     cause?.isAll === false && (total === undefined || cause.errors * 2 >= errorsOf(all));
-  const condition = (count: RequestCount, where: string, names: readonly string[]): Condition => ({
+  const condition = (count: RequestCount, where: string, names: readonly string[]): MeasuredCondition => ({
     code: 'errors-high',
     subject: { kind: 'service', name: service },
     text: `Service ${service}: ${percent(count.errors / count.requests)} of requests${where}`,
@@ -93,7 +93,7 @@ export function failingRequests(
   { traffic, nodes }: Pick<Facts, 'traffic' | 'nodes'>,
   limits: Limits,
   isActive: (service: string) => boolean,
-): readonly Condition[] {
+): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   return [...byService(traffic)]
     .sort(([a], [b]) => (a < b ? -1 : 1))

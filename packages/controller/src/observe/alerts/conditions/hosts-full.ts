@@ -1,5 +1,5 @@
 import { listed, plainText } from '@shoal/common';
-import type { AlertCode, Condition } from '../../../records/feature/condition.js';
+import type { AlertCode, MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 import { percent } from '../percent.js';
 import { sampleFacts } from '../sample-facts.js';
@@ -18,16 +18,16 @@ export function hostsFull(
   { samples, nodes, now }: Pick<Facts, 'samples' | 'nodes' | 'now'>,
   { diskUsed, memoryUsed }: Pick<AlertSettings, 'diskUsed' | 'memoryUsed'>,
   isActive: (code: AlertCode, node: string) => boolean,
-): readonly Condition[] {
+): readonly MeasuredCondition[] {
   const known = new Set(nodes.map(({ name }) => name));
-  return samples.flatMap(({ node, at, values }): Condition[] => {
+  return samples.flatMap(({ node, at, values }): MeasuredCondition[] => {
     if (!known.has(node)) return [];
     const about = { subject: { kind: 'node', name: node }, nodes: [node] } as const;
     const limitOf = (code: AlertCode, limit: number): number => {
       if (isActive(code, node)) return limit - margin;
       return now - at > freshMs ? Number.POSITIVE_INFINITY : limit;
     };
-    const conditions: Condition[] = [];
+    const conditions: MeasuredCondition[] = [];
     const host = sampleFacts(values);
     const disks = host.disks.filter(({ used }) => used >= limitOf('disk-nearly-full', diskUsed));
     if (disks.length > 0) {

@@ -1,6 +1,6 @@
 import { listed, type NodeView, plainText, type ServiceStatusView } from '@shoal/common';
 import { nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 import { sampleFacts } from '../sample-facts.js';
 import { backendName, behind } from './backend-nodes.js';
@@ -17,8 +17,8 @@ function isUnhealthy({ health, process }: ServiceStatusView): boolean {
 }
 
 /** Nodes that are down, or run unhealthy services. Drained nodes and services are expected to stop. */
-export function nodesDown(nodes: readonly NodeView[]): readonly Condition[] {
-  return nodes.flatMap((node): Condition[] => {
+export function nodesDown(nodes: readonly NodeView[]): readonly MeasuredCondition[] {
+  return nodes.flatMap((node): MeasuredCondition[] => {
     const { name, status, services } = node;
     const about = { subject: { kind: 'node', name }, nodes: [name] } as const;
     if (status === 'down') {
@@ -46,7 +46,7 @@ export function backendsDown({
   samples,
   nodes,
   now,
-}: Pick<Facts, 'samples' | 'nodes' | 'now'>): readonly Condition[] {
+}: Pick<Facts, 'samples' | 'nodes' | 'now'>): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   const stopping = new Set(nodes.filter(isStopping).map(({ name }) => name));
   const down = new Map<string, { readonly addresses: Set<string>; readonly balancers: Set<string> }>();

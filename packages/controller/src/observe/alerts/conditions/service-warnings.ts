@@ -1,8 +1,8 @@
 import { getOrAdd, listed, type NodeView, plainText } from '@shoal/common';
-import type { Condition } from '../../../records/feature/condition.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 
 /** Services whose health checks carry a warning. It quotes the first node, and names the others. */
-export function serviceWarnings(nodes: readonly NodeView[]): readonly Condition[] {
+export function serviceWarnings(nodes: readonly NodeView[]): readonly MeasuredCondition[] {
   const found = new Map<string, { readonly warning: string; readonly nodes: string[] }>();
   for (const { name, services } of nodes.filter(({ connected }) => connected)) {
     for (const { service, warning } of services) {

@@ -1,6 +1,6 @@
 import { type BackendView, listed, serviceMetric } from '@shoal/common';
-import type { Condition } from '../../../records/feature/condition.js';
 import type { RecentTraffic } from '../../telemetry/storage.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts } from '../facts.js';
 
 /** Time between two calls of `trackLogs`, and the period of their traffic, ms. */
@@ -77,7 +77,7 @@ function rateSince(last: QuietLog | undefined, at: number, total: number | undef
 }
 
 /** Services that answer requests while their access log counts none. */
-export function silentLogs(logs: readonly QuietLog[]): readonly Condition[] {
+export function silentLogs(logs: readonly QuietLog[]): readonly MeasuredCondition[] {
   const silent = logs.filter(({ rounds }) => rounds >= roundsNeeded);
   return [...new Set(silent.map(({ service }) => service))].map((name) => {
     const nodes = silent.flatMap(({ service, node }) => (service === name ? [node] : [])).sort();

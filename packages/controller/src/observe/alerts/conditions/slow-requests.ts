@@ -1,7 +1,7 @@
 import { latencyText, listed } from '@shoal/common';
 import { type NodeAt, nodesByAddress } from '../../../fleet/nodes/nodes-by-address.js';
-import type { Condition } from '../../../records/feature/condition.js';
 import type { RecentTraffic } from '../../telemetry/storage.js';
+import type { MeasuredCondition } from '../alert-codes.js';
 import type { Facts, ServiceLatency } from '../facts.js';
 import type { AlertSettings } from '../settings.js';
 import { backendName, behind } from './backend-nodes.js';
@@ -33,7 +33,7 @@ function judgeService(
   limit: number,
   rows: readonly RecentTraffic[],
   nodeAt: NodeAt,
-): Condition {
+): MeasuredCondition {
   const nodes = slowAmong(rows, limit, ({ node, backend }) => (backend === null ? node : undefined));
   const backends = slowAmong(rows, limit, ({ backend }) => backend ?? undefined);
   const isBackend = backends.names.length > 0 && !backends.isAll;
@@ -61,7 +61,7 @@ export function slowRequests(
   { latencies, recentOf, nodes }: Pick<Facts, 'latencies' | 'recentOf' | 'nodes'>,
   { latencyFactor, latencyFloorMs, minRequests }: Limits,
   usualOf: (service: string) => number | undefined,
-): readonly Condition[] {
+): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   return latencies.flatMap(({ service, requests, p95, usual: measured }: ServiceLatency) => {
     const usual = usualOf(service) ?? measured;

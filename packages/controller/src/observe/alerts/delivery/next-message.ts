@@ -1,4 +1,4 @@
-import { alertNotice } from '../alert-notice.js';
+import { isCriticalExpiry } from '../alert-notice.js';
 import { type Alert, idOf, isActive } from '../track-alerts.js';
 
 /** What a receiver was told about an alert. */
@@ -42,7 +42,7 @@ export function nextMessage(
     const before = told[idOf(alert)];
     const days = alert.expiry?.days;
     if (before === undefined || before.days !== days) return alert.isDue;
-    const isRepeated = repeatsAll || days === undefined || alertNotice(alert).severity === 'critical';
+    const isRepeated = repeatsAll || days === undefined || isCriticalExpiry(alert);
     return alert.isDue && isRepeated && now - before.at >= repeatMs;
   });
   const resolved = alerts.filter((alert) => {

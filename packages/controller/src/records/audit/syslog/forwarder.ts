@@ -3,12 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type AuditStatus, ignoreDiskFull, type Logger, messageOf, plainText } from '@shoal/common';
 import type { SyslogSettings } from '../../../base/config/syslog-settings.js';
 import { getJson, updateJson } from '../../../base/store/json.js';
-import { keys } from '../../../base/store/keys.js';
 import { sendToSyslog } from '../../../base/syslog/transport.js';
 import type { Chain } from '../chain.js';
 import { auditPrefix, decodeEntry, keyOf, sequenceOf, viewOf } from '../entries.js';
 import { syslogMessage } from './message.js';
 
+export const auditSyslogKey = 'audit-syslog';
 const batchSize = 500;
 const pollMs = 500;
 const longestRetryMs = 15_000;
@@ -64,7 +64,7 @@ export class SyslogForwarder {
   async #sendNext(signal: AbortSignal): Promise<boolean> {
     const { store } = this.#chain;
     const { sequence } = await this.#chain.state();
-    this.#sent ??= Math.min(sequence, (await getJson<number>(store, keys.auditSyslog))?.value ?? 0);
+    this.#sent ??= Math.min(sequence, (await getJson<number>(store, auditSyslogKey))?.value ?? 0);
     if (this.#sent === sequence) return false;
     const page = await store.list(auditPrefix, { after: keyOf(this.#sent), limit: batchSize });
     const batch = page.filter(({ key }) => (sequenceOf(key) ?? Infinity) <= sequence);
@@ -75,7 +75,7 @@ export class SyslogForwarder {
     await sendToSyslog(this.#settings, messages, signal);
     const sent = sequenceOf(batch.at(-1)?.key ?? '') ?? sequence;
     this.#sent = sent;
-    await updateJson(store, keys.auditSyslog, () => sent).catch(ignoreDiskFull);
+    await updateJson(store, auditSyslogKey, () => sent).catch(ignoreDiskFull);
     return sent < sequence;
   }
 }
