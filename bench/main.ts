@@ -31,8 +31,7 @@ import {
   program,
   rootUser,
 } from './shared/needs.js';
-import type { Report } from './shared/report.js';
-import { formatReport } from './shared/report.js';
+import { formatReport, type Measurement, machine } from './shared/report.js';
 
 interface Benchmark {
   readonly summary: string;
@@ -42,7 +41,7 @@ interface Benchmark {
   validate?(flags: BenchFlags): unknown;
   /** Checked before it starts. */
   needs(flags: BenchFlags): readonly Need[];
-  run(options: BenchOptions): Promise<Report>;
+  run(options: BenchOptions): Promise<Measurement>;
 }
 
 const clusterFlags = '--nodes N, --profile lan|wan|local, --encrypted, --seed N';
@@ -201,7 +200,9 @@ async function main(args: string[]): Promise<void> {
   checkNeeds(name, benchmark.needs(flags));
   const { version } = JSON.parse(await readFile(`${root}package.json`, 'utf8')) as { version: string };
   const progress = (text: string): void => void process.stderr.write(`${text}\n`);
-  const report = await benchmark.run({ ...flags, version, progress });
+  const { versions, ...measured } = await benchmark.run({ ...flags, progress });
+  const about = { benchmark: name, date: new Date().toISOString().slice(0, 10), machine: machine() };
+  const report = { ...about, versions: { shoal: version, ...versions }, ...measured };
   process.stdout.write(json ? `${JSON.stringify(report, null, 2)}\n` : formatReport(report));
 }
 

@@ -1,10 +1,10 @@
 import type { BenchOptions } from '../shared/arguments.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { measureCalls } from './calls.js';
 import { measureStarts } from './starts.js';
 
 /** What the typed gRPC API costs: for a call, and at the controller's start. */
-export async function typedApi({ trials = 45, version, progress }: BenchOptions): Promise<Report> {
+export async function typedApi({ trials = 45, progress }: BenchOptions): Promise<Measurement> {
   const figure = (name: string, [value, peer]: [number, number], to: string, most: number): Figure => ({
     name,
     value,
@@ -17,10 +17,6 @@ export async function typedApi({ trials = 45, version, progress }: BenchOptions)
   progress('Measuring starts');
   const start = figure('start of the controller', await measureStarts(trials), 'without the typed API', 1.1);
   return {
-    benchmark: 'api',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: version },
     setup: { measured: 'processor time; of a call, that of client and controller together', trials },
     figures: [...calls, start],
   };

@@ -3,14 +3,14 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchOptions } from '../shared/arguments.js';
 import { installDirectory, installInto, packagedNode } from '../shared/installed.js';
-import { type Figure, machine, median, type Report } from '../shared/report.js';
+import { type Figure, type Measurement, median } from '../shared/report.js';
 import { withFreshDemo } from './first-start.js';
 
 /** The release whose `npm start` is the peer. */
 const release = 'ef3ba15e';
 
 /** The start of `shoal` beside that of Node, and `npm start` in a fresh clone beside that of a release. */
-export async function commandStarts({ trials = 15, version, progress }: BenchOptions): Promise<Report> {
+export async function commandStarts({ trials = 15, progress }: BenchOptions): Promise<Measurement> {
   const directory = await installDirectory();
   try {
     const node = await packagedNode();
@@ -34,10 +34,6 @@ export async function commandStarts({ trials = 15, version, progress }: BenchOpt
       ratio: { to: release, value: value / other, peer: other },
     });
     return {
-      benchmark: 'starts',
-      date: new Date().toISOString().slice(0, 10),
-      machine: machine(),
-      versions: { shoal: version },
       setup: { measured: 'elapsed time; commands without NODE_EXTRA_CA_CERTS', trials },
       figures: [
         ...commands,

@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { standInTest } from '../operations/measure.js';
 import { ControllerProcess } from '../propagation/shoal.js';
 import type { BenchOptions } from '../shared/arguments.js';
-import { machine, median, type Report } from '../shared/report.js';
+import { type Measurement, median } from '../shared/report.js';
 import { type Delays, measureClick, tour } from './console-clicks.js';
 import { fillCluster, size } from './console-cluster.js';
 
@@ -18,7 +18,7 @@ const { launchBrowser, openPage } = (await import(
 const lookMs = 500;
 
 /** How soon the console answers clicks in a large cluster. */
-export async function consoleClicks({ trials = 5, version, progress }: BenchOptions): Promise<Report> {
+export async function consoleClicks({ trials = 5, progress }: BenchOptions): Promise<Measurement> {
   const directory = mkdtempSync(join(tmpdir(), 'shoal-bench-'));
   const stops: (() => unknown)[] = [];
   try {
@@ -51,10 +51,7 @@ export async function consoleClicks({ trials = 5, version, progress }: BenchOpti
         })),
     );
     return {
-      benchmark: 'console',
-      date: new Date().toISOString(),
-      machine: machine(),
-      versions: { shoal: version, chromium: browser.version() },
+      versions: { chromium: browser.version() },
       setup: { ...size, trials, 'load in the last minute': (loadavg()[0] ?? 0).toFixed(1) },
       figures,
     };

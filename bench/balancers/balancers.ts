@@ -1,13 +1,13 @@
 import type { LoadReport } from '../../test/load/report.js';
 import type { BenchOptions } from '../shared/arguments.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { type Balancer, balancers, describeLoad, type Trial, tryBalancer } from './trial.js';
 import { balancerVersions } from './versions.js';
 
 const requestsPerSecond = 500;
 
 /** Which load balancer drains and reloads more cleanly: both as the blueprints run them, the same load, one after the other. */
-export async function compareBalancers(options: BenchOptions): Promise<Report> {
+export async function compareBalancers(options: BenchOptions): Promise<Measurement> {
   const drains = options.trials ?? 10;
   const input = { drains, reloads: drains, requestsPerSecond };
   const trials = new Map<Balancer, Trial>();
@@ -22,10 +22,7 @@ export async function compareBalancers(options: BenchOptions): Promise<Report> {
     );
   }
   return {
-    benchmark: 'balancers',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: options.version, ...balancerVersions() },
+    versions: { ...balancerVersions() },
     setup: { ...input, 'kept connections': 40, 'own connections': '30 %', POST: '10 %' },
     figures: [...trials].flatMap(([balancer, { drains: d, reloads: r }]) => [
       ...figuresOf(`${balancer}, drained and put back`, d),

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { createCluster, prepareLab } from '../shared/lab-modules.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { AnsibleTool, installAnsible } from './ansible-tool.js';
 import { Load } from './load.js';
 import { SaltTool, saltBinds, saltVersion } from './salt-tool.js';
@@ -16,7 +16,7 @@ const nodeNames = ['web-1', 'web-2', 'web-3', 'web-4', 'web-5'];
 const gateHistoryMs = 60_000;
 
 /** One value of nginx's configuration changed and nginx reloaded on five real hosts: by Shoal, by Ansible and by Salt. */
-export async function compareChange(options: BenchOptions): Promise<Report> {
+export async function compareChange(options: BenchOptions): Promise<Measurement> {
   const { trials: rounds = 7, progress } = options;
   await prepareLab(progress);
   let salt = findSalt(progress);
@@ -62,10 +62,7 @@ export async function compareChange(options: BenchOptions): Promise<Report> {
     }
     const busyRates = trials.rates.map(Math.round).join(', ');
     return {
-      benchmark: 'change',
-      date: new Date().toISOString().slice(0, 10),
-      machine: machine(),
-      versions: { shoal: options.version, ansible, salt: salt.problem === '' ? salt.version : salt.problem },
+      versions: { ansible, salt: salt.problem === '' ? salt.version : salt.problem },
       setup: { hosts: nodeNames.length, rounds, 'requests/s of a busy host, by tool': busyRates },
       figures: figures(trials.times),
     };

@@ -2,12 +2,12 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchOptions } from '../shared/arguments.js';
 import { installDirectory, installInto, packagedNode, root } from '../shared/installed.js';
-import { type Figure, machine, median, type Report } from '../shared/report.js';
+import { type Figure, type Measurement, median } from '../shared/report.js';
 import { type Demo, withDemo } from './demo.js';
 import { slowDownloads } from './slow-downloads.js';
 
 /** A change of `body`, and of a download, on the demo's three idle nodes, until `shoal apply` ends. */
-export async function demoChange({ trials = 5, version, progress }: BenchOptions): Promise<Report> {
+export async function demoChange({ trials = 5, progress }: BenchOptions): Promise<Measurement> {
   const directory = await installDirectory();
   try {
     const commands = {
@@ -23,14 +23,7 @@ export async function demoChange({ trials = 5, version, progress }: BenchOptions
     }
     progress('releases that download slowly ...');
     figures.push(await withDemo(commands['as in the packages'], (demo) => slowDownloads(demo, trials)));
-    return {
-      benchmark: 'demo-change',
-      date: new Date().toISOString().slice(0, 10),
-      machine: machine(),
-      versions: { shoal: version },
-      setup: { trials },
-      figures,
-    };
+    return { setup: { trials }, figures };
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

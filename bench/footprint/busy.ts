@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster } from '../../test/lab/cluster/cluster.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { createBusyGateway, ensureLogPeersLayers, prepareLab } from '../shared/lab-modules.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { costFigures, effectFigures, peerFigures, type Series, totalFigures } from './figures.js';
 import { cpuMeter, gatewaysOf, received, unwrittenLines } from './meters.js';
 import { measurePeers, receiverName, startPeers } from './peers.js';
@@ -15,12 +15,12 @@ const moderateRate = 500;
 const roundSeconds = 10;
 
 type RepeatedLoad = Load & { readonly rounds: number };
-type Results = Pick<Report, 'figures' | 'versions'>;
+type Results = Pick<Measurement, 'figures' | 'versions'>;
 
 const nameOf = ({ rate }: Load): string => (rate === undefined ? 'full load' : `${rate}/s`);
 
 /** The processor time and memory that Shoal needs beside HAProxy and nginx under load, and what clients notice. */
-export async function busy(options: BenchOptions): Promise<Report> {
+export async function busy(options: BenchOptions): Promise<Measurement> {
   const { seconds = 15, trials = 2, packages, 'cpu-prof': profiles, progress } = options;
   if (packages !== undefined) process.env['SHOAL_LAB_PACKAGES'] = resolve(packages);
   await prepareLab(progress);
@@ -41,9 +41,6 @@ export async function busy(options: BenchOptions): Promise<Report> {
     const output = async (command: string): Promise<string> =>
       (await cluster.controller.exec(command)).stdout.trim();
     return {
-      benchmark: 'busy',
-      date: new Date().toISOString(),
-      machine: machine(),
       versions: {
         shoal: await output('shoal --version'),
         'packaged Node': await output('/usr/lib/shoal/node --version'),

@@ -8,8 +8,7 @@ import { builtinBlueprintsDir } from '@shoal/common';
 import type { BenchOptions } from '../shared/arguments.js';
 import { installDirectory, installInto, packagedNode } from '../shared/installed.js';
 import { childrenOf, sampleProcess } from '../shared/processes.js';
-import type { Figure, Report } from '../shared/report.js';
-import { machine } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 
 const mebibyte = 1024 * 1024;
 /** A loopback network that no demo runs on unasked. */
@@ -47,7 +46,7 @@ async function stopped(child: ChildProcess): Promise<void> {
 }
 
 /** Resident memory and processor time of idle agents (gossip of four, stats and logs on) beside a bare Node that does nothing, in the same run. */
-export async function footprint(options: BenchOptions): Promise<Report> {
+export async function footprint(options: BenchOptions): Promise<Measurement> {
   const seconds = options.seconds ?? 300;
   const directory = await installDirectory();
   const node = process.env['SHOAL_BENCH_NODE'] ?? (await packagedNode());
@@ -87,10 +86,7 @@ export async function footprint(options: BenchOptions): Promise<Report> {
       { name: 'agent processor, largest of 3', value: cpu * 100, unit: '% of a core', aim: 0.5 },
     ];
     return {
-      benchmark: 'footprint',
-      date: new Date().toISOString(),
-      machine: machine(),
-      versions: { shoal: options.version, 'Node of agents': await versionOf(node) },
+      versions: { 'Node of agents': await versionOf(node) },
       setup: { 'measured for (s)': seconds, agents: 3, 'gossip members': 4 },
       figures,
     };

@@ -1,6 +1,6 @@
 import type { BenchOptions } from '../shared/arguments.js';
-import type { Figure, Report } from '../shared/report.js';
-import { machine, median } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
+import { median } from '../shared/report.js';
 import type { Failure, PeerComparison } from './comparison.js';
 import { runIsolated } from './isolation.js';
 import { compared, gossipInput, installedSerf } from './options.js';
@@ -10,15 +10,12 @@ const mebibyte = 1024 * 1024;
 type Result = Pair<PeerComparison> & { readonly bareNodeBytes: number };
 
 /** Members of our gossip beside as many real serf agents in the same run: how soon a failure is known, and what idleness costs. */
-export async function gossip(options: BenchOptions): Promise<Report> {
+export async function gossip(options: BenchOptions): Promise<Measurement> {
   const input = gossipInput(options, 60);
   const serf = installedSerf();
   const result = await runIsolated<Result>('./worker.js', { kind: 'comparison', ...input });
   return {
-    benchmark: 'gossip',
-    date: new Date().toISOString(),
-    machine: machine(),
-    versions: { shoal: options.version, serf },
+    versions: { serf },
     setup: {
       'members of each': input.nodes,
       settings: input.profile,

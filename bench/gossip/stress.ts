@@ -1,6 +1,6 @@
 import type { BenchOptions } from '../shared/arguments.js';
-import type { Figure, Report } from '../shared/report.js';
-import { machine, median } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
+import { median } from '../shared/report.js';
 import type { FreezeOutcome } from './freezes.js';
 import { runIsolated } from './isolation.js';
 import { compared, gossipInput, installedSerf } from './options.js';
@@ -8,15 +8,12 @@ import type { Pair } from './setup.js';
 import type { PeerStress } from './stress-run.js';
 
 /** Members of our gossip beside as many real serf agents, while half of the processor is burnt and some are frozen for seconds: who is called dead wrongly. */
-export async function gossipStress(options: BenchOptions): Promise<Report> {
+export async function gossipStress(options: BenchOptions): Promise<Measurement> {
   const input = gossipInput(options, 600);
   const serf = installedSerf();
   const result = await runIsolated<Pair<PeerStress>>('./worker.js', { kind: 'stress', ...input });
   return {
-    benchmark: 'gossip-stress',
-    date: new Date().toISOString(),
-    machine: machine(),
-    versions: { shoal: options.version, serf },
+    versions: { serf },
     setup: {
       'members of each': input.nodes,
       settings: input.profile,

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BenchFlags, BenchOptions } from '../shared/arguments.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { gzipFactor, type Measured, measurePeer, versionOf } from './peer.js';
 import { searches } from './searches.js';
 import { type MeasuredShoal, measureShoal } from './shoal.js';
@@ -16,7 +16,7 @@ export function logSizes({ sizes }: BenchFlags): readonly number[] {
 }
 
 /** Stores and searches access logs in a controller, beside zstd with ripgrep on the same text. */
-export async function compareLogs(options: BenchOptions): Promise<Report> {
+export async function compareLogs(options: BenchOptions): Promise<Measurement> {
   const figures: Figure[] = [];
   for (const gigabytes of logSizes(options)) {
     const directory = await mkdtemp(join(tmpdir(), 'shoal-logs-'));
@@ -30,10 +30,7 @@ export async function compareLogs(options: BenchOptions): Promise<Report> {
     }
   }
   return {
-    benchmark: 'logs',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: options.version, zstd: await versionOf('zstd'), ripgrep: await versionOf('rg') },
+    versions: { zstd: await versionOf('zstd'), ripgrep: await versionOf('rg') },
     setup: { nodes },
     figures,
   };

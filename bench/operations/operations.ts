@@ -1,5 +1,5 @@
 import type { BenchOptions } from '../shared/arguments.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { largeRevisions } from './cluster.js';
 import { type Cost, measureOperations } from './measure.js';
 
@@ -13,7 +13,7 @@ function median(costs: readonly Cost[] = []): number {
 }
 
 /** What each operation costs the controller, at a usual size and at ten times that. */
-export async function operations({ trials = 3, version, progress }: BenchOptions): Promise<Report> {
+export async function operations({ trials = 3, progress }: BenchOptions): Promise<Measurement> {
   progress('Measuring the usual size');
   const before = await measureOperations(usual, trials);
   progress('Measuring ten times that');
@@ -45,10 +45,6 @@ export async function operations({ trials = 3, version, progress }: BenchOptions
   const sizeText = ({ services, revisions }: typeof usual) =>
     `${services} services with ${2 * services} secrets and ${revisions} revisions`;
   return {
-    benchmark: 'operations',
-    date: new Date().toISOString(),
-    machine: machine(),
-    versions: { shoal: version },
     setup: {
       usual: sizeText(usual),
       large: sizeText(large),

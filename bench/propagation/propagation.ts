@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BenchOptions } from '../shared/arguments.js';
 import { type BenchFlags, UsageError } from '../shared/arguments.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import { etcdVersion } from './etcd.js';
 import { figuresOf } from './figures.js';
 import { measureEtcd } from './measure-etcd.js';
@@ -20,8 +20,7 @@ export function sizesOf({ links, nodes }: BenchFlags): readonly number[] {
 }
 
 /** How long a change takes to all nodes: commit to acknowledgment over the agents' own links, beside watches of one key in etcd. */
-export async function propagation(options: BenchOptions): Promise<Report> {
-  const { version } = options;
+export async function propagation(options: BenchOptions): Promise<Measurement> {
   const commits = options.trials ?? 6;
   // Agents report every 30 s.
   const idleSeconds = options.seconds ?? 30;
@@ -43,10 +42,7 @@ export async function propagation(options: BenchOptions): Promise<Report> {
     await rm(root, { recursive: true, force: true });
   }
   return {
-    benchmark: 'propagation',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: version, etcd: etcdVersion() },
+    versions: { etcd: etcdVersion() },
     setup: {
       commits,
       'idle (s)': idleSeconds,

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchOptions } from '../shared/arguments.js';
 import { packagedNode } from '../shared/installed.js';
 import { sampleProcess } from '../shared/processes.js';
-import { type Figure, machine, median, type Report } from '../shared/report.js';
+import { type Figure, type Measurement, median } from '../shared/report.js';
 import { sampleEveryMs } from './host.js';
 import { type Cluster, type Cost, costOf, join } from './measure-shoal.js';
 import { sizesOf } from './propagation.js';
@@ -18,8 +18,8 @@ const bareAddress = '127.97.3.1';
 const statusPauseMs = 3000;
 
 /** What a restart costs the controller for each agent, beside a bare gRPC server, and how soon `status` answers. */
-export async function reconnect(options: BenchOptions): Promise<Report> {
-  const { version, progress, seconds = 20 } = options;
+export async function reconnect(options: BenchOptions): Promise<Measurement> {
+  const { progress, seconds = 20 } = options;
   const node = await packagedNode();
   const figures: Figure[] = [];
   for (const nodes of new Set(sizesOf(options))) {
@@ -37,14 +37,7 @@ export async function reconnect(options: BenchOptions): Promise<Report> {
       await rm(directory, { recursive: true, force: true });
     }
   }
-  return {
-    benchmark: 'reconnect',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: version },
-    setup: { 'Node.js': 'packaged', 'afterwards (s)': seconds },
-    figures,
-  };
+  return { setup: { 'Node.js': 'packaged', 'afterwards (s)': seconds }, figures };
 }
 
 /** Processor time of a new bare server for each connection, ms. */

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { type Demo, withDemo } from '../change/demo.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { root } from '../shared/installed.js';
-import { type Figure, machine, median, type Report } from '../shared/report.js';
+import { type Figure, type Measurement, median } from '../shared/report.js';
 
 /** `shoal plan` for the largest load balancer, beside the blueprints' last version that compiles routes in Liquid. */
-export function largePlans({ trials = 3, version, progress }: BenchOptions): Promise<Report> {
+export function largePlans({ trials = 3, progress }: BenchOptions): Promise<Measurement> {
   return withDemo(join(root, 'packages/cli/bin/shoal.js'), async (demo) => {
     const figures: Figure[] = [];
     for (const blueprint of ['haproxy', 'nginx-lb']) {
@@ -25,15 +25,7 @@ export function largePlans({ trials = 3, version, progress }: BenchOptions): Pro
         }
       }
     }
-    const date = new Date().toISOString().slice(0, 10);
-    return {
-      benchmark: 'plans',
-      date,
-      machine: machine(),
-      versions: { shoal: version },
-      setup: { trials },
-      figures,
-    };
+    return { setup: { trials }, figures };
   });
 }
 

@@ -4,7 +4,7 @@ import { type Balancer, balancers } from '../balancers/trial.js';
 import { balancerVersions } from '../balancers/versions.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
-import { type Figure, machine, type Report } from '../shared/report.js';
+import type { Figure, Measurement } from '../shared/report.js';
 import {
   type Cores,
   checkAnswers,
@@ -30,7 +30,7 @@ const nginx = 'nginx -e error.log -p "$PWD/" -c';
 const before = '1.4.0';
 
 /** Whether the blueprints' configurations are as fast as earlier and hand-written ones, and what rules cost. */
-export async function compareRouting(options: BenchOptions): Promise<Report> {
+export async function compareRouting(options: BenchOptions): Promise<Measurement> {
   const plan = {
     rounds: options.trials ?? 8,
     seconds: options.seconds ?? 0.4,
@@ -56,10 +56,7 @@ export async function compareRouting(options: BenchOptions): Promise<Report> {
     await backends.stop();
   }
   return {
-    benchmark: 'routing',
-    date: new Date().toISOString().slice(0, 10),
-    machine: machine(),
-    versions: { shoal: options.version, ...balancerVersions() },
+    versions: { ...balancerVersions() },
     setup: {
       rounds: plan.rounds * 2,
       'rounds for rules': plan.rounds,

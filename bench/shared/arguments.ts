@@ -3,7 +3,6 @@ import type { Profile } from '@shoal/gossip';
 
 /** What every benchmark is given. */
 export interface BenchOptions extends BenchFlags {
-  readonly version: string;
   progress(text: string): void;
 }
 

@@ -22,15 +22,19 @@ export interface Figure {
 }
 
 /** What a benchmark gives back. */
-export interface Report {
-  readonly benchmark: string;
-  readonly date: string;
-  readonly machine: Machine;
-  /** Versions of Shoal and of the peers. */
-  readonly versions: Readonly<Record<string, string>>;
+export interface Measurement {
+  /** Versions of the peers. */
+  readonly versions?: Readonly<Record<string, string>>;
   /** How it was measured: durations, counts. */
   readonly setup: Readonly<Record<string, string | number>>;
   readonly figures: readonly Figure[];
+}
+
+/** A measurement, with when and where it was made. */
+export interface Report extends Required<Measurement> {
+  readonly benchmark: string;
+  readonly date: string;
+  readonly machine: Machine;
 }
 
 /** The machine that this process runs on. */
