@@ -1,25 +1,12 @@
 // Programs from conda-forge that only tests need, each in an environment below out/. Only --install gets missing ones.
+
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { printPrograms } from './environment.mjs';
 
 /** Prints the paths of `programs` as JSON, by name, from the environment out/NAME with `packages`, such as `python=3.10`. */
 export function printCondaPrograms(name, packages, programs) {
-  const environment = join(import.meta.dirname, '../../out', name);
-  const stamp = join(environment, 'installed.txt');
-  // The environment's programs contain its path, so a clone that was moved needs a new one.
-  const wanted = [environment, ...packages].join('\n');
-  try {
-    if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== wanted) {
-      install(environment, packages);
-      writeFileSync(stamp, wanted);
-    }
-    const paths = programs.map((program) => [program, join(environment, 'bin', program)]);
-    console.log(JSON.stringify(Object.fromEntries(paths)));
-  } catch (error) {
-    console.error(error.message);
-    process.exitCode = 1;
-  }
+  printPrograms(name, packages.join('\n'), programs, (environment) => install(environment, packages));
 }
 
 function install(environment, packages) {

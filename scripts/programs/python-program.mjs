@@ -1,28 +1,17 @@
 // Python packages from PyPI that only tests need, each set in a virtual environment below out/. Only --install gets missing ones.
+
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installPackages } from './debian-packages.mjs';
+import { printPrograms } from './environment.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
 /** Prints the paths of `programs` as JSON, by name, from the environment out/NAME with the packages in the file `requirements`. */
 export function printPythonPrograms(name, requirements, programs) {
-  const environment = join(root, 'out', name);
-  const stamp = join(environment, 'installed.txt');
-  // The environment's programs contain its path, so a clone that was moved needs a new one.
-  const wanted = `${environment}\n${readFileSync(join(root, requirements), 'utf8')}`;
-  try {
-    if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== wanted) {
-      install(environment, requirements);
-      writeFileSync(stamp, wanted);
-    }
-    const paths = programs.map((program) => [program, join(environment, 'bin', program)]);
-    console.log(JSON.stringify(Object.fromEntries(paths)));
-  } catch (error) {
-    console.error(error.message);
-    process.exitCode = 1;
-  }
+  const contents = readFileSync(join(root, requirements), 'utf8');
+  printPrograms(name, contents, programs, (environment) => install(environment, requirements));
 }
 
 function install(environment, requirements) {
