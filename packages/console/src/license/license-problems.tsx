@@ -4,6 +4,7 @@ import { sentence } from '../data/lib/format.js';
 import { dayOf } from '../data/lib/license-words.js';
 import { NoticeText } from '../ui/notice-text.js';
 import { Section } from '../ui/page.js';
+import { RowButton } from '../ui/row-button.js';
 import { Badge, type Look, look } from '../ui/status.js';
 
 const invalid = (word: string): Look => look('bad', 'cross', word, 'This license isn’t used');
@@ -48,11 +49,7 @@ export function LicenseProblems({ problems, onRemove }: LicenseProblemsProps): J
                 <Badge shown={reasons[reason]} />
                 <span class="muted">{source === 'installed' ? 'installed' : `from ${source}`}</span>
                 {isRemovable && (
-                  <button type="button" class="button small quiet" onClick={() => onRemove(licenseId)}>
-                    <span>
-                      Remove<span class="visually-hidden"> {licenseId}</span>…
-                    </span>
-                  </button>
+                  <RowButton quiet label="Remove" subject={licenseId} onClick={() => onRemove(licenseId)} />
                 )}
               </div>
               {known !== null && (

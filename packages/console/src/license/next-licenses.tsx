@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { count, sentence } from '../data/lib/format.js';
 import { dayOf, featureWords, serviceLimitWords } from '../data/lib/license-words.js';
 import { Section } from '../ui/page.js';
+import { RowButton } from '../ui/row-button.js';
 import { Badge, look } from '../ui/status.js';
 
 const scheduled = look('busy', 'behind', 'scheduled', 'Takes effect automatically');
@@ -26,11 +27,7 @@ export function NextLicenses({ next, onRemove }: NextLicensesProps): JSX.Element
               <Badge shown={scheduled} />
               <span class="muted">{source === 'installed' ? 'installed' : `from ${source}`}</span>
               {onRemove !== undefined && source === 'installed' && (
-                <button type="button" class="button small quiet" onClick={() => onRemove(licenseId)}>
-                  <span>
-                    Remove<span class="visually-hidden"> {licenseId}</span>…
-                  </span>
-                </button>
+                <RowButton quiet label="Remove" subject={licenseId} onClick={() => onRemove(licenseId)} />
               )}
             </div>
             <p>{sentence(message)}</p>

@@ -1,7 +1,6 @@
 import type { LicenseView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
-import { useRequest } from '../data/lib/use-request.js';
 import { RemovalDialog } from '../ui/removal-dialog.js';
 
 interface RemoveLicenseProps {
@@ -12,15 +11,9 @@ interface RemoveLicenseProps {
 
 /** Confirms that an installed license is removed. */
 export function RemoveLicense({ license, id, onClose }: RemoveLicenseProps): JSX.Element {
-  const request = useRequest();
-  const remove = () => request.run(async () => onClose(await call('license.remove', { id })));
+  const remove = async () => onClose(await call('license.remove', { id }));
   return (
-    <RemovalDialog
-      title={`Remove the license ${id}?`}
-      request={request}
-      remove={remove}
-      onClose={() => onClose()}
-    >
+    <RemovalDialog title={`Remove the license ${id}?`} remove={remove} onClose={() => onClose()}>
       {license.licenseId === id ? (
         <p>
           The next valid license takes effect immediately. If there is none, the free tier applies. Everything

@@ -1,9 +1,9 @@
 import type { DriftView, NodeView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
 import { count } from '../data/lib/format.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { Difference } from '../ui/diff.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { Section } from '../ui/page.js';
@@ -12,7 +12,12 @@ import { AsOf, Time } from '../ui/text.js';
 
 /** A node's drift with the differences. Operators can repair it. */
 export function Drifts({ node, mayRepair }: { node: NodeView; mayRepair: boolean }): JSX.Element | null {
-  const { busy, error, repair } = useRepair(node.name);
+  const { busy, error, run } = useRequest();
+  const [repaired, setRepaired] = useState('');
+  const repair = (service: string) => {
+    setRepaired(service);
+    return run(() => call('drift.repair', { node: node.name, service }));
+  };
   if (node.drifts.length === 0 && error === undefined) return null;
   const services = [...new Set(node.drifts.map(({ service }) => service))];
   return (
@@ -31,10 +36,10 @@ export function Drifts({ node, mayRepair }: { node: NodeView; mayRepair: boolean
               <button
                 type="button"
                 class="button small"
-                disabled={busy !== undefined || !node.connected}
+                disabled={busy || !node.connected}
                 onClick={() => void repair(service)}
               >
-                {busy === service ? 'Repairing…' : `Repair ${service}`}
+                {busy && repaired === service ? 'Repairing…' : `Repair ${service}`}
               </button>
             )}
           </div>
@@ -70,21 +75,4 @@ function OneDrift({ drift, node }: { drift: DriftView; node: string }): JSX.Elem
       <Difference text={difference} label={`Differences in ${service}/${step} on ${node}`} />
     </li>
   );
-}
-
-function useRepair(node: string) {
-  const [busy, setBusy] = useState<string>();
-  const [error, setError] = useState<ApiError>();
-  const repair = async (service: string) => {
-    setBusy(service);
-    setError(undefined);
-    try {
-      await call('drift.repair', { node, service });
-    } catch (thrown) {
-      setError(ApiError.from(thrown));
-    } finally {
-      setBusy(undefined);
-    }
-  };
-  return { busy, error, repair };
 }

@@ -5,6 +5,7 @@ import { configurationState } from '../data/lib/node-summary.js';
 import { Lease } from '../license/license-badge.js';
 import { type Fact, FactList } from '../ui/fact-list.js';
 import { Link } from '../ui/link.js';
+import { RowButton } from '../ui/row-button.js';
 import { WordBadge } from '../ui/status.js';
 import { AsOf, Hash, Time } from '../ui/text.js';
 
@@ -83,11 +84,12 @@ export function Services({
               <WordBadge word="draining" title="Load balancers send no new requests here" stale={stale} />
             )}
             {onDrain !== undefined && !node.drainAsked.includes(service.service) && (
-              <button type="button" class="button small quiet" onClick={() => onDrain(service.service)}>
-                <span>
-                  Drain<span class="visually-hidden"> {service.service}</span>…
-                </span>
-              </button>
+              <RowButton
+                quiet
+                label="Drain"
+                subject={service.service}
+                onClick={() => onDrain(service.service)}
+              />
             )}
           </div>
           <p class="hint">

@@ -1,26 +1,22 @@
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { useQuery } from '../data/lib/use-query.js';
-import { useRequest } from '../data/lib/use-request.js';
 import { navigate } from '../data/state/router.js';
 import { Notice } from '../ui/notice.js';
 import { RemovalDialog } from '../ui/removal-dialog.js';
 
 /** Confirms that a node is removed from the cluster. */
 export function RemoveNode({ name, onClose }: { name: string; onClose: () => void }): JSX.Element {
-  const request = useRequest();
   const { data } = useQuery((signal) => call('node.check-removal', { name }, signal), [name]);
-  const remove = () =>
-    request.run(async () => {
-      await call('node.remove', { name });
-      onClose();
-      navigate('/nodes');
-    });
+  const remove = async () => {
+    await call('node.remove', { name });
+    onClose();
+    navigate('/nodes');
+  };
   return (
     <RemovalDialog
       title={`Remove ${name} from the cluster?`}
       action={`Remove ${name}`}
-      request={request}
       remove={remove}
       onClose={onClose}
     >

@@ -72,7 +72,7 @@ function Actions({
     );
   }
   const close = () => setAsking(false);
-  const cancel = () => request.run(() => call('addition.cancel', { id }).then(close));
+  const cancel = () => call('addition.cancel', { id }).then(close);
   return (
     <>
       <button type="button" class="button" onClick={() => setAsking(true)}>

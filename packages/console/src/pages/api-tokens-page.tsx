@@ -10,6 +10,7 @@ import { useStore } from '../data/state/store.js';
 import { CreateApiToken, RevokeApiToken, RotateApiToken } from '../people/api-tokens/dialogs.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
+import { RowButton } from '../ui/row-button.js';
 import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
@@ -98,12 +99,7 @@ function ApiTokens({ tokens, onOpen }: ApiTokensProps): JSX.Element {
   }
   const buttons = ({ name }: ApiTokenView) =>
     (['Rotate', 'Revoke'] as const).map((action) => (
-      <button key={action} type="button" class="button small" onClick={() => onOpen({ action, name })}>
-        <span>
-          {action}
-          <span class="visually-hidden"> {name}</span>…
-        </span>
-      </button>
+      <RowButton key={action} label={action} subject={name} onClick={() => onOpen({ action, name })} />
     ));
   return (
     <Table

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError } from '../data/api/api-error.js';
 import { firstRun } from '../data/api/session.js';
+import { useRequest } from '../data/lib/use-request.js';
 import { location, navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
 import { useNewPassword } from '../people/users/new-password.js';
@@ -44,21 +44,15 @@ export function FirstRunPage(): JSX.Element {
 function AdminForm({ token }: { token: string }): JSX.Element {
   const [name, setName] = useState('admin');
   const { password, isReady, fields } = useNewPassword(name, 'Password');
-  const [error, setError] = useState<ApiError>();
-  const [busy, setBusy] = useState(false);
+  const { busy, error, run } = useRequest();
   const submit = async (event: Event) => {
     event.preventDefault();
     if (!isReady) return;
-    setBusy(true);
-    setError(undefined);
-    try {
+    await run(async () => {
       await firstRun(token, name, password);
       await refreshSession();
       navigate('/', { replace: true });
-    } catch (thrown) {
-      setError(ApiError.from(thrown));
-      setBusy(false);
-    }
+    });
   };
   return (
     <>

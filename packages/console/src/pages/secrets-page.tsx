@@ -15,6 +15,7 @@ import { Link } from '../ui/link.js';
 import { Notice } from '../ui/notice.js';
 import { Page, Section } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
+import { RowButton } from '../ui/row-button.js';
 import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
@@ -159,16 +160,12 @@ const actionsOf = (onOpen: (dialog: OpenDialog) => void) =>
     if (isShared) return <span class="muted">Also used outside your scope</span>;
     return (
       <>
-        <button type="button" class="button small" onClick={() => onOpen({ kind: 'set', secret })}>
-          <span>
-            New value<span class="visually-hidden"> for {name}</span>…
-          </span>
-        </button>{' '}
-        <button type="button" class="button small" onClick={() => onOpen({ kind: 'remove', secret })}>
-          <span>
-            Remove<span class="visually-hidden"> {name}</span>…
-          </span>
-        </button>
+        <RowButton
+          label="New value"
+          subject={`for ${name}`}
+          onClick={() => onOpen({ kind: 'set', secret })}
+        />{' '}
+        <RowButton label="Remove" subject={name} onClick={() => onOpen({ kind: 'remove', secret })} />
       </>
     );
   };

@@ -3,7 +3,6 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { useQuery } from '../data/lib/use-query.js';
-import { useRequest } from '../data/lib/use-request.js';
 import { clock } from '../data/state/clock.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
@@ -11,6 +10,7 @@ import { NewToken } from '../nodes/new-token.js';
 import { Page } from '../ui/page.js';
 import { QueryResult } from '../ui/query-result.js';
 import { RemovalDialog } from '../ui/removal-dialog.js';
+import { RowButton } from '../ui/row-button.js';
 import { WordBadge } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { Time } from '../ui/text.js';
@@ -71,11 +71,7 @@ function Tokens({ tokens, onRevoke }: TokensProps): JSX.Element {
   }
   const revoke = (token: TokenView) =>
     token.state === 'active' && (
-      <button type="button" class="button small" onClick={() => onRevoke(token)}>
-        <span>
-          Revoke<span class="visually-hidden"> token {token.id}</span>…
-        </span>
-      </button>
+      <RowButton label="Revoke" subject={`token ${token.id}`} onClick={() => onRevoke(token)} />
     );
   return (
     <Table
@@ -88,20 +84,12 @@ function Tokens({ tokens, onRevoke }: TokensProps): JSX.Element {
 }
 
 function Revoke({ token, onClose }: { token: TokenView; onClose: () => void }): JSX.Element {
-  const request = useRequest();
-  const revoke = () =>
-    request.run(async () => {
-      await call('token.revoke', { id: token.id });
-      onClose();
-    });
+  const revoke = async () => {
+    await call('token.revoke', { id: token.id });
+    onClose();
+  };
   return (
-    <RemovalDialog
-      title={`Revoke the token ${token.id}?`}
-      action="Revoke"
-      request={request}
-      remove={revoke}
-      onClose={onClose}
-    >
+    <RemovalDialog title={`Revoke the token ${token.id}?`} action="Revoke" remove={revoke} onClose={onClose}>
       <p>Hosts can no longer join with it. Nodes that have already joined aren’t affected.</p>
     </RemovalDialog>
   );

@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { FormDialog } from './form-dialog.js';
+import { RowButton } from './row-button.js';
 
 interface DialogButtonProps {
   /** Of the button that opens the dialog, and of the one that confirms it. */
@@ -18,12 +19,7 @@ export function DialogButton({ label, subject, submit, children }: DialogButtonP
   const close = () => setOpen(false);
   return (
     <>
-      <button type="button" class="button small" onClick={() => setOpen(true)}>
-        <span>
-          {label}
-          <span class="visually-hidden"> {subject}</span>…
-        </span>
-      </button>
+      <RowButton label={label} subject={subject} onClick={() => setOpen(true)} />
       {isOpen && (
         <FormDialog
           title={`${label} ${subject}`}

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { RequestState } from '../data/lib/use-request.js';
+import { type RequestState, useRequest } from '../data/lib/use-request.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { ErrorNotice } from './notice.js';
 
@@ -7,7 +7,8 @@ interface RemovalDialogProps {
   readonly title: string;
   /** Label of the button that removes it. Default `Remove`. */
   readonly action?: string;
-  readonly request: Pick<RequestState, 'busy' | 'error'>;
+  /** Runs `remove`, for a caller that needs its error. */
+  readonly request?: RequestState;
   /** The user has to confirm something first. */
   readonly disabled?: boolean;
   readonly remove: () => Promise<void>;
@@ -20,17 +21,25 @@ interface RemovalDialogProps {
 export function RemovalDialog({
   title,
   action = 'Remove',
-  request: { busy, error },
+  request,
   disabled = false,
   remove,
   onClose,
   children,
 }: RemovalDialogProps): JSX.Element {
+  const own = useRequest();
+  const { busy, error, run } = request ?? own;
   return (
     <Dialog title={title} onClose={onClose} closable={!busy}>
       {children}
       {error !== undefined && <ErrorNotice error={error} />}
-      <DialogActions danger busy={busy} disabled={disabled} onAction={() => void remove()} onCancel={onClose}>
+      <DialogActions
+        danger
+        busy={busy}
+        disabled={disabled}
+        onAction={() => void run(remove)}
+        onCancel={onClose}
+      >
         {action}
       </DialogActions>
     </Dialog>

@@ -6,14 +6,14 @@ export interface RequestState {
   readonly busy: boolean;
   readonly error: ApiError | undefined;
   /** Runs `request`. If that throws, `error` is set until the next run. */
-  readonly run: (request: () => Promise<void>) => Promise<void>;
+  readonly run: (request: () => Promise<unknown>) => Promise<void>;
 }
 
 /** Runs one request at a time. */
 export function useRequest(): RequestState {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<ApiError>();
-  const run = async (request: () => Promise<void>) => {
+  const run = async (request: () => Promise<unknown>) => {
     setBusy(true);
     setError(undefined);
     try {

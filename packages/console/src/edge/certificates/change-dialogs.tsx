@@ -3,7 +3,6 @@ import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
-import { useRequest } from '../../data/lib/use-request.js';
 import { navigate } from '../../data/state/router.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { FormDialog } from '../../ui/form-dialog.js';
@@ -59,18 +58,15 @@ export function RemoveCertificate({
   onClose,
 }: ChangeProps): JSX.Element {
   const [force, setForce] = useState(false);
-  const request = useRequest();
   const services = usedBy.map(({ service }) => service);
   const isUsed = services.length > 0;
-  const remove = () =>
-    request.run(async () => {
-      await call('certificate.remove', { name, ...(force ? { force } : {}) });
-      navigate('/certificates');
-    });
+  const remove = async () => {
+    await call('certificate.remove', { name, ...(force ? { force } : {}) });
+    navigate('/certificates');
+  };
   return (
     <RemovalDialog
       title={`Remove the certificate ${name}?`}
-      request={request}
       disabled={isUsed && !force}
       remove={remove}
       onClose={onClose}

@@ -5,10 +5,10 @@ import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { absoluteTime } from '../../data/lib/time.js';
 import { usePoll } from '../../data/lib/use-poll.js';
-import { useRequest } from '../../data/lib/use-request.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { Loading, Section } from '../../ui/page.js';
 import { RemovalDialog } from '../../ui/removal-dialog.js';
+import { RowButton } from '../../ui/row-button.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Time } from '../../ui/text.js';
 import { AddBan } from './add-ban.js';
@@ -41,13 +41,7 @@ export function BansPanel({ mayChange }: { mayChange: boolean }): JSX.Element {
   const actions: Column<Ban> = {
     heading: 'Actions',
     kind: 'actions',
-    cell: (ban) => (
-      <button type="button" class="button small" onClick={() => setDialog(ban)}>
-        <span>
-          Remove<span class="visually-hidden"> {ban.network}</span>…
-        </span>
-      </button>
-    ),
+    cell: (ban) => <RowButton label="Remove" subject={ban.network} onClick={() => setDialog(ban)} />,
   };
   const add = (
     <button type="button" class="button" onClick={() => setDialog('add')}>
@@ -99,19 +93,12 @@ export function BansPanel({ mayChange }: { mayChange: boolean }): JSX.Element {
 }
 
 function RemoveBan({ ban, onClose }: { ban: Ban; onClose: (isRemoved: boolean) => void }): JSX.Element {
-  const request = useRequest();
-  const remove = () =>
-    request.run(async () => {
-      await call('ban.remove', { networks: [ban.network] });
-      onClose(true);
-    });
+  const remove = async () => {
+    await call('ban.remove', { networks: [ban.network] });
+    onClose(true);
+  };
   return (
-    <RemovalDialog
-      title={`Remove the ban of ${ban.network}?`}
-      request={request}
-      remove={remove}
-      onClose={() => onClose(false)}
-    >
+    <RemovalDialog title={`Remove the ban of ${ban.network}?`} remove={remove} onClose={() => onClose(false)}>
       <p>
         Load balancers let it in again within seconds.
         {ban.isAutomatic && ' It can be banned again if it continues.'}

@@ -18,11 +18,10 @@ export function RemoveSecret({ secret, onClose }: RemoveSecretProps): JSX.Elemen
   const { name, usedBy, revisions } = secret;
   // Services that don't run on any node yet may also use it. In that case, the controller reports an error.
   const isUsed = usedBy.length > 0 || request.error?.code === 'failed_precondition';
-  const remove = () =>
-    request.run(async () => {
-      await call('secret.remove', { name, ...(force ? { force } : {}) });
-      onClose(true);
-    });
+  const remove = async () => {
+    await call('secret.remove', { name, ...(force ? { force } : {}) });
+    onClose(true);
+  };
   return (
     <RemovalDialog
       title={`Remove the secret ${name}?`}

@@ -3,7 +3,6 @@ import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
-import { useRequest } from '../../data/lib/use-request.js';
 import { may } from '../../data/state/roles.js';
 import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
@@ -27,7 +26,6 @@ export function RemoveButton({ service }: { service: string }): JSX.Element | nu
 }
 
 function RemoveDialog({ service, onClose }: { service: string; onClose: () => void }): JSX.Element {
-  const request = useRequest();
   const query = useQuery(
     async (signal) => {
       const edited = await call(
@@ -44,15 +42,12 @@ function RemoveDialog({ service, onClose }: { service: string; onClose: () => vo
   const remove = async () => {
     if (query.data === undefined) return;
     const { spec, basedOn } = query.data;
-    await request.run(async () => {
-      const { revision } = await call('spec.apply', { spec, basedOn, confirmed: true });
-      navigate(`/rollouts/${revision}`);
-    });
+    const { revision } = await call('spec.apply', { spec, basedOn, confirmed: true });
+    navigate(`/rollouts/${revision}`);
   };
   return (
     <RemovalDialog
       title={`Remove ${service}?`}
-      request={request}
       disabled={query.data === undefined}
       remove={remove}
       onClose={onClose}

@@ -2,7 +2,6 @@ import type { NewApiTokenView, ProgramRights } from '@shoal/common';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
-import { useRequest } from '../../data/lib/use-request.js';
 import { CopyButton } from '../../ui/copy-button.js';
 import { Dialog, DoneButton } from '../../ui/dialog.js';
 import { Field } from '../../ui/field.js';
@@ -73,16 +72,9 @@ export function RotateApiToken({ name, onClose }: TokenDialogProps): JSX.Element
 
 /** Confirms that a token is revoked. */
 export function RevokeApiToken({ name, onClose }: TokenDialogProps): JSX.Element {
-  const request = useRequest();
-  const remove = () => request.run(() => call('api-token.revoke', { name }).then(onClose));
+  const remove = () => call('api-token.revoke', { name }).then(onClose);
   return (
-    <RemovalDialog
-      title={`Revoke the API token ${name}?`}
-      action="Revoke"
-      request={request}
-      remove={remove}
-      onClose={onClose}
-    >
+    <RemovalDialog title={`Revoke the API token ${name}?`} action="Revoke" remove={remove} onClose={onClose}>
       <p>Programs that use it lose access immediately.</p>
     </RemovalDialog>
   );

@@ -7,6 +7,7 @@ import { useQuery } from '../../data/lib/use-query.js';
 import { Notice } from '../../ui/notice.js';
 import { Section } from '../../ui/page.js';
 import { QueryResult } from '../../ui/query-result.js';
+import { RowButton } from '../../ui/row-button.js';
 import { Time } from '../../ui/text.js';
 import { AddFactor, RemoveFactor, RenewCodes } from './factor-dialogs.js';
 import { whyNoPasskeys } from './passkeys.js';
@@ -57,11 +58,7 @@ function Factors({ view, open }: { view: FactorsView; open: (dialog: OpenDialog)
               <li key={factor.id}>
                 <About {...factor} />
                 {mayRemove && (
-                  <button type="button" class="button small" onClick={() => open(factor)}>
-                    <span>
-                      Remove<span class="visually-hidden"> {factor.label}</span>…
-                    </span>
-                  </button>
+                  <RowButton label="Remove" subject={factor.label} onClick={() => open(factor)} />
                 )}
               </li>
             ))}
