@@ -82,17 +82,14 @@ export class SupplySender {
     const crlPem = trust && needs.needsCrl(node) ? trust.crlPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);
     const sets = session.can('takesSigningKeys') ? needed.keySets : [];
-    const isEmpty = stored.length === 0 && sets.length === 0 && challenges === undefined;
-    const description = isEmpty
-      ? ''
-      : JSON.stringify([
-          versions,
-          keySets.describe(sets),
-          caPem,
-          // The signature identifies it.
-          crlPem.slice(-100),
-          challenges && challengesDigest(challenges),
-        ]);
+    const description = JSON.stringify([
+      versions,
+      keySets.describe(sets),
+      caPem,
+      // The signature identifies it.
+      crlPem.slice(-100),
+      challenges && challengesDigest(challenges),
+    ]);
     if (this.#sent.get(session) === description) return true;
     this.#sent.set(session, description);
     const supply = {

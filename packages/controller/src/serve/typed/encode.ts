@@ -33,15 +33,11 @@ function writeField(writer: Writer, { label, number, type }: Field, value: unkno
 const isScalar = ({ kind }: FieldType): boolean =>
   kind === 'string' || kind === 'int64' || kind === 'bool' || kind === 'double';
 
-/** Both write the same bytes, but `int64` is slower. */
-const writeInteger = (writer: Writer, value: number): Writer =>
-  value >>> 0 === value ? writer.uint32(value) : writer.int64(value);
-
 /** Packed: without a tag for each. */
 function writeIntegers(writer: Writer, number: number, values: readonly number[]): void {
   if (values.length === 0) return;
   tag(writer, number, delimited).fork();
-  for (const value of values) writeInteger(writer, value);
+  for (const value of values) writer.int64(value);
   writer.ldelim();
 }
 
@@ -62,7 +58,7 @@ function write(writer: Writer, number: number, type: FieldType, value: unknown):
     case 'bool':
       return tag(writer, number, varint).bool(value as boolean);
     case 'int64':
-      return writeInteger(tag(writer, number, varint), value as number);
+      return tag(writer, number, varint).int64(value as number);
     case 'double':
       return tag(writer, number, fixed64).double(value as number);
     case 'enum':
@@ -94,7 +90,7 @@ function writeText(writer: Writer, number: number, text: string): Writer {
 /** The nanoseconds of a timestamp are never negative; those of a duration have its sign. */
 function writeTime(writer: Writer, number: number, ms: number, round: (seconds: number) => number): Writer {
   const seconds = round(ms / 1000);
-  writeInteger(tag(tag(writer, number, delimited).fork(), 1, varint), seconds);
+  tag(tag(writer, number, delimited).fork(), 1, varint).int64(seconds);
   return tag(writer, 2, varint)
     .int32(Math.trunc((ms - seconds * 1000) * 1e6))
     .ldelim();
