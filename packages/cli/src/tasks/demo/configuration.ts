@@ -70,9 +70,9 @@ export function layoutOf(directory: string, network: string = defaultNetwork): D
 }
 
 /** Writes a file unless it exists, to keep the user's changes. */
-async function writeOnce(file: string, text: string, mode = 0o644): Promise<void> {
+async function writeOnce(file: string, text: string): Promise<void> {
   try {
-    await writeFile(file, text, { flag: 'wx', mode });
+    await writeFile(file, text, { flag: 'wx', mode: 0o644 });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { ShoalError } from '@shoal/common';
+import { jsonObject, ShoalError } from '@shoal/common';
 
 /** How a process ended. Exactly one of the two is set. */
 export interface ProcessExit {
@@ -45,12 +45,8 @@ const keptLines = 20;
 
 function fieldOf(line: string, field: string): string | undefined {
   if (!line.includes(field)) return undefined;
-  try {
-    const value = (JSON.parse(line) as Record<string, unknown>)[field];
-    return typeof value === 'string' ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = jsonObject(line)?.[field];
+  return typeof value === 'string' ? value : undefined;
 }
 
 function onceEnded(child: ChildProcess): Promise<ProcessExit> {

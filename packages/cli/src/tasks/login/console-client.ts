@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
-import { errorStatus, messageOf, ShoalError, type ShoalErrorJson } from '@shoal/common';
+import { errorStatus, jsonObject, messageOf, ShoalError, type ShoalErrorJson } from '@shoal/common';
 
 /** A console, and how its certificate is verified. */
 export interface ConsoleServer {
@@ -50,11 +50,7 @@ async function exchange({ url, tls }: ConsoleServer, path: string, body: object)
 }
 
 function objectIn(text: string): { readonly error?: ShoalErrorJson } {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return jsonObject(text) ?? {};
 }
 
 /**

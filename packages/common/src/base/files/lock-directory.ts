@@ -15,6 +15,7 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ShoalError } from '../errors/shoal-error.js';
+import { jsonObject } from '../text/json-object.js';
 import { isDiskFull } from './disk-space.js';
 import { readIfExists } from './read-if-exists.js';
 import { diskError } from './write-file-atomic.js';
@@ -140,13 +141,9 @@ async function tryLink(from: string, to: string): Promise<boolean> {
 }
 
 function parseHolder(text: string): Holder | undefined {
-  try {
-    const { pid, started } = JSON.parse(text) as Partial<Holder>;
-    return Number.isInteger(pid) ? { pid: Number(pid), started: String(started ?? '') } : undefined;
-  } catch {
-    // A power failure left the lock empty or incomplete, so its process is gone.
-    return undefined;
-  }
+  // If a power failure left the lock empty or incomplete, its process is gone.
+  const { pid, started } = jsonObject(text) ?? {};
+  return Number.isInteger(pid) ? { pid: Number(pid), started: String(started ?? '') } : undefined;
 }
 
 async function isAlive(holder: Holder, path: string): Promise<boolean> {

@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { Agent as PlainAgent } from 'node:http';
 import { Agent, type RequestOptions } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { sha256 } from '../../base/files/sha256.js';
 import { hostAuthorities } from '../identity/host-authorities.js';
 import { egressOptions } from './egress.js';
 
@@ -31,9 +31,7 @@ const kept = new Map<string, Secured>();
 /** Parsing a host's authorities blocks the process for tens of milliseconds, so the result is kept. */
 async function securedBy({ ca: own, extraCa, insecure, cert, key }: Trust): Promise<Secured> {
   const ca = insecure ? [] : own ? [own] : [...(await hostAuthorities()), ...(extraCa ? [extraCa] : [])];
-  const id = createHash('sha256')
-    .update([cert, key, ...ca].join('\0'))
-    .digest('hex');
+  const id = sha256([cert, key, ...ca].join('\0'));
   const secured = kept.get(id) ?? {
     secureContext: createSecureContext({ ca, cert, key }),
     pool: new Agent(pooling),

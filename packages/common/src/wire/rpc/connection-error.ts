@@ -16,12 +16,11 @@ export interface DialedServer {
 export async function explainConnectionError(
   error: ShoalError,
   { address, otherCa }: DialedServer,
-  now: number = Date.now(),
 ): Promise<ShoalError> {
   const { code, message: reason } = error;
   if (code !== 'unavailable') return error;
   if (/certificate (has expired|is not yet valid)|CERT_HAS_EXPIRED|CERT_NOT_YET_VALID/i.test(reason)) {
-    return clockError(error, address, now);
+    return clockError(error, address, Date.now());
   }
   if (/self-signed certificate|unable to (verify|get) .*(certificate|issuer)/i.test(reason)) {
     return new ShoalError('server-other-ca', otherCa.message, { hint: otherCa.hint, cause: error });

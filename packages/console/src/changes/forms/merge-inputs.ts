@@ -1,5 +1,5 @@
 import type { JsonSchema } from '@shoal/common';
-import { isMapping } from '@shoal/common/words';
+import { sortKeys } from '@shoal/common/words';
 import { type Input, type Member, partSchema, properties, toValue } from './inputs.js';
 
 /** One place of a form before two edits, and after each. Undefined: it isn't set. */
@@ -122,7 +122,5 @@ function valueIn(schema: JsonSchema, input: Input | undefined): unknown {
 
 /** Equal for equal values, whatever the order of their keys. */
 function textOf(schema: JsonSchema, input: Input | undefined): string {
-  const sorted = (_key: string, value: unknown): unknown =>
-    isMapping(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  return JSON.stringify(valueIn(schema, input), sorted) ?? '';
+  return JSON.stringify(valueIn(schema, input), sortKeys) ?? '';
 }

@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { compileSchema, type JsonSchema, readConfig } from '@shoal/common';
+import { compileSchema, type JsonSchema, readConfig, sha256, sortKeys } from '@shoal/common';
 import { type BaseConfig, type BaseFile, baseSection, type Section } from './base-config.js';
 
 const defaultFile = '/etc/shoal/controller.yaml';
@@ -80,7 +79,9 @@ export function joinSections<File, Config>(
       return Object.fromEntries(found.filter(([path, value]) => !isDeepStrictEqual(value, usual[path])));
     },
     digests(config) {
-      const settings = all.flatMap(({ shared }) => Object.entries(shared(config))).sort(byKey);
+      const settings = all
+        .flatMap(({ shared }) => Object.entries(shared(config)))
+        .sort(([a], [b]) => (a < b ? -1 : 1));
       return Object.fromEntries(settings.map(([key, value]) => [key, digest(value)]));
     },
   };
@@ -103,18 +104,12 @@ function flatten(settings: object, prefix = ''): Record<string, unknown> {
   return flat;
 }
 
-const byKey = ([a]: [string, unknown], [b]: [string, unknown]): number => (a < b ? -1 : 1);
-
 function digest(value: unknown): string {
-  return createHash('sha256')
-    .update(JSON.stringify([value], comparable))
-    .digest('hex')
-    .slice(0, 16);
+  return sha256(JSON.stringify([value], comparable)).slice(0, 16);
 }
 
 /** Paths and the order of keys may differ between hosts. */
 function comparable(key: string, value: unknown): unknown {
   if (key.endsWith('File')) return value === undefined ? undefined : true;
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(byKey));
+  return sortKeys(key, value);
 }

@@ -1,5 +1,4 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ShoalError } from '@shoal/common';
 import type { EtcdClient } from './client.js';
 import { hasReason } from './errors.js';
 import type { KeyValue } from './key-space.js';
@@ -9,7 +8,6 @@ export interface Observer {
   readonly signal: AbortSignal;
   /** Gets all keys: at the start, after changes, and after an error. Quick changes may arrive as one. */
   onChange(all: KeyValue[]): void;
-  onError?(error: ShoalError): void;
 }
 
 /** A watch on a member that hangs is silent, so none is trusted for longer than this. */
@@ -38,7 +36,6 @@ export async function observe(client: EtcdClient, prefix: string, observer: Obse
     } catch (thrown) {
       if (signal.aborted || hasReason(thrown, 'store-closed')) return;
       reported = undefined;
-      observer.onError?.(ShoalError.from(thrown));
     }
     if (!signal.aborted) await pause(Math.max(0, start + retryMs - performance.now()));
   }

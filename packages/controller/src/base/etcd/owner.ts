@@ -41,11 +41,11 @@ export async function checkPrefix(client: EtcdClient, options?: CallOptions): Pr
  * Marks an empty prefix as this cluster's. Call it before the first write.
  * @throws ShoalError `etcd-prefix-taken`
  */
-export async function claimPrefix(client: EtcdClient, options?: CallOptions): Promise<void> {
-  while (!(await checkPrefix(client, options))) {
-    await client.txn(
-      { when: [{ key: ownerKey, createRevision: 0 }], writes: [putJson(ownerKey, { layout: 1 })] },
-      options,
-    );
+export async function claimPrefix(client: EtcdClient): Promise<void> {
+  while (!(await checkPrefix(client))) {
+    await client.txn({
+      when: [{ key: ownerKey, createRevision: 0 }],
+      writes: [putJson(ownerKey, { layout: 1 })],
+    });
   }
 }

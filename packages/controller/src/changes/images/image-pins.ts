@@ -2,6 +2,7 @@ import {
   formatImageReference,
   formatPath,
   formatProblem,
+  groupBy,
   type ImageReference,
   imageArchitecture,
   inParallel,
@@ -125,11 +126,7 @@ export class ImagePins {
 
   /** Looks up each name once for each login. */
   async #findAll(tasks: readonly Task[], round: Round): Promise<Map<Task, Found | RegistryError>> {
-    const groups = new Map<string, Task[]>();
-    for (const task of tasks) {
-      const key = JSON.stringify([task.name, task.login.key]);
-      groups.set(key, [...(groups.get(key) ?? []), task]);
-    }
+    const groups = groupBy(tasks, ({ name, login }) => JSON.stringify([name, login.key]));
     const results = new Map<Task, Found | RegistryError>();
     await inParallel(groups.values(), namesAtOnce, async (group) => {
       const neediest = group.find(({ earlier }) => earlier === undefined) ?? (group[0] as Task);

@@ -5,6 +5,7 @@ import {
   fileSha256,
   firstPart,
   formatBytes,
+  ignoreMissing,
   listIfExists,
   readParts,
   SerialQueue,
@@ -140,8 +141,7 @@ export class UploadFiles {
       const found = await stat(this.#path(file));
       return found.isFile() ? { file, bytes: found.size, modifiedAt: found.mtimeMs } : undefined;
     } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw thrown;
+      return ignoreMissing(thrown);
     }
   }
 

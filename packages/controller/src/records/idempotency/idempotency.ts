@@ -1,5 +1,5 @@
 import { createHmac, hkdfSync } from 'node:crypto';
-import { isMapping, type Logger, openText, ShoalError, sealKeyBytes, sealText, sha256 } from '@shoal/common';
+import { type Logger, openText, ShoalError, sealKeyBytes, sealText, sha256, sortKeys } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { keys } from '../../base/store/keys.js';
 import { changedNothing } from './changed-nothing.js';
@@ -42,10 +42,6 @@ export interface IdempotencyDeps {
   readonly now: () => number;
 }
 
-/** A retry may order its fields differently. `canonicalJson` would refuse some valid inputs. */
-const sortFields = (_name: string, value: unknown): unknown =>
-  isMapping(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-
 /** False if the caller only has the name of a revoked token or a removed user. Before 0.3.0, no account was stored. */
 function isOwn({ accountId }: KeptRequest, actor: Actor): boolean {
   return accountId === actor.accountId || (accountId === undefined && actor.credential?.kind !== 'token');
@@ -70,8 +66,9 @@ export class Idempotency {
     // By name, so that a retry is recognized after a new login, or with a rotated token.
     const caller = sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32);
     const id = keys.idempotencyKeys(caller) + sha256(parseKey(key));
+    // A retry may order its fields differently. `canonicalJson` would refuse some valid inputs.
     const fingerprint = createHmac('sha256', this.#key('requests'))
-      .update(JSON.stringify([operation, input, actor.role, actor.scope], sortFields))
+      .update(JSON.stringify([operation, input, actor.role, actor.scope], sortKeys))
       .digest('base64');
     while (this.#claimed.has(id)) await this.#claimed.get(id);
     const first = kept.get(id);

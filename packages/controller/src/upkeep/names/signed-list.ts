@@ -1,5 +1,4 @@
-import { createHash } from 'node:crypto';
-import { type ListedNode, type SignedNodeList, signNodeList } from '@shoal/common';
+import { type ListedNode, type SignedNodeList, sha256, signNodeList } from '@shoal/common';
 
 type Nodes = ReadonlyMap<string, ListedNode>;
 
@@ -18,10 +17,7 @@ export class SignedList {
 
   /** `nodes`: always in the same order. */
   constructor(nodes: Nodes, privateKeyPem: string, previous?: SignedList) {
-    this.digest = createHash('sha256')
-      .update(JSON.stringify([...nodes]))
-      .digest('hex')
-      .slice(0, 32);
+    this.digest = sha256(JSON.stringify([...nodes])).slice(0, 32);
     this.nodes = nodes;
     this.#privateKeyPem = privateKeyPem;
     this.#previous = previous && { digest: previous.digest, nodes: previous.nodes };
