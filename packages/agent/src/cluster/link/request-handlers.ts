@@ -6,11 +6,13 @@ import {
   type RequestName,
   type ResponseBody,
 } from '@shoal/common';
+import type { Converger } from '../../converge/converger.js';
+import type { Membership } from '../../membership/membership.js';
+import type { Telemetry } from '../../observe/telemetry.js';
 import { noSupply, openSupply } from '../../trust/certificates/supply.js';
 import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
 import type { NodeIdentity } from '../../trust/enroll/stored-identity.js';
 import { openSealed } from '../../trust/secrets/open-sealed.js';
-import type { ClusterOptions } from '../options.js';
 import { verifyManifest } from './verify-offer.js';
 
 /** A handler for each row of `agentRequests`. None may throw. `identity`: the one of the connection. */
@@ -21,8 +23,11 @@ export type RequestHandlers = {
   ) => ResponseBody<N> | Promise<ResponseBody<N>>;
 };
 
-interface HandlerDeps extends ClusterOptions, Pick<RequestHandlers, 'address'> {
+interface HandlerDeps extends Pick<RequestHandlers, 'address'> {
   readonly checkpoint: Pick<CheckpointFiles, 'copy'>;
+  readonly converger: Converger;
+  readonly membership: Membership;
+  readonly telemetry: Telemetry;
 }
 
 /** How this node responds to the controller's requests. link.proto describes each. */
