@@ -1,4 +1,3 @@
-import type { ServiceClientConstructor } from '@grpc/grpc-js';
 import { loadGrpc, loadProtoLoader } from '../../base/config/lazy.js';
 import { descriptorJson } from './generated/descriptor.js';
 import type { ProtoGrpcType as EnrollmentTypes } from './generated/enrollment.js';
@@ -118,8 +117,6 @@ export function services(): Pick<Services, 'Enrollment' | 'Link' | 'Operations' 
   return all;
 }
 
-/** Any client constructor of `services()`. */
-export type ServiceClient = ServiceClientConstructor;
 export type { ActionRequest, ActionRequest__Output } from './generated/shoal/v1/ActionRequest.js';
 export type { ActionResult, ActionResult__Output } from './generated/shoal/v1/ActionResult.js';
 export type { AddressRequest, AddressRequest__Output } from './generated/shoal/v1/AddressRequest.js';
