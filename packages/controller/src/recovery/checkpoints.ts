@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type Logger, type SerialQueue, ShoalError, type SigningKey, signDocument } from '@shoal/common';
 import { getJson, putJson } from '../base/store/json.js';
-import { keys } from '../base/store/keys.js';
 import type { Store, Write } from '../base/store/store.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { NodePlace } from '../records/manifests/manifests.js';
@@ -15,6 +14,8 @@ import {
   sealCopy,
 } from './checkpoint.js';
 import { affectsDigest, readOutline, readSnapshot, recentRevisions } from './snapshot.js';
+
+export const checkpointsKey = 'recovery/checkpoints';
 
 /** How many nodes get a copy. */
 const keepers = 5;
@@ -70,7 +71,7 @@ export class Checkpoints {
 
   async start(): Promise<void> {
     const { store, nodes } = this.#deps;
-    this.#stored = (await getJson<StoredCheckpoints>(store, keys.checkpoints))?.value ?? this.#stored;
+    this.#stored = (await getJson<StoredCheckpoints>(store, checkpointsKey))?.value ?? this.#stored;
     this.#digestAtStart = (await readOutline(store)).digest;
     nodes.holds.onReleased(() => this.#sendSoon());
     void this.#watch();
@@ -193,7 +194,7 @@ export class Checkpoints {
   }
 
   async #store(next: StoredCheckpoints, writes: readonly Write[]): Promise<void> {
-    await this.#deps.store.transact({ writes: [...writes, putJson(keys.checkpoints, next)] });
+    await this.#deps.store.transact({ writes: [...writes, putJson(checkpointsKey, next)] });
     this.#stored = next;
   }
 

@@ -1,6 +1,7 @@
 import type { RecoveryOperations } from '@shoal/common';
 import { feature } from '../records/feature/feature.js';
 import type { Rows } from '../records/feature/rows.js';
+import { checkpointsKey } from './checkpoints.js';
 import { Recovery, type RecoveryDeps } from './recovery.js';
 
 export interface OperationDeps {
@@ -33,6 +34,7 @@ const operations: Rows<RecoveryOperations, OperationDeps> = {
 
 export const recovery = feature({
   name: 'recovery',
+  storeKeys: [checkpointsKey],
   operations,
   async open(deps: RecoveryDeps) {
     const recovery = await Recovery.open(deps);

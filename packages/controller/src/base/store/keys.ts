@@ -27,7 +27,6 @@ export const keys = {
   settings: (name: string): string => `settings/${name}`,
   settingSecrets: 'setting-secrets/',
   settingSecret: (name: string): string => `setting-secrets/${name}`,
-  checkpoints: 'recovery/checkpoints',
   nodesAhead: 'recovery/ahead/',
   nodeAhead: (name: string): string => `recovery/ahead/${name}`,
   head: 'spec/head',
@@ -90,6 +89,4 @@ export const keys = {
   timelineNodes: 'timeline-nodes/',
   timelineNode: (name: string): string => `timeline-nodes/${name}`,
   timelineCluster: 'timeline-cluster',
-  idempotency: 'idempotency/',
-  idempotencyKeys: (callerHash: string): string => `idempotency/${callerHash}/`,
 } as const;

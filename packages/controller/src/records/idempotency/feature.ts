@@ -1,7 +1,7 @@
 import type { Store } from '../../base/store/store.js';
 import { feature } from '../feature/feature.js';
 import { Idempotency, type IdempotencyDeps } from './idempotency.js';
-import { KeptRequests } from './kept-requests.js';
+import { idempotencyPrefix, KeptRequests } from './kept-requests.js';
 
 const pruneMs = 600_000;
 
@@ -13,6 +13,7 @@ export type FeatureDeps = Omit<IdempotencyDeps, 'kept' | 'signal'> & {
 /** Safe retries. It has no operations: the dispatcher uses it for every write that carries a key. */
 export const idempotency = feature({
   name: 'idempotency keys',
+  storeKeys: [idempotencyPrefix],
   async open({ store, sealingKey, isPaused, logger, now }: FeatureDeps) {
     const kept = new KeptRequests(store, now);
     await kept.load();

@@ -1,9 +1,8 @@
 import { createHmac, hkdfSync } from 'node:crypto';
 import { type Logger, openText, ShoalError, sealKeyBytes, sealText, sha256, sortKeys } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import { keys } from '../../base/store/keys.js';
 import { changedNothing } from './changed-nothing.js';
-import type { KeptRequest, KeptRequests } from './kept-requests.js';
+import { idempotencyPrefix, type KeptRequest, type KeptRequests } from './kept-requests.js';
 import { parseKey } from './parse-key.js';
 
 /** Limits in bytes, as stored. A caller's is enough for about 8,000 usual requests. */
@@ -65,7 +64,7 @@ export class Idempotency {
     const { kept, now } = this.#deps;
     // By name, so that a retry is recognized after a new login, or with a rotated token.
     const caller = sha256(JSON.stringify([actor.credential?.kind, actor.name])).slice(0, 32);
-    const id = keys.idempotencyKeys(caller) + sha256(parseKey(key));
+    const id = `${idempotencyPrefix}${caller}/${sha256(parseKey(key))}`;
     // A retry may order its fields differently. `canonicalJson` would refuse some valid inputs.
     const fingerprint = createHmac('sha256', this.#key('requests'))
       .update(JSON.stringify([operation, input, actor.role, actor.scope], sortKeys))

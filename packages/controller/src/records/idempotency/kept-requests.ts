@@ -1,7 +1,8 @@
 import { getOrAdd, SerialQueue } from '@shoal/common';
 import { decodeJson, pagesUnder, putJson } from '../../base/store/json.js';
-import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
+
+export const idempotencyPrefix = 'idempotency/';
 
 /** How long a key is kept after its first request, ms. */
 const keptMs = 24 * 3_600_000;
@@ -48,7 +49,7 @@ export class KeptRequests {
   }
 
   async load(): Promise<void> {
-    for await (const page of pagesUnder(this.#store, keys.idempotency)) {
+    for await (const page of pagesUnder(this.#store, idempotencyPrefix)) {
       for (const entry of page) this.#remember(entry.key, decodeJson(entry));
     }
   }
