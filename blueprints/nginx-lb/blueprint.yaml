@@ -281,19 +281,7 @@ steps:
       - "{{ privateMap }}"
       - "{{ files.private.staged | default: '' }}"
     notify: reload
-  - id: report-script
-    type: file
-    path: "{{ service.directory }}/exceeded-limits.mjs"
-    template: exceeded-limits.mjs
-  - id: unit
-    type: unit
-    unit: nginx.service
-    enabled: true
-    state: started
-    when: supervisor == 'systemd'
-  - id: run
-    type: service
-    validate: [nginx, -t, -q, -p, "{{ prefix }}", -c, "{{ config }}"]
+  #include shared/nginx/run-steps.yaml
 
 process:
   unit: nginx.service

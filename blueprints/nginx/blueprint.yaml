@@ -215,19 +215,7 @@ steps:
     template: nginx.conf.liquid
     validate: [nginx, -t, -q, -p, "{{ prefix }}", -c, "{{ staged }}"]
     notify: reload
-  - id: report-script
-    type: file
-    path: "{{ service.directory }}/exceeded-limits.mjs"
-    template: exceeded-limits.mjs
-  - id: unit
-    type: unit
-    unit: nginx.service
-    enabled: true
-    state: started
-    when: supervisor == 'systemd'
-  - id: run
-    type: service
-    validate: [nginx, -t, -q, -p, "{{ prefix }}", -c, "{{ config }}"]
+  #include shared/nginx/run-steps.yaml
 
 process:
   unit: nginx.service

@@ -153,7 +153,7 @@ export const subjects: readonly Subject[] = [
       controller('people/enroll/'),
       agent('upkeep/names/ trust/enroll/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
-      blueprints('adopted-'),
+      blueprints('shared/adopted/ adopted-'),
       docs('guides/hosts.md guides/adopt.md guides/offline.md guides/networks.md reference/systems.md'),
     ],
     [lab('hosts/ membership/addresses.'), integration('node-')],
