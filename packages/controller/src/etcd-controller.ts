@@ -66,7 +66,8 @@ export async function startEtcdController(
   const modules = await openProcessModules({ ...context, ...shared, etcdId, store, cluster }, stops);
   serveAsFollower(modules, shared);
   const { peers, addresses, consoleCertificate } = modules.servers;
-  if (peers !== undefined) await stops.start('greetings', new Heartbeats({ peers, election, clock, logger }));
+  if (peers !== undefined)
+    await stops.start('heartbeats', new Heartbeats({ peers, election, clock, logger }));
   election.describe({ ...addressesOfSelf(config, addresses), startedAt: context.now() });
   const credentialsFile = await keepCredentials(modules, election, stops);
   stops.add('election', () => election.stop());

@@ -7,7 +7,7 @@ import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/dow
 
 const findTimeoutMs = 15_000;
 /** A download waits this long for the link, which is enough for a restart or a new leader. */
-const patienceMs = 30_000;
+const longestOutageMs = 30_000;
 const unreachable = "the controller can't be reached";
 
 /** The controller's repository, over the link that is open at that moment. */
@@ -30,14 +30,14 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
       });
     },
     async download(one, path, signal) {
-      if (await downloadFile(one, path, withPatience(overLink(client, true)), signal)) return;
+      if (await downloadFile(one, path, withOutageLimit(overLink(client, true)), signal)) return;
       throw new StepError(
         `the controller's copy of package "${one.name}" doesn't match its checksum. Replace it with "shoal package fetch" or "shoal package add"`,
       );
     },
     async readUpload({ name, ...request }, signal) {
       for (
-        let deadline = Date.now() + patienceMs;
+        let deadline = Date.now() + longestOutageMs;
         Date.now() < deadline;
         await delay(500, undefined, { signal })
       ) {
@@ -52,14 +52,14 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
             });
           },
         );
-        if (part?.pending) deadline = Date.now() + patienceMs;
+        if (part?.pending) deadline = Date.now() + longestOutageMs;
         else if (part !== undefined) return part;
       }
       throw new TransientError(unreachable);
     },
     async downloadImage(name, archive, path, signal) {
       const remedy = "Add it again on the controller's host: shoal image add FILE";
-      const fetchPart = withPatience(overLink(client, true));
+      const fetchPart = withOutageLimit(overLink(client, true));
       const matches = await downloadFile(archive, path, fetchPart, signal, { resume: true }).catch(
         (error: unknown) => {
           if (!(error instanceof ShoalError && error.code === 'not_found')) throw error;
@@ -74,12 +74,12 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
   };
 }
 
-function withPatience(fetchPart: FetchPart): FetchPart {
+function withOutageLimit(fetchPart: FetchPart): FetchPart {
   let answeredAt = performance.now();
   return async (sha256, offset) => {
     const part = await fetchPart(sha256, offset);
     if (part !== undefined) answeredAt = performance.now();
-    else if (performance.now() - answeredAt > patienceMs) throw new TransientError(unreachable);
+    else if (performance.now() - answeredAt > longestOutageMs) throw new TransientError(unreachable);
     return part;
   };
 }
