@@ -257,7 +257,7 @@ parameters:
     description: Number of gateways that share the rate limits; 0 follows the nodes that run this service, minutes after they changed and one node after another
   tls:
     type: object
-    dependentRequired: { certificate: [key], key: [certificate] }
+    dependentRequired: { certificate: [key] }
     additionalProperties: false
     properties:
       certificate:

@@ -124,6 +124,17 @@ async function startRelease(t: Test, commit: string): Promise<Call> {
   };
 }
 
+/** What is refused on purpose, as the changelog says. */
+const intended = [
+  // Texts in parts that don't fit their parameter.
+  /its parts/,
+  // It would break a running service. The release's cluster here runs none.
+  /hostname: can't be changed while the service runs/,
+  // Nodes couldn't render the first, and KrakenD doesn't know the second.
+  /missing key "key" in services.tried.params.tls,/,
+  /backends\[0\].encoding: expected one of/,
+];
+
 for (const [version, commit] of Object.entries(releasedCommits)) {
   t.test(`what ${version} planned still plans`, { skip: needs('git', 'git-history') }, async (t) => {
     const call = await startRelease(t, commit);
@@ -131,8 +142,9 @@ for (const [version, commit] of Object.entries(releasedCommits)) {
     const valid = cases.find((one) => one.title.startsWith('nginx ') && !refusals.has(one));
     await t.resolves(call('spec.plan', { spec: valid?.specs[0] }), 'it can plan at all');
     const lost: string[] = [];
-    // These are refused on purpose: the texts in parts don't fit their parameter.
-    for (const [one, refusal] of [...refusals].filter(([, text]) => !text.includes('its parts'))) {
+    for (const [one, refusal] of [...refusals].filter(
+      ([, text]) => !intended.some((one) => one.test(text)),
+    )) {
       await addBlueprint(call, one);
       if (!(await errorOf(call('spec.plan', { spec: one.specs[1] })))) lost.push(`${one.title}: ${refusal}`);
     }

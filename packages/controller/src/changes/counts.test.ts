@@ -61,7 +61,7 @@ t.test('wrong counts are refused with their cause', async (t) => {
   const mistakes = {
     'count: 5': /only 4 of 5 instances have a node. A node runs at most one/,
     'count: -1': /count/,
-    'count: "3"': /count/,
+    'count: "three"': /count/,
     'params: {}': /missing.*nodes/,
     'blueprint: db, count: 1': /needs a list of nodes instead of a count/,
     'nodes: all, placement: { spread: site }': /"spread" only applies to a service with a count/,

@@ -502,5 +502,4 @@ t.test("values that KrakenD's schema refuses don't pass the spec's check", async
     t.throws(withEndpoint({ path }), { message: /expected a path/ });
   for (const path of ['/', '/_a/{id}', '/a/*']) t.doesNotThrow(withEndpoint({ path, concurrentCalls: 5 }));
   t.throws(check({ tls: { certificate: '/a.pem' } }), { message: /missing key "key"/ });
-  t.throws(check({ tls: { key: '/a.key' } }), { message: /missing key "certificate"/ });
 });
