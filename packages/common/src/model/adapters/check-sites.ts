@@ -38,7 +38,7 @@ export function* sitesMistakes(context: CheckContext): Mistakes {
 
 function* hostMistakes({ sites = [], serverName = '', tlsCertificates = [] }: BalancerParams): Mistakes {
   const names = [serverName, ...tlsCertificates.map((other) => other.serverName)].join(' ').toLowerCase();
-  const owners = new Map(names.split(' ').map((name) => [name, 'serverName or tlsCertificates']));
+  const owners = new Map(names.match(/\S+/g)?.map((name) => [name, 'serverName or tlsCertificates']));
   for (const [number, { hosts }] of sites.entries()) {
     for (const [index, host] of hosts.entries()) {
       const owner = owners.get(host.toLowerCase());

@@ -94,6 +94,12 @@ services:
     ]);
   });
 
+  t.test(`${balancer} doesn't call an empty host name a duplicate`, async (t) => {
+    const found = await problems(balancer, { sites: [{ hosts: [''], redirect: 'https://example.com' }] });
+    t.match(found.join(), /hosts\[0\]: expected/);
+    t.notMatch(found.join(), /already used/);
+  });
+
   t.test(`${balancer} refuses each mistake with one message`, async (t) => {
     for (const [params, message] of refused) {
       const found = await problems(balancer, params);
