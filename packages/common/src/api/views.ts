@@ -43,6 +43,7 @@ export type * from './views/service-control-views.js';
 export type * from './views/setting-views.js';
 export type * from './views/signing-key-views.js';
 export type * from './views/task-views.js';
+export type * from './views/topology-views.js';
 export type * from './views/traffic-views.js';
 export type * from './views/under-attack-views.js';
 export type * from './views/upgrade-views.js';
