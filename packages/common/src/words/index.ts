@@ -28,4 +28,5 @@ export * from './rollout-words.js';
 export * from './service-metrics.js';
 export * from './status-classes.js';
 export * from './task-words.js';
+export * from './typed-text.js';
 export * from './upgrade-words.js';

@@ -1,5 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useId, useRef } from 'preact/hooks';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { DialogDraft, DialogDraftContext, useDialogDone } from '../data/drafts/dialog-draft.js';
+import { useStore } from '../data/state/store.js';
+import { DraftNotice } from './draft-notice.js';
 
 interface DialogProps {
   readonly title: string;
@@ -9,14 +12,24 @@ interface DialogProps {
   readonly closable?: boolean;
 }
 
-/** A modal dialog. It keeps the focus inside, restores it afterwards, and closes on Escape. */
+/**
+ * A modal dialog. It keeps the focus inside, restores it afterwards, and closes on Escape. Its fields are kept as a
+ * draft until it is closed. The page and the first title identify the draft.
+ */
 export function Dialog({ title, onClose, children, closable = true }: DialogProps): JSX.Element {
   const ref = useRef<HTMLDialogElement>(null);
   const id = useId();
+  const [draft] = useState(() => new DialogDraft(title));
+  useLayoutEffect(() => draft.open(), []);
+  const found = useStore(draft.found);
+  const conflicts = useStore(draft.conflicts);
+  const discard = () => closable && onClose();
   useEffect(() => {
     const dialog = ref.current;
     const opener = document.activeElement;
     dialog?.showModal();
+    // Enter must not discard the draft, whose button comes first.
+    if (found) dialog?.querySelector<HTMLElement>('input:not([hidden]), textarea, select')?.focus();
     return () => {
       dialog?.close();
       if (opener instanceof HTMLElement && opener.isConnected) opener.focus();
@@ -31,7 +44,13 @@ export function Dialog({ title, onClose, children, closable = true }: DialogProp
   return (
     <dialog ref={ref} class="dialog" aria-labelledby={id} onCancel={onCancel}>
       <h2 id={id}>{title}</h2>
-      {children}
+      <DraftNotice restored={found && { hasGaps: found.hasGaps ?? false, discard }}>
+        {conflicts.map(
+          ([label, current]) =>
+            ` ${label} was changed to “${current}” meanwhile. Your draft would replace that.`,
+        )}
+      </DraftNotice>
+      <DialogDraftContext.Provider value={draft}>{children}</DialogDraftContext.Provider>
     </dialog>
   );
 }
@@ -70,6 +89,7 @@ export function DialogActions(props: DialogActionsProps): JSX.Element {
 
 /** The last row of a dialog that only shows a result. */
 export function DoneButton({ onClick }: { readonly onClick: () => void }): JSX.Element {
+  useDialogDone();
   return (
     <div class="dialog-actions">
       <button type="button" class="button primary" onClick={onClick}>

@@ -1,5 +1,9 @@
+import { cleanText } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
+import { isSecretName } from '../data/drafts/secret-text.js';
+import { type Clean, useCleanInput, verbatim } from './use-clean-input.js';
 
 interface FieldProps {
   readonly label: string;
@@ -16,6 +20,10 @@ interface FieldProps {
   readonly maxLength?: number;
   readonly min?: number;
   readonly max?: number;
+  /** Default: `cleanText`, except for a password. */
+  readonly clean?: Clean;
+  /** Keeps it out of a dialog's stored draft. Default: by its type and label. */
+  readonly secret?: boolean;
 }
 
 /** A labeled input with a hint, which an error replaces. */
@@ -26,9 +34,12 @@ export function Field({
   hint,
   error,
   type = 'text',
+  clean = type === 'password' ? verbatim : cleanText,
+  secret = type === 'password' || isSecretName(label),
   ...input
 }: FieldProps): JSX.Element {
   const id = useId();
+  const control = useCleanInput(value, useDraftField(label, value, onInput, secret), clean);
   return (
     <div class="field">
       <label for={id}>{label}</label>
@@ -37,8 +48,7 @@ export function Field({
         // The types of the attributes differ by input type, but all of these have the ones used here.
         type={type as 'text'}
         id={id}
-        value={value}
-        onInput={(event) => onInput(event.currentTarget.value)}
+        {...control}
         aria-describedby={`${id}-hint`}
         aria-invalid={error !== undefined}
       />

@@ -1,5 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
+import { isSecretName } from '../data/drafts/secret-text.js';
+import { type Clean, useCleanInput, verbatim } from './use-clean-input.js';
 
 interface LinesFieldProps {
   readonly label: string;
@@ -8,11 +11,25 @@ interface LinesFieldProps {
   readonly hint: ComponentChildren;
   readonly error?: string | undefined;
   readonly rows: number;
+  /** Default: `verbatim`. */
+  readonly clean?: Clean;
+  /** Keeps it out of a dialog's stored draft. Default: by its label. */
+  readonly secret?: boolean;
 }
 
 /** A labeled input for several lines that aren't prose. */
-export function LinesField({ label, value, onInput, hint, error, rows }: LinesFieldProps): JSX.Element {
+export function LinesField({
+  label,
+  value,
+  onInput,
+  hint,
+  error,
+  rows,
+  clean = verbatim,
+  secret = isSecretName(label),
+}: LinesFieldProps): JSX.Element {
   const id = useId();
+  const control = useCleanInput(value, useDraftField(label, value, onInput, secret), clean);
   return (
     <div class="field">
       <label for={id}>{label}</label>
@@ -23,8 +40,7 @@ export function LinesField({ label, value, onInput, hint, error, rows }: LinesFi
         spellcheck={false}
         autocomplete="off"
         autocapitalize="off"
-        value={value}
-        onInput={(event) => onInput(event.currentTarget.value)}
+        {...control}
         aria-describedby={`${id}-hint`}
         aria-invalid={error !== undefined}
       />

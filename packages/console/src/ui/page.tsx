@@ -2,6 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
+import { InterruptedDialogs } from './draft-notice.js';
 import type { Tone } from './status.js';
 
 /** False until the first page was shown. On that one, the focus stays where the browser puts it. */
@@ -37,6 +38,7 @@ export function Page({ title, heading, actions, highlight, children }: PageProps
         {actions !== undefined && <div class="actions">{actions}</div>}
         {highlight?.details}
       </header>
+      <InterruptedDialogs />
       {children}
     </main>
   );

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
 
 interface SegmentsProps<T> {
   /** For screen readers only. */
@@ -11,6 +12,7 @@ interface SegmentsProps<T> {
 /** A row of buttons of which one is pressed. */
 export function Segments<T extends string | number>(props: SegmentsProps<T>): JSX.Element {
   const { label, choices, value, onChange } = props;
+  const choose = useDraftField(label, value, onChange);
   return (
     <fieldset class="segments">
       <legend class="visually-hidden">{label}</legend>
@@ -19,7 +21,7 @@ export function Segments<T extends string | number>(props: SegmentsProps<T>): JS
           key={choice.value}
           type="button"
           aria-pressed={choice.value === value}
-          onClick={() => onChange(choice.value)}
+          onClick={() => choose(choice.value)}
         >
           {choice.label}
         </button>

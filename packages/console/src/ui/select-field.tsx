@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
 
 interface SelectFieldProps {
   readonly label: string;
@@ -14,6 +15,10 @@ interface SelectFieldProps {
 /** A labeled choice in a form. */
 export function SelectField({ label, options, value, onChange, hint, error }: SelectFieldProps): JSX.Element {
   const id = useId();
+  const choose = useDraftField(label, value, (chosen) => {
+    // A draft may name an option that no longer exists.
+    if (options.some(([option]) => option === chosen)) onChange(chosen);
+  });
   return (
     <div class="field">
       <label for={id}>{label}</label>
@@ -22,7 +27,7 @@ export function SelectField({ label, options, value, onChange, hint, error }: Se
         aria-describedby={`${id}-hint`}
         aria-invalid={error !== undefined}
         value={value}
-        onChange={(event) => onChange(event.currentTarget.value)}
+        onChange={(event) => choose(event.currentTarget.value)}
       >
         {options.map(([option, text]) => (
           <option key={option} value={option}>

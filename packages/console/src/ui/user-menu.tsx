@@ -2,6 +2,7 @@ import { scopeText } from '@shoal/common/scope';
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { logOut, type User } from '../data/api/session.js';
+import { drafts, removeAllDrafts } from '../data/drafts/drafts.js';
 import { navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
 import { Icon } from './icon.js';
@@ -37,7 +38,9 @@ export function UserMenu({ user }: { user: User }): JSX.Element {
     navigate('/account');
   };
   const leave = async () => {
+    if (drafts.get().size > 0 && !window.confirm('Log out, and discard your drafts?')) return;
     const ended = await logOut().catch(() => undefined);
+    removeAllDrafts();
     if (ended?.redirect !== undefined) window.location.assign(ended.redirect);
     else await refreshSession();
   };
