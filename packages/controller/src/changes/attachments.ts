@@ -27,6 +27,8 @@ export interface OpenedAttachments {
   readonly blueprints: readonly LoadedBlueprint[];
   /** By name. `isAllowed`: the actor may use its file. */
   readonly secrets: ReadonlyMap<string, SopsEntry & { readonly isAllowed: boolean }>;
+  /** Values by name, of secrets that must not exist yet. */
+  readonly newSecrets?: Readonly<Record<string, string>>;
 }
 
 interface AttachmentSources {
@@ -39,11 +41,11 @@ interface AttachmentSources {
  * @throws ShoalError like `BlueprintLibrary.add` and `openSopsFile`
  */
 export async function openAttachments(
-  { blueprints = [], secretFiles = [] }: SpecAttachments,
+  { blueprints = [], secretFiles = [], newSecrets = {} }: SpecAttachments,
   actor: Actor,
   { vault, library }: AttachmentSources,
 ): Promise<OpenedAttachments | undefined> {
-  if (blueprints.length + secretFiles.length === 0) return undefined;
+  if (blueprints.length + secretFiles.length + Object.keys(newSecrets).length === 0) return undefined;
   const loaded: LoadedBlueprint[] = [];
   for (const { file = 'blueprint', files = {} } of blueprints)
     loaded.push({ ...(await parseBlueprint(blueprintFilesOf(files, file))), directory: '' });
@@ -59,7 +61,7 @@ export async function openAttachments(
     for (const entry of entries)
       if (entry.name !== allowEntry) secrets.set(entry.name, { ...entry, isAllowed });
   }
-  return { actor, blueprints: loaded, secrets };
+  return { actor, blueprints: loaded, secrets, newSecrets };
 }
 
 /**
@@ -67,11 +69,11 @@ export async function openAttachments(
  * placeholders.
  */
 export async function previewAttachments(
-  { blueprints = [], secretFiles = [] }: SpecAttachments,
+  { blueprints = [], secretFiles = [], newSecrets = {} }: SpecAttachments,
   actor: Actor,
   parts: AttachmentSources & { readonly vault: Pick<Vault, 'names'> },
 ): Promise<OpenedAttachments | undefined> {
-  const attached = await openAttachments({ blueprints }, actor, parts);
+  const attached = await openAttachments({ blueprints, newSecrets }, actor, parts);
   const known = new Set([allowEntry, ...parts.vault.names()]);
   const entries = (await Promise.all(secretFiles.map(listSopsFile))).flat();
   const added = entries
@@ -94,12 +96,13 @@ export function withAttached(known: BlueprintSet, attached: OpenedAttachments | 
  * The attached values of the `used` secrets that the actor may set, by name. Others aren't compared with anything,
  * so a file can't be used to guess them.
  *
- * @throws ShoalError `outside-scope`, `secret-file-invalid`
+ * @throws ShoalError `outside-scope`, `secret-file-invalid`, `secret-exists`; like `validateSecretValue`
  */
 export async function attachedValues(
-  { actor, secrets }: OpenedAttachments,
+  { actor, secrets, newSecrets = {} }: OpenedAttachments,
   used: ReadonlySet<string>,
   scopes: Pick<Scopes, 'settableSecrets'>,
+  vault: Pick<Vault, 'newest'>,
 ): Promise<{ values: Map<string, string>; warnings: string[] }> {
   const names = [...secrets.keys()];
   const settable = new Set(
@@ -113,6 +116,15 @@ export async function attachedValues(
     if (!settable.has(name)) continue;
     if (!entry.isAllowed) throw notAllowed(entry, actor);
     values.set(name, valueIn(entry));
+  }
+  for (const [name, value] of Object.entries(newSecrets)) {
+    if (!used.has(name)) continue;
+    if (vault.newest(name) !== undefined)
+      throw new ShoalError('secret-exists', `The secret "${name}" exists already, and keeps its value`, {
+        hint: 'Choose another name. In the console, go back to the form and review it again.',
+      });
+    validateSecretValue(name, value);
+    values.set(name, value);
   }
   const warning = (text: string, which: readonly string[]): string[] =>
     which.length === 0 ? [] : [`${text}: ${listed(which, 10)}`];

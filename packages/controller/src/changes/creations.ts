@@ -33,11 +33,11 @@ export interface Creation {
   readonly spec: Spec;
   /** Undefined: nothing is missing. */
   readonly missing: PlanCreate | undefined;
-  /** `missing`, and the secrets that only exist in attached files. */
+  /** `missing`, and the secrets that only exist in attachments. */
   readonly created: PlanCreate;
   /** The random values, and those in `attached`. */
   readonly secrets: readonly StoredValue[];
-  /** The values from attached files that differ from the current or the newest ones. */
+  /** The attached values that differ from the current or the newest ones. */
   readonly attached: readonly StoredValue[];
   readonly warnings: readonly string[];
   readonly certificates: readonly ClusterCertificate[];
@@ -84,7 +84,7 @@ export class Creations {
         attached.blueprints.filter((one) => used.has(one)),
         attached.actor,
       ));
-    const given = attached && (await attachedValues(attached, new Set(secretsOf(complete)), scopes));
+    const given = attached && (await attachedValues(attached, new Set(secretsOf(complete)), scopes, vault));
     const inUse = await secretsInUse();
     const changed = [...(given?.values ?? [])].filter(([name, value]) => {
       const current = vault.current(name, inUse);

@@ -162,17 +162,20 @@ export class SpecChecker {
     text: SpecText,
     base: number,
     hidden?: HiddenNames,
+    attached?: OpenedAttachments,
   ): Promise<Pick<EditedSpec, 'problems' | 'ports'>> {
     const { manifests, nodes } = this.#deps;
     try {
-      const checked = await this.check(text, hidden);
+      const checked = await this.check(text, hidden, attached);
       const before = base === 0 ? undefined : asWritten(await manifests.content(base));
       return { ports: await portChanges(before, checked, nodes.addressedPlaces()) };
     } catch (thrown) {
       const { problems, reason } = ShoalError.from(thrown);
       if (problems.length === 0) throw thrown;
       const hasWrongValues = reason === 'content-invalid' || reason === 'spec-invalid';
-      return { problems: hasWrongValues ? await this.#withLaterProblems(problems, text, hidden) : problems };
+      return {
+        problems: hasWrongValues ? await this.#withLaterProblems(problems, text, hidden, attached) : problems,
+      };
     }
   }
 
@@ -181,11 +184,12 @@ export class SpecChecker {
     first: readonly Problem[],
     { spec: text, file }: SpecText,
     hidden: HiddenNames | undefined,
+    attached: OpenedAttachments | undefined,
   ): Promise<Problem[]> {
     const { nodes } = this.#deps;
     const document = await parseYamlAsync(text, file);
     const blueprints = await this.#deps.blueprints();
-    const context = this.#context(await this.#running(), hidden);
+    const context = this.#context(await this.#running(), hidden, attached);
     const checks = [
       (spec: Spec) => checkSpec(spec, blueprints, context, document),
       (spec: Spec) => runBlueprintChecks(spec, blueprints, nodes.places(), document),
@@ -282,8 +286,9 @@ export class SpecChecker {
   ): SpecContext {
     const running = contents.flatMap(({ spec, blueprints }) => certificateUses(spec, blueprints));
     const { nodes, vault, certificateStore, now } = this.#deps;
+    const given = [...(attached?.secrets.keys() ?? []), ...Object.keys(attached?.newSecrets ?? {})];
     const secrets = {
-      names: [...new Set([...vault.names(), ...(attached?.secrets.keys() ?? [])])],
+      names: [...new Set([...vault.names(), ...given])],
       hidden: hidden?.secrets,
       howToSet: (name: string) =>
         `${attached?.secrets.size ? 'add it to a SOPS file, or ' : ''}set it first: shoal secret set ${name}`,

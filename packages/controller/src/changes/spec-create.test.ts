@@ -171,3 +171,27 @@ t.test('a caller with a scope creates secrets of its own, and no certificates', 
   await apply(specOf(`secrets: [password, blog], ${inner}`, { web, blog: 'key: { secret: blog }' }), bea);
   t.match((await secrets.list())[0], { name: 'blog', createdBy: 'bea' });
 });
+
+t.test('a typed secret is only stored with its revision, and never replaces another', async (t) => {
+  const value = 'typed into a form';
+  const typed = {
+    ...specOf('', { web: 'key: { secret: typed }' }),
+    newSecrets: { typed: value, unused: value },
+  };
+  const had = await versions();
+  t.match(await planner.plan({ ...typed, onNodes: true }, admin), {
+    secrets: [{ name: 'typed', isNew: true }],
+  });
+  await t.rejects(specChanges.apply({ ...typed, reason: '', basedOn: 0 }, admin), {
+    code: 'conflict',
+  });
+  const short = { ...typed, newSecrets: { typed: 'abc' } };
+  await t.rejects(apply(short), { message: /is shorter than/ });
+  t.same(await versions(), had);
+  await apply(typed);
+  t.equal(vault.newest('unused'), undefined);
+  const again = { ...typed, newSecrets: { typed: 'another value' } };
+  await t.rejects(apply(again), { message: /"typed" exists already/ });
+  t.ok(vault.versionWith('typed', value, [vault.newest('typed')]));
+  t.notMatch(log, value);
+});

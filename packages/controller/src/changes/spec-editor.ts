@@ -24,7 +24,7 @@ import { checkSpecSize, type SpecChecker } from './spec-checker.js';
  * `failed_precondition` if anchors are in the way
  */
 export async function editSpec(
-  { edits, basedOn, check }: OperationInput<'spec.edit'>,
+  { edits, basedOn, check, newSecrets }: OperationInput<'spec.edit'>,
   actor: Actor,
   parts: {
     readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames' | 'preview'>;
@@ -66,8 +66,9 @@ export async function editSpec(
   }
   const text = { spec: edited.text, file: 'cluster.yaml' };
   checkSpecSize(text.spec, text.file);
+  const attached = newSecrets && { actor, blueprints: [], secrets: new Map(), newSecrets };
   return {
-    ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor)))),
+    ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor), attached))),
     spec: edited.text,
     content: withInheritedDefaults(edited.value as Spec),
     diff: unifiedDiff(before, edited.text, `revision ${base}`, text.file),

@@ -28,12 +28,17 @@ export type SecretFile = {
   readonly text?: string;
 };
 
+/** @writeOnly */
+type SecretValue = string;
+
 /** What a spec brings along. Only what it uses is stored, together with its revision. */
 export type SpecAttachments = {
   /** They take precedence over other versions. A new one needs the right to add it. @maxItems 50 */
   blueprints?: readonly AttachedBlueprint[];
   /** Values of secrets, by name. A later file takes precedence. @maxItems 50 */
   secretFiles?: readonly SecretFile[];
+  /** Values of secrets to create, by name. A name that exists is refused. @maxProperties 1000 @writeOnly */
+  newSecrets?: Readonly<Record<string, SecretValue>>;
 };
 
 type SpecInput = SpecAttachments & {
@@ -75,6 +80,8 @@ export interface ChangeOperations {
       edits: readonly SpecEdit[];
       /** Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked. */
       check?: boolean;
+      /** As for `spec.apply`. `check` assumes that they exist, and ignores their values. @maxProperties 1000 @writeOnly */
+      newSecrets?: Readonly<Record<string, SecretValue>>;
     };
     output: EditedSpec;
   };

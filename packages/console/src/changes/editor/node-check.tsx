@@ -1,4 +1,4 @@
-import type { Plan, PlanNode } from '@shoal/common';
+import type { Plan, PlanNode, SpecAttachments } from '@shoal/common';
 import { inParallel } from '@shoal/common/in-parallel';
 import { groupAlike, listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
@@ -23,7 +23,7 @@ export interface NodeCheck {
 }
 
 /** Runs a dry run on each node that the plan affects. One request per node, so that progress can be shown. */
-export function useNodeCheck(spec: string, plan: Plan): NodeCheck {
+export function useNodeCheck(spec: string, plan: Plan, attached: SpecAttachments = {}): NodeCheck {
   const [results, setResults] = useState<ReadonlyMap<string, PlanNode>>(new Map());
   const [busy, setBusy] = useState(false);
   const isOpen = useRef(true);
@@ -38,7 +38,7 @@ export function useNodeCheck(spec: string, plan: Plan): NodeCheck {
     setBusy(true);
     await inParallel(affected, concurrency, async ({ node }) => {
       if (!isOpen.current) return;
-      const result = await checkNode(spec, node, plan);
+      const result = await checkNode({ ...attached, spec }, node, plan);
       if (result !== undefined) setResults((known) => new Map(known).set(result.node, result));
     });
     setBusy(false);
@@ -47,10 +47,14 @@ export function useNodeCheck(spec: string, plan: Plan): NodeCheck {
   return { nodes, done: results.size, total: affected.length, busy, run };
 }
 
-async function checkNode(spec: string, name: string, plan: Plan): Promise<PlanNode | undefined> {
+async function checkNode(
+  change: SpecAttachments & { spec: string },
+  name: string,
+  plan: Plan,
+): Promise<PlanNode | undefined> {
   const planned = plan.nodes.find(({ node }) => node === name);
   try {
-    const input = { spec, file: 'cluster.yaml', onNodes: true, nodes: [name] };
+    const input = { ...change, file: 'cluster.yaml', onNodes: true, nodes: [name] };
     const { nodes } = await call('spec.plan', input);
     return nodes.find(({ node }) => node === name);
   } catch (thrown) {

@@ -22,6 +22,8 @@ import { StepPanel } from './step-panel.js';
 interface ChangeReviewProps {
   /** The result of `spec.edit` with `check`. */
   readonly edited: EditedSpec;
+  /** Values that the user typed, by the names of new secrets. They are only stored with the revision. */
+  readonly newSecrets?: Readonly<Record<string, string>>;
   /** The user can change it. */
   readonly reason: string;
   readonly onBack: () => void;
@@ -30,8 +32,8 @@ interface ChangeReviewProps {
 
 /** The plan of an edited spec in plain words. It is checked on the nodes before it can be applied. */
 export function ChangeReview(props: ChangeReviewProps): JSX.Element {
-  const { edited, onBack } = props;
-  const plan = useQuery((signal) => call('spec.plan', { spec: edited.spec }, signal), [edited]);
+  const { edited, newSecrets = {}, onBack } = props;
+  const plan = useQuery((signal) => call('spec.plan', { spec: edited.spec, newSecrets }, signal), [edited]);
   return (
     <div class="service-form">
       <StepPanel title="What will happen">
@@ -58,6 +60,7 @@ function BackButton({ onBack }: Pick<ChangeReviewProps, 'onBack'>): JSX.Element 
 
 function Planned({
   edited,
+  newSecrets = {},
   plan,
   reason: suggested,
   onBack,
@@ -67,7 +70,7 @@ function Planned({
   const [reason, setReason] = useState(suggested);
   const [confirmed, setConfirmed] = useState(false);
   const { busy, error, run } = useRequest();
-  const check = useNodeCheck(spec, plan);
+  const check = useNodeCheck(spec, plan, { newSecrets });
   useEffect(() => void check.run(), []);
   const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
   const lostRules = lostRuleWords(plan.rollout.intended);
@@ -81,7 +84,7 @@ function Planned({
     event.preventDefault();
     if (isBlocked) return;
     void run(async () =>
-      onApplied((await call('spec.apply', { spec, reason, basedOn, confirmed })).revision),
+      onApplied((await call('spec.apply', { spec, reason, basedOn, confirmed, newSecrets })).revision),
     );
   };
   return (

@@ -35,7 +35,13 @@ export const changeOperations: Rows<ChangeOperations, CoreOperationDeps> = {
     http: { method: 'POST', path: '/spec/apply' },
     audit: {
       // A spec can be large and contain secrets. The revision contains the text.
-      input: ({ spec, blueprints: _blueprints, secretFiles: _secretFiles, ...others }) => ({
+      input: ({
+        spec,
+        blueprints: _blueprints,
+        secretFiles: _secretFiles,
+        newSecrets: _newSecrets,
+        ...others
+      }) => ({
         specHash: sha256(spec),
         ...others,
       }),

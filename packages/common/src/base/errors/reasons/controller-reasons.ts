@@ -375,6 +375,8 @@ export const controllerReasons = {
   'secret-file-altered': 'invalid_input',
   /** not encrypted for `shoal secret recipient` */
   'secret-file-foreign': 'invalid_input',
+  /** a name in `newSecrets` */
+  'secret-exists': 'conflict',
   'secrets-too-many': 'resource_exhausted',
   /** file `secrets.key` */
   'secrets-key-missing': 'failed_precondition',

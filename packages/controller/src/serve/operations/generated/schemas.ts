@@ -6749,6 +6749,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description:
             'Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked.',
         },
+        newSecrets: {
+          type: 'object',
+          additionalProperties: { type: 'string', writeOnly: true },
+          description: 'As for `spec.apply`. `check` assumes that they exist, and ignores their values.',
+          maxProperties: 1000,
+          writeOnly: true,
+        },
       },
       required: ['edits'],
       additionalProperties: false,
@@ -6801,6 +6808,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           },
           description: 'Values of secrets, by name. A later file takes precedence.',
           maxItems: 50,
+        },
+        newSecrets: {
+          type: 'object',
+          additionalProperties: { type: 'string', writeOnly: true },
+          description: 'Values of secrets to create, by name. A name that exists is refused.',
+          maxProperties: 1000,
+          writeOnly: true,
         },
         spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
         file: {
@@ -6878,6 +6892,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Values of secrets, by name. A later file takes precedence.',
           maxItems: 50,
         },
+        newSecrets: {
+          type: 'object',
+          additionalProperties: { type: 'string', writeOnly: true },
+          description: 'Values of secrets to create, by name. A name that exists is refused.',
+          maxProperties: 1000,
+          writeOnly: true,
+        },
         spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
         file: {
           type: 'string',
@@ -6944,6 +6965,13 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           },
           description: 'Values of secrets, by name. A later file takes precedence.',
           maxItems: 50,
+        },
+        newSecrets: {
+          type: 'object',
+          additionalProperties: { type: 'string', writeOnly: true },
+          description: 'Values of secrets to create, by name. A name that exists is refused.',
+          maxProperties: 1000,
+          writeOnly: true,
         },
         spec: { type: 'string', description: 'The spec as YAML (cluster.yaml).', maxLength: 900000 },
         file: {
