@@ -265,6 +265,8 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('backup.create backup.list', failing(/^backup-/)),
   'backup.confirm': failing(/^backup-/, { sha256: '0'.repeat(64) }),
   'package.download': failing(/^package-missing$/, { sha256: '0'.repeat(64) }),
+  'upgrade.write': failing(/^upgrade-/, { name: 'shoal.deb', bytes: 1, signature: '{}' }),
+  'upgrade.add': failing(/^upgrade-/, { packages: [{ name: 'shoal.deb', bytes: 1, signature: '{}' }] }),
   'upgrade.start': failing(/^(upgrade|maintenance)-/, { version: '0.0.1' }),
   ...each('license.preview license.install', failing(/^license-/, { text: 'no license' })),
   'license.remove': failing(/^license-/, { id: 'none' }),

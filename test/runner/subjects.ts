@@ -258,7 +258,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('systems/systems-proxy.')],
   ),
-  subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade.')]),
+  subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade. console/console-upgrade.')]),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
     [
@@ -275,7 +275,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('operate/operate-upgrade- operate/alone/operate-upgrade. operate/operate-system-update.'),
-      lab('controllers/controllers-upgrade.'),
+      lab('controllers/controllers-upgrade. console/console-upgrade.'),
       integration('mixed-versions.'),
       cli('tasks/upgrade/sign-packages.'),
     ],

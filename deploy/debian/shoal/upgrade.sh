@@ -214,14 +214,30 @@ refuse() {
   exit 2
 }
 
-# The controller isn't trusted: it can only choose a newer version that root has staged, or undo its last upgrade.
+# $1: the size of the list that precedes the packages on the socket. Answers there with JSON.
+stage() {
+  lock
+  answer=$(timeout 300 /usr/bin/shoal upgrade receive "$1" --json 2>&1)
+  printf 'Upload: %.2000s\n' "$(printf %s "$answer" | tr -s '\n ' ' ')"
+  exec 9>&-
+  # If a socket is closed with unread data, its peer may miss the answer.
+  timeout 60 cat >/dev/null
+  printf '%s\n' "$answer" >&0
+  exit 0
+}
+
+# The controller isn't trusted. It can only send signed packages, choose a newer version that is staged, or undo its
+# last upgrade.
 serve() {
-  request=$(timeout 10 head -c 200 | tr -c 'A-Za-z0-9.+~ -' '?')
+  # Unlike head, read takes nothing beyond the line.
+  request=$(timeout 10 sh -c 'read -r line; printf %.200s "$line"' | tr -c 'A-Za-z0-9.+~ -' '?')
   token='[0-9a-f]{16}'
-  printf '%s\n' "$request" | grep -Eqx "install $token [0-9][A-Za-z0-9.+~-]* [1-9][0-9]{1,3}|roll-back $token" ||
-    refuse 'expected "install ID VERSION SECONDS" or "roll-back ID"'
+  printf '%s\n' "$request" |
+    grep -Eqx "stage [1-9][0-9]{0,5}|install $token [0-9][A-Za-z0-9.+~-]* [1-9][0-9]{1,3}|roll-back $token" ||
+    refuse 'expected "stage BYTES", "install ID VERSION SECONDS" or "roll-back ID"'
   # The words are checked, so they are split on purpose.
   set -- $request
+  [ "$1" = stage ] && stage "$2"
   [ "$1" = install ] && exec sh "$0" "$@" "$staged"
   exec sh "$work/upgrade.sh" "$@"
 }

@@ -23,6 +23,7 @@ export * from './artifacts/images/reference.js';
 export * from './artifacts/packages/platform.js';
 export * from './artifacts/packages/private-apt.js';
 export * from './artifacts/packages/repository.js';
+export * from './artifacts/upgrade/check-upload.js';
 export * from './artifacts/upgrade/host-state.js';
 export * from './artifacts/upgrade/package-keys.js';
 export * from './artifacts/upgrade/package-signature.js';

@@ -4,11 +4,12 @@ import { useId } from 'preact/hooks';
 interface FileFieldProps {
   readonly label: string;
   readonly accept?: string;
-  readonly onChange: (file: File | undefined) => void;
+  readonly multiple?: boolean;
+  readonly onChange: (first: File | undefined, all: readonly File[]) => void;
 }
 
-/** A labeled input for one file. */
-export function FileField({ label, accept, onChange }: FileFieldProps): JSX.Element {
+/** A labeled input for one file, or several. */
+export function FileField({ label, accept, multiple = false, onChange }: FileFieldProps): JSX.Element {
   const id = useId();
   return (
     <div class="field">
@@ -17,12 +18,13 @@ export function FileField({ label, accept, onChange }: FileFieldProps): JSX.Elem
         id={id}
         type="file"
         accept={accept}
+        multiple={multiple}
         onClick={(event) => {
           // Allows choosing the same file again after it was corrected.
           event.currentTarget.value = '';
-          onChange(undefined);
+          onChange(undefined, []);
         }}
-        onChange={(event) => onChange(event.currentTarget.files?.[0])}
+        onChange={(event) => onChange(event.currentTarget.files?.[0], [...(event.currentTarget.files ?? [])])}
       />
     </div>
   );

@@ -6,15 +6,18 @@ import {
   parseDuration,
   readPackageKeys,
   ShoalError,
-  type StagedPackage,
+  type StagedPackageView,
   stagedDirectory,
   upgradeSummary,
+  version,
 } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { followUpgrade } from '../../tasks/upgrade/follow-upgrade.js';
+import { receivePackages } from '../../tasks/upgrade/receive-packages.js';
 import { stagePackages } from '../../tasks/upgrade/stage-packages.js';
 import { planText, versionsText } from '../../tasks/upgrade/text.js';
+import { uploadPackages } from '../../tasks/upgrade/upload-packages.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { batchSize } from '../../terminal/output/maintenance.js';
@@ -30,7 +33,7 @@ interface UpgradeFlags {
 }
 
 const note = `
-On etcd, first upgrade the controllers with apt, one by one. Then run this on the leader.`;
+On etcd, first upgrade the controllers with apt, one by one. Then run this for the agents.`;
 
 function trialSeconds(text: string): number {
   const seconds = Math.ceil(parseDuration(text) / 1000);
@@ -38,23 +41,42 @@ function trialSeconds(text: string): number {
   throw new ShoalError('argument-invalid', `--timeout: expected 20s to 1h, found "${text}"`);
 }
 
-async function stage(client: ControllerClient, files: readonly string[]): Promise<readonly StagedPackage[]> {
-  const { upgrade, hostname: controller } = await client.call('upgrade.get', {});
-  if (process.getuid?.() !== 0 || controller !== hostname()) {
-    throw new ShoalError(
-      'upgrade-impossible',
-      `Only root on the controller's host (${controller}) can stage packages`,
-      {
-        hint: 'Copy the files there, and run: sudo shoal upgrade add FILE...',
-      },
-    );
-  }
-  if (upgrade?.endedAt === null) {
+/** Root on the controller's host copies the files. Anyone else uploads them. */
+async function stage(
+  context: CommandContext,
+  files: readonly string[],
+): Promise<{ readonly packages: readonly StagedPackageView[]; readonly isVerified: boolean }> {
+  const view = await context.withClient((client) => client.call('upgrade.get', {}));
+  if (view.upgrade?.endedAt === null) {
     throw new ShoalError('upgrade-in-progress', "Packages can't be staged during an upgrade", {
       hint: 'Wait for it: shoal upgrade show --follow',
     });
   }
-  return await stagePackages(files, stagedDirectory, await readPackageKeys(packageKeysFile));
+  if (process.getuid?.() === 0 && view.hostname === hostname()) {
+    const trusted = await readPackageKeys(packageKeysFile);
+    return { packages: await stagePackages(files, stagedDirectory, trusted), isVerified: trusted.length > 0 };
+  }
+  if (view.acceptsUploads !== true) {
+    throw new ShoalError(
+      'upgrade-impossible',
+      `Only root on the controller's host (${view.hostname}) can stage packages`,
+      {
+        hint: 'Copy the files there, and run: sudo shoal upgrade add FILE... To allow uploads of signed packages, run there: sudo shoal upgrade key trust FILE',
+      },
+    );
+  }
+  const report = (line: string): void => context.progress(() => `${line}\n`);
+  const packages = await context.withClient((client) => uploadPackages(client, files, report), {
+    timeoutMs: 300_000,
+  });
+  return { packages, isVerified: true };
+}
+
+/** For deploy/debian/shoal/upgrade.sh. */
+async function receive(context: CommandContext, listBytes: string): Promise<void> {
+  const host = { trusted: await readPackageKeys(packageKeysFile), version };
+  const packages = await receivePackages(0, Number(listBytes), stagedDirectory, host);
+  context.print(JSON.stringify({ packages: packages.map(({ signature: _signature, ...one }) => one) }));
 }
 
 /** `hasFailed`: an error with the upgrade's result follows, so the text leaves it out. */
@@ -89,8 +111,8 @@ async function upgrade(context: CommandContext, files: string[], flags: UpgradeF
       hint: 'Stage them first: shoal upgrade add FILE...',
     });
   }
+  if (files.length > 0) await stage(context, files);
   await context.withClient(async (client) => {
-    if (files.length > 0) await stage(client, files);
     const plan = await client.call('upgrade.plan', {});
     for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
     if (dryRun) return context.show(plan, planText);
@@ -132,15 +154,14 @@ export function addUpgradeCommands(program: Command): void {
     .action(action(upgrade));
   command
     .command('add')
-    .description("Check and stage packages for an upgrade; needs root on the controller's host")
+    .description("Check and stage packages for an upgrade; unsigned ones need root on the controller's host")
     .argument('<file...>', 'The .deb files of one version, for each architecture in the cluster')
     .action(
       action(async (context, files: string[]) => {
-        const packages = await context.withClient((client) => stage(client, files));
+        const { packages, isVerified } = await stage(context, files);
         const lines = packages.map((one) => `${one.sha256}  ${packageFileName(one)}\n`);
         context.show(packages, () => lines.join(''));
-        if ((await readPackageKeys(packageKeysFile)).length === 0)
-          context.progress(() => `warning: ${noPackageKeyWarning}\n`);
+        if (!isVerified) context.progress(() => `warning: ${noPackageKeyWarning}\n`);
         context.progress(() => 'Staged. To upgrade the cluster, run "shoal upgrade" or use the console.\n');
       }),
     );
@@ -156,5 +177,9 @@ export function addUpgradeCommands(program: Command): void {
         }),
       ),
     );
+  command
+    .command('receive <bytes>', { hidden: true })
+    .description('Stage the packages that the controller sends')
+    .action(action(receive));
   addUpgradeKeyCommands(command);
 }

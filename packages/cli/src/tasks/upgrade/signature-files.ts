@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { type PackageSignature, ShoalError } from '@shoal/common';
+import { type PackageSignature, parseSignature } from '@shoal/common';
 import { readNamedFile } from '../license/files.js';
 
 /** A package's signature is in the file next to it. */
@@ -16,23 +16,5 @@ export function withoutSignatures(files: readonly string[]): string[] {
 /** Undefined if the package has none. @throws ShoalError if it is damaged or can't be read */
 export async function readSignature(file: string): Promise<PackageSignature | undefined> {
   const path = signatureFile(file);
-  if (!existsSync(path)) return undefined;
-  const signature = parseSignature(await readNamedFile(path));
-  if (signature !== undefined) return signature;
-  throw new ShoalError('upgrade-package-invalid', `${path} isn't a signature from "shoal upgrade sign"`, {
-    hint: 'Copy it again, or remove it. Nothing was changed.',
-  });
-}
-
-function parseSignature(text: string): PackageSignature | undefined {
-  try {
-    const { statement, signatures } = JSON.parse(text.trim()) as {
-      statement: unknown;
-      signatures: unknown[];
-    };
-    if (typeof statement !== 'string') return undefined;
-    return signatures.every((one) => typeof one === 'string') ? { statement, signatures } : undefined;
-  } catch {
-    return undefined;
-  }
+  return existsSync(path) ? parseSignature(await readNamedFile(path), file) : undefined;
 }

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import {
   checkSignatures,
   diskError,
+  mostPackageBytes,
   packageFileName,
   plainText,
   readStagedPackages,
@@ -17,7 +18,6 @@ import {
 } from '@shoal/common';
 import { readSignature, withoutSignatures } from './signature-files.js';
 
-const mostBytes = 1024 ** 3;
 const shoalPackage = /^(shoal|shoal-agent|shoal-controller) (\d+\.\d+\.\d+[A-Za-z0-9.+~-]*) ([a-z0-9]+)$/;
 
 /**
@@ -90,7 +90,7 @@ export async function copyChecked(file: string, incoming: string): Promise<Stage
       hint: 'Copy the .rpm files to each host that needs them, and run there: dnf upgrade ./shoal-*.rpm',
     });
   }
-  if (found.size > mostBytes) throw new ShoalError('file-too-large', `${file} is larger than 1 GiB`);
+  if (found.size > mostPackageBytes) throw new ShoalError('file-too-large', `${file} is larger than 1 GiB`);
   const copy = join(incoming, 'package.deb');
   const hash = createHash('sha256');
   const target = await open(copy, 'wx');

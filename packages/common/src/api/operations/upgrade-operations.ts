@@ -1,12 +1,42 @@
-import type { Integer } from '../../base/numbers.js';
-import type { UpgradePlanView, UpgradeView, VersionsView } from '../views/upgrade-views.js';
+import type { Base64, Integer } from '../../base/numbers.js';
+import type {
+  PackageUpload,
+  StagedPackageView,
+  UpgradePlanView,
+  UpgradeView,
+  VersionsView,
+} from '../views/upgrade-views.js';
 import type { NoInput } from './inputs.js';
 
-/** Upgrades of Shoal itself. No operation accepts packages: root stages them on the controller's host. */
+/** Upgrades of Shoal itself. Uploads need a key that root has trusted on the controller's host. No operation adds one. */
 export interface UpgradeOperations {
   'upgrade.get': { input: NoInput; output: VersionsView };
   /** Fails for the same reasons as `upgrade.start`. */
   'upgrade.plan': { input: NoInput; output: UpgradePlanView };
+  /** Start without `data`, then send from the returned offset until it equals `bytes`. */
+  'upgrade.write': {
+    input: PackageUpload & {
+      /** Where `data` belongs. Data for another offset than the expected one is ignored. @minimum 0 @default 0 */
+      offset?: Integer;
+      /** The next part of the file, at most 2 MiB, as base64. @maxLength 2796204 */
+      data?: Base64;
+    };
+    output: {
+      /** How many bytes the controller has. */
+      offset: Integer;
+    };
+  };
+  /** Root's helper verifies them. If it refuses one, none is staged. */
+  'upgrade.add': {
+    input: {
+      /** Of one version. They replace the staged packages of another one. @minItems 1 @maxItems 12 */
+      packages: readonly PackageUpload[];
+    };
+    output: {
+      /** All staged packages. */
+      packages: readonly StagedPackageView[];
+    };
+  };
   /** Returns at once. The controller restarts during the upgrade. */
   'upgrade.start': {
     input: {

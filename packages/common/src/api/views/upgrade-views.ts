@@ -32,6 +32,29 @@ export interface VersionsView {
   readonly available: string | null;
   /** The newest upgrade; null if there is none. */
   readonly upgrade: UpgradeView | null;
+  /** Whether the controller runs from Debian packages, and its host trusts a key. Older controllers omit it. */
+  readonly acceptsUploads?: boolean;
+}
+
+/** A package of Shoal that is being uploaded. */
+export type PackageUpload = {
+  /** The file's name, for messages. @maxLength 255 */
+  name: string;
+  /** The size of the whole file, at most 1 GiB. @minimum 0 */
+  bytes: Integer;
+  /** The content of its `.sig` file. @maxLength 8192 */
+  signature: string;
+};
+
+/** One of Shoal's Debian packages. */
+export interface StagedPackageView {
+  /** `shoal`, `shoal-agent` or `shoal-controller`. */
+  readonly name: string;
+  readonly version: string;
+  /** As Debian names it: `amd64`. */
+  readonly architecture: string;
+  readonly bytes: Integer;
+  readonly sha256: string;
 }
 
 /** What an upgrade would do. */

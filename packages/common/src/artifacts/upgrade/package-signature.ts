@@ -51,20 +51,59 @@ export function followKeys(
   return next.length === 0 ? own : next;
 }
 
+/**
+ * Reads the `.sig` file of the package `file`.
+ * @throws ShoalError `upgrade-package-invalid`
+ */
+export function parseSignature(text: string, file: string): PackageSignature {
+  try {
+    const { statement, signatures } = JSON.parse(text.trim()) as {
+      statement: unknown;
+      signatures: unknown[];
+    };
+    if (typeof statement === 'string' && signatures.every((one) => typeof one === 'string'))
+      return { statement, signatures };
+  } catch {
+    // Reported below.
+  }
+  throw new ShoalError('upgrade-package-invalid', `${file}.sig isn't a signature from "shoal upgrade sign"`, {
+    hint: 'Copy it again, or remove it. Nothing was changed.',
+  });
+}
+
+/**
+ * What a trusted key has signed for the package `file`. Without trusted keys, nothing passes.
+ * @throws ShoalError `upgrade-package-untrusted`
+ */
+export function trustedStatement(
+  file: string,
+  signature: PackageSignature,
+  trusted: readonly string[],
+): Statement {
+  const statement = verified(signature, trusted);
+  if (statement?.kind === kind) return statement;
+  throw untrusted(
+    `${file} has no valid signature from a key that this host trusts (${trusted.map(packageKeyId).join(', ')})`,
+  );
+}
+
+/** For a package that isn't the one in its statement. */
+export function changedAfterSigning(file: string): ShoalError {
+  return untrusted(`${file} was changed after it was signed, or has the signature of another package`);
+}
+
+function untrusted(message: string): ShoalError {
+  return new ShoalError('upgrade-package-untrusted', message, {
+    hint: 'Stage it together with its .sig file from "shoal upgrade sign". To see the keys that a host trusts: shoal upgrade key ls',
+  });
+}
+
 function signersOf(one: StagedPackage, trusted: readonly string[]): readonly string[] {
   const file = packageFileName(one);
-  const refusal = (problem: string) =>
-    new ShoalError('upgrade-package-untrusted', `${file} ${problem}`, {
-      hint: 'Stage it together with its .sig file from "shoal upgrade sign". To see the keys that a host trusts: shoal upgrade key ls',
-    });
-  if (one.signature === undefined) throw refusal("isn't signed, and this host only accepts signed packages");
-  const statement = verified(one.signature, trusted);
-  if (statement?.kind !== kind)
-    throw refusal(
-      `has no valid signature from a key that this host trusts (${trusted.map(packageKeyId).join(', ')})`,
-    );
-  if (statement.file !== file || statement.sha256 !== one.sha256)
-    throw refusal('was changed after it was signed, or has the signature of another package');
+  if (one.signature === undefined)
+    throw untrusted(`${file} isn't signed, and this host only accepts signed packages`);
+  const statement = trustedStatement(file, one.signature, trusted);
+  if (statement.file !== file || statement.sha256 !== one.sha256) throw changedAfterSigning(file);
   return statement.keys;
 }
 

@@ -4,6 +4,9 @@ import { readIfExists } from '../../base/files/read-if-exists.js';
 /** Where root stages packages on the controller's host. The controller can only read it. */
 export const stagedDirectory = '/var/lib/shoal/packages';
 
+/** A larger file is refused. */
+export const mostPackageBytes: number = 1024 ** 3;
+
 /** One of Shoal's Debian packages. */
 export interface StagedPackage {
   /** `shoal`, `shoal-agent` or `shoal-controller`. */

@@ -8,32 +8,29 @@ import { ErrorNotice } from '../../ui/notice.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { Plan } from '../maintenance/start-update.js';
 
-interface StartUpgradeProps {
-  readonly version: string;
-  readonly onClose: () => void;
-}
-
 /** Shows the plan of an upgrade, and starts it. */
-export function StartUpgrade({ version, onClose }: StartUpgradeProps): JSX.Element {
-  const plan = useQuery((signal) => call('upgrade.plan', {}, signal), [version]);
+export function StartUpgrade({ onClose }: { readonly onClose: () => void }): JSX.Element {
+  const plan = useQuery((signal) => call('upgrade.plan', {}, signal), []);
   const { busy, error, run } = useRequest();
-  const start = () => void run(() => call('upgrade.start', { version }).then(onClose));
+  const start = (version: string) => void run(() => call('upgrade.start', { version }).then(onClose));
   return (
-    <Dialog title={`Upgrade Shoal to ${version}?`} onClose={onClose} closable={!busy}>
+    <Dialog
+      title={plan.data === undefined ? 'Upgrade Shoal' : `Upgrade Shoal to ${plan.data.to}?`}
+      onClose={onClose}
+      closable={!busy}
+    >
       <QueryResult query={plan} what="the plan">
-        {({ from, nodes, warnings = [] }) => (
+        {({ from, to, nodes, warnings = [] }) => (
           <div class="form">
             <p>
-              {from === version
-                ? 'The controller is up to date.'
-                : 'The controller goes first, and restarts.'}{' '}
-              The agents follow in batches, while their services keep running. If a host fails, the upgrade is
+              {from === to ? 'The controller is up to date.' : 'The controller goes first, and restarts.'} The
+              agents follow in batches, while their services keep running. If a host fails, the upgrade is
               rolled back.
             </p>
             <PlanWarnings warnings={warnings} />
             <Plan nodes={nodes} />
             {error !== undefined && <ErrorNotice error={error} />}
-            <DialogActions busy={busy} onAction={start} onCancel={onClose}>
+            <DialogActions busy={busy} onAction={() => start(to)} onCancel={onClose}>
               {busy ? 'Starting…' : 'Start upgrade'}
             </DialogActions>
           </div>

@@ -8,6 +8,7 @@ import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { Section } from '../../ui/page.js';
 import { Time } from '../../ui/text.js';
 import { StartUpgrade } from './start-upgrade.js';
+import { UploadPackages } from './upload-packages.js';
 
 const pollMs = 2000;
 const tones = {
@@ -27,21 +28,27 @@ export function UpgradePanel({
   readonly isAdmin: boolean;
   readonly isOnEtcd: boolean;
 }): JSX.Element {
-  const [isAsking, setIsAsking] = useState(false);
-  const { data, error } = usePoll((signal) => call('upgrade.get', {}, signal), pollMs, [isAsking]);
-  const { available = null, upgrade = null } = data ?? {};
+  const [dialog, setDialog] = useState<'upload' | 'start'>();
+  const close = () => setDialog(undefined);
+  const { data, error } = usePoll((signal) => call('upgrade.get', {}, signal), pollMs, [dialog]);
+  const { available = null, upgrade = null, acceptsUploads = false } = data ?? {};
   const isIdle = upgrade?.endedAt !== null;
-  const button = (
-    <button type="button" class="button primary" onClick={() => setIsAsking(true)}>
-      Upgrade to {available}…
-    </button>
+  const buttons = (
+    <div class="actions">
+      {acceptsUploads && (
+        <button type="button" class="button" onClick={() => setDialog('upload')}>
+          Upload packages…
+        </button>
+      )}
+      {available !== null && (
+        <button type="button" class="button primary" onClick={() => setDialog('start')}>
+          Upgrade to {available}…
+        </button>
+      )}
+    </div>
   );
   return (
-    <Section
-      title="Shoal’s version"
-      class="maintenance"
-      aside={isAdmin && isIdle && available !== null && button}
-    >
+    <Section title="Shoal’s version" class="maintenance" aside={isAdmin && isIdle && buttons}>
       {error !== undefined && <ErrorNotice error={error} />}
       {data !== undefined && (
         <p>
@@ -50,19 +57,38 @@ export function UpgradePanel({
       )}
       {upgrade !== null && <Progress upgrade={upgrade} />}
       {data !== undefined && isIdle && available === null && (
-        <p class="muted">
-          To upgrade, first {isOnEtcd && 'upgrade each controller with apt, the leader last. Then '}stage the
-          new packages as root on {isOnEtcd ? 'the leader' : data.hostname}:{' '}
-          <code>shoal upgrade add FILE...</code>
-        </p>
+        <HowToUpgrade {...{ isOnEtcd, acceptsUploads }} hostname={data.hostname} />
       )}
       {!isAdmin && isIdle && available !== null && (
         <p class="muted">An administrator can upgrade to {available}.</p>
       )}
-      {isAsking && available !== null && (
-        <StartUpgrade version={available} onClose={() => setIsAsking(false)} />
-      )}
+      {dialog === 'upload' && <UploadPackages onStaged={() => setDialog('start')} onClose={close} />}
+      {dialog === 'start' && <StartUpgrade onClose={close} />}
     </Section>
+  );
+}
+
+interface HowToUpgradeProps {
+  readonly isOnEtcd: boolean;
+  readonly acceptsUploads: boolean;
+  readonly hostname: string;
+}
+
+function HowToUpgrade({ isOnEtcd, acceptsUploads, hostname }: HowToUpgradeProps): JSX.Element {
+  return (
+    <p class="muted">
+      To upgrade, {isOnEtcd && 'first upgrade each controller with apt, the leader last. Then '}
+      {acceptsUploads ? (
+        'upload the signed packages of the new version as an administrator.'
+      ) : (
+        <>
+          stage the new packages as root on {isOnEtcd ? 'the leader' : hostname}:{' '}
+          <code>shoal upgrade add FILE...</code>
+          <br />A controller from Debian packages also takes uploads here, once root trusts your signing key:{' '}
+          <code>shoal upgrade key trust FILE</code>
+        </>
+      )}
+    </p>
   );
 }
 

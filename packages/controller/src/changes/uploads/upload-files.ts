@@ -67,6 +67,11 @@ export class UploadFiles {
     return { data: part.toString('base64'), bytes: found.bytes };
   }
 
+  /** What was written so far, unverified. */
+  readPartial(transfer: Transfer): AsyncIterable<Uint8Array> {
+    return readParts(this.#path(partialName(transfer)), 0);
+  }
+
   /**
    * Appends base64 `data` if the file ends at `offset`. Returns the file's size.
    * @throws ShoalError `upload-no-space`, `upload-damaged`

@@ -458,6 +458,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     listImages: async () => ({ hostname: 'controller', images: [] }),
     hostChecks: fakeHostChecks,
     upgrades: fakeUpgrades,
+    packageUploads: { write: async () => ({ offset: 0 }), add: async () => ({ packages: [] }) },
     ...fakeTimeline(note),
     scopes: fakeScopes,
     events: { subscribe: (signal) => queueIn(queues, signal) },

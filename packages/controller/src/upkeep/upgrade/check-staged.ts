@@ -8,7 +8,7 @@ export function checkStaged(
   packages: readonly StagedPackage[],
   controller: { readonly version: string; readonly arch: string; readonly isPackaged: boolean },
 ): string {
-  const hint = "As root on the controller's host, run: shoal upgrade add FILE...";
+  const hint = 'Upload the packages in the console, or run: shoal upgrade add FILE...';
   const version = packages[0]?.version;
   if (version === undefined)
     throw new ShoalError('upgrade-package-missing', 'No packages are staged', { hint });

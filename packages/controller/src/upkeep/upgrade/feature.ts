@@ -1,13 +1,16 @@
 import type { UpgradeOperations } from '@shoal/common';
 import { type NodeView, packageKeysFile, stagedDirectory, version } from '@shoal/common';
+import type { UploadReplicas } from '../../changes/uploads/replicas.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { upgradeKey } from './after-rollback.js';
-import { controllerHost } from './controller-host.js';
+import { controllerHost, stageAsRoot } from './controller-host.js';
+import { PackageUploads } from './package-uploads.js';
 import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
 export interface OperationDeps {
   readonly upgrades: Pick<Upgrades, 'versions' | 'plan' | 'start'>;
+  readonly packageUploads: Pick<PackageUploads, 'write' | 'add'>;
 }
 
 /** Upgrades of Shoal itself. */
@@ -26,6 +29,21 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
     http: { method: 'GET', path: '/upgrade/plan' },
     run: (_input, { parts }) => parts.upgrades.plan(),
   },
+  'upgrade.write': {
+    summary: 'Send a part of a signed package of Shoal',
+    role: 'admin',
+    http: { method: 'POST', path: '/upgrade/write' },
+    // Failures are recorded, and so is `upgrade.add`.
+    audit: { input: ({ name, bytes }) => ({ name, bytes }), writtenByPart: () => true },
+    run: (input, { parts }) => parts.packageUploads.write(input),
+  },
+  'upgrade.add': {
+    summary: 'Verify and stage the packages whose parts were sent',
+    role: 'admin',
+    http: { method: 'POST', path: '/upgrade/packages' },
+    audit: { input: (input) => input },
+    run: (input, { parts }) => parts.packageUploads.add(input),
+  },
   'upgrade.start': {
     summary: 'Upgrade the controller, then the agents, to the staged packages',
     role: 'admin',
@@ -39,7 +57,11 @@ export const upgrades = feature({
   name: 'upgrades',
   storeKeys: [upgradeKey],
   operations,
-  async open(deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version'>) {
+  async open(
+    deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version'> & {
+      readonly uploadReplicas: UploadReplicas;
+    },
+  ) {
     const installed = {
       host: controllerHost(),
       directory: stagedDirectory,
@@ -48,7 +70,18 @@ export const upgrades = feature({
     };
     const upgrades = new Upgrades({ ...deps, ...installed });
     await upgrades.open();
+    const packageUploads = new PackageUploads({
+      ...installed,
+      upgrades,
+      files: deps.uploadReplicas.local,
+      stage: installed.host && stageAsRoot,
+    });
     const notices = (nodes: readonly NodeView[]) => upgrades.notices(nodes);
-    return { parts: { upgrades }, running: { stop: () => upgrades.stop() }, notices, scopedNotices: notices };
+    return {
+      parts: { upgrades, packageUploads },
+      running: { stop: () => upgrades.stop() },
+      notices,
+      scopedNotices: notices,
+    };
   },
 });

@@ -104,13 +104,14 @@ export class Upgrades {
   }
 
   async versions(): Promise<VersionsView> {
-    const { nodes, directory, version } = this.#deps;
+    const { nodes, host, directory, keysFile, version } = this.#deps;
     const agents = new Map<string, number>();
     for (const { agentVersion } of nodes.views()) {
       if (agentVersion !== '') agents.set(agentVersion, (agents.get(agentVersion) ?? 0) + 1);
     }
     // `plan` reports why they can't be read.
     const [staged] = await readStagedPackages(directory).catch(() => []);
+    const trusted = await readPackageKeys(keysFile).catch(() => []);
     const isAvailable =
       staged !== undefined &&
       compareVersions(staged.version, version) >= 0 &&
@@ -121,6 +122,7 @@ export class Upgrades {
       agents: Object.fromEntries(agents),
       available: isAvailable ? staged.version : null,
       upgrade: this.#upgrade?.view ?? null,
+      acceptsUploads: host !== undefined && trusted.length > 0,
     };
   }
 
@@ -158,16 +160,27 @@ export class Upgrades {
     });
   }
 
+  /** Runs `work`, and lets no upgrade start meanwhile. @throws ShoalError `upgrade-in-progress` */
+  whileIdle<T>(work: () => Promise<T>): Promise<T> {
+    return this.#queue.run(async () => {
+      this.#checkIdle();
+      return await work();
+    });
+  }
+
+  #checkIdle(): void {
+    if (this.#upgrade?.view.endedAt !== null) return;
+    throw new ShoalError('upgrade-in-progress', upgradeSummary(this.#upgrade.view), {
+      hint: 'Wait for it: shoal upgrade show --follow',
+    });
+  }
+
   async #draft(
     { batch = '25%', timeoutSeconds = 120 }: Omit<OperationInput<'upgrade.start'>, 'version'>,
     { name, door }: Requester,
   ): Promise<StoredUpgrade> {
     const { maintenance, host, directory, version, now } = this.#deps;
-    if (this.#upgrade?.view.endedAt === null) {
-      throw new ShoalError('upgrade-in-progress', upgradeSummary(this.#upgrade.view), {
-        hint: 'Wait for it: shoal upgrade show --follow',
-      });
-    }
+    this.#checkIdle();
     maintenance.checkIdle();
     const packages = await readStagedPackages(directory);
     if (packages[0] !== undefined) checkControllers(this.#deps.roster?.members() ?? [], packages[0].version);

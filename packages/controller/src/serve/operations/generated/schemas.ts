@@ -4800,6 +4800,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         anyOf: [{ $ref: '#/components/schemas/Upgrade' }, { type: 'null' }],
         description: 'The newest upgrade; null if there is none.',
       },
+      acceptsUploads: {
+        type: 'boolean',
+        description:
+          'Whether the controller runs from Debian packages, and its host trusts a key. Older controllers omit it.',
+      },
     },
     required: ['controller', 'hostname', 'agents', 'available', 'upgrade'],
     additionalProperties: false,
@@ -4856,6 +4861,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       warnings: { type: 'array', items: { type: 'string' }, description: 'Absent if there are none.' },
     },
     required: ['from', 'to', 'nodes'],
+    additionalProperties: false,
+  },
+  StagedPackage: {
+    description: "One of Shoal's Debian packages.",
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: '`shoal`, `shoal-agent` or `shoal-controller`.' },
+      version: { type: 'string' },
+      architecture: { type: 'string', description: 'As Debian names it: `amd64`.' },
+      bytes: { type: 'integer' },
+      sha256: { type: 'string' },
+    },
+    required: ['name', 'version', 'architecture', 'bytes', 'sha256'],
     additionalProperties: false,
   },
   User: {
@@ -8962,6 +8980,80 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       description: 'The input of an operation that needs none.',
     },
     output: { $ref: '#/components/schemas/UpgradePlan' },
+  },
+  'upgrade.write': {
+    description: 'Start without `data`, then send from the returned offset until it equals `bytes`.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', description: "The file's name, for messages.", maxLength: 255 },
+        bytes: { type: 'integer', description: 'The size of the whole file, at most 1 GiB.', minimum: 0 },
+        signature: { type: 'string', description: 'The content of its `.sig` file.', maxLength: 8192 },
+        offset: {
+          type: 'integer',
+          description: 'Where `data` belongs. Data for another offset than the expected one is ignored.',
+          minimum: 0,
+          default: 0,
+        },
+        data: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'The next part of the file, at most 2 MiB, as base64.',
+          maxLength: 2796204,
+        },
+      },
+      required: ['name', 'bytes', 'signature'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: { offset: { type: 'integer', description: 'How many bytes the controller has.' } },
+      required: ['offset'],
+      additionalProperties: false,
+    },
+  },
+  'upgrade.add': {
+    description: "Root's helper verifies them. If it refuses one, none is staged.",
+    input: {
+      type: 'object',
+      properties: {
+        packages: {
+          type: 'array',
+          items: {
+            type: 'object',
+            properties: {
+              name: { type: 'string', description: "The file's name, for messages.", maxLength: 255 },
+              bytes: {
+                type: 'integer',
+                description: 'The size of the whole file, at most 1 GiB.',
+                minimum: 0,
+              },
+              signature: { type: 'string', description: 'The content of its `.sig` file.', maxLength: 8192 },
+            },
+            required: ['name', 'bytes', 'signature'],
+            additionalProperties: false,
+            description: 'A package of Shoal that is being uploaded.',
+          },
+          description: 'Of one version. They replace the staged packages of another one.',
+          minItems: 1,
+          maxItems: 12,
+        },
+      },
+      required: ['packages'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        packages: {
+          type: 'array',
+          items: { $ref: '#/components/schemas/StagedPackage' },
+          description: 'All staged packages.',
+        },
+      },
+      required: ['packages'],
+      additionalProperties: false,
+    },
   },
   'upgrade.start': {
     description: 'Returns at once. The controller restarts during the upgrade.',
