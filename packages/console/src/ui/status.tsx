@@ -97,7 +97,7 @@ export const newestBlueprint: Look = look(
   'Used by specs that don’t name a version',
 );
 
-const rolloutNodeLooks: Readonly<Record<RolloutNodeStatus, Look>> = {
+export const rolloutNodeLooks: Readonly<Record<RolloutNodeStatus, Look>> = {
   pending: look('quiet', 'behind', 'waiting', 'Waiting for its turn'),
   offered: look('busy', 'sync', 'in progress', 'The node is applying the revision'),
   succeeded: look('good', 'check', 'succeeded', 'Runs the revision and is healthy'),

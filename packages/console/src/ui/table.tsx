@@ -30,6 +30,8 @@ interface TableProps<Row> {
   readonly rowKey: (row: Row) => string | number;
   /** The node that a row is about, for `data-node`. */
   readonly nodeOf?: (row: Row) => string;
+  /** Further attributes of a row. */
+  readonly dataOf?: (row: Row) => Readonly<Record<`data-${string}`, string>>;
 }
 
 /** A table, or one card per row on narrow screens. */
@@ -52,7 +54,7 @@ export function LongTable<Row>({ rows, ...props }: TableProps<Row> & { rows: rea
 export function GroupedTable<Row>(
   props: TableProps<Row> & { groups: readonly RowGroup<Row>[] },
 ): JSX.Element {
-  const { caption, columns, groups, rowKey, nodeOf } = props;
+  const { caption, columns, groups, rowKey, nodeOf, dataOf } = props;
   return (
     <div class="table-frame">
       <table class="table cards">
@@ -81,7 +83,12 @@ export function GroupedTable<Row>(
               </tr>
             )}
             {rows.map((row) => (
-              <TableRow key={rowKey(row)} row={row} columns={columns} node={nodeOf?.(row)} />
+              <TableRow
+                key={rowKey(row)}
+                row={row}
+                columns={columns}
+                data={{ 'data-node': nodeOf?.(row), ...dataOf?.(row) }}
+              />
             ))}
           </tbody>
         ))}
@@ -93,20 +100,21 @@ export function GroupedTable<Row>(
 interface TableRowProps<Row> {
   readonly row: Row;
   readonly columns: readonly Column<Row>[];
-  readonly node: string | undefined;
+  /** Attributes that follow from `row`. */
+  readonly data: Readonly<Record<`data-${string}`, string | undefined>>;
 }
 
 /** One row. It is only drawn again if it has changed: there can be hundreds. */
-function TableRow<Row>({ row, columns, node }: TableRowProps<Row>): JSX.Element {
+function TableRow<Row>({ row, columns, data }: TableRowProps<Row>): JSX.Element {
   return useMemo(
     () => (
-      <tr data-node={node}>
+      <tr {...data}>
         {columns.map((column) => (
           <Cell key={column.heading} column={column} row={row} />
         ))}
       </tr>
     ),
-    [row, columns, node],
+    [row, columns],
   );
 }
 

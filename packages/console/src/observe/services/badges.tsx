@@ -13,7 +13,7 @@ const serviceLooks: Readonly<Record<ServiceState, Look>> = {
   empty: look('quiet', 'minus', 'no nodes', 'The spec places it on no node'),
 };
 
-const memberLooks: Readonly<Record<ServiceMember['state'], Look>> = {
+export const memberLooks: Readonly<Record<ServiceMember['state'], Look>> = {
   serving: look('good', 'check', 'healthy', 'Load balancers send requests there'),
   draining: look('busy', 'down', 'draining', 'Load balancers send no new requests there'),
   unhealthy: look('bad', 'alert', 'unhealthy', 'Its health check fails'),
