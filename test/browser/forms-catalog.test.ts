@@ -122,7 +122,7 @@ async function balancer(t: Test, { page, cluster }: Story): Promise<void> {
   await field(page, 'TLS certificate').selectOption('shop');
   await button(page, 'Add to Virtual hosts').click();
   await button(page, 'Add to Hosts').click();
-  await field(page, 'Hosts 1').fill('new.example');
+  await field(page, 'Host name 1').fill('new.example');
   await field(page, 'TLS').selectOption('New certificate from the cluster’s CA');
   await yaml(page).getByText('haproxy-sites-0-tls:').waitFor();
   t.match(

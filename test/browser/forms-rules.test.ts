@@ -64,18 +64,18 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
   await context.request.post(`${url}/api/v1/secrets/ops-password`, { headers, data: { value: password } });
   await page.goto(`${url}/services/edge`);
   await section(page, 'Change settings').click();
-  const site = page.getByRole('group', { name: 'Virtual hosts 1', exact: true });
-  const route = page.getByRole('group', { name: 'Routes 1', exact: true });
+  const site = page.getByRole('group', { name: 'Virtual host 1', exact: true });
+  const route = page.getByRole('group', { name: 'Route 1', exact: true });
   const yaml = page.getByRole('region', { name: 'YAML' });
   const addRule = async (name: string) => {
-    await press(route, 'Add a rule to Routes 1');
+    await press(route, 'Add a rule to Route 1');
     await press(route, name);
   };
 
   await t.test('a virtual host shows only the rules that are set', async (t) => {
     await site.waitFor();
     t.same(await site.locator('legend').allTextContents(), [
-      'Virtual hosts 1',
+      'Virtual host 1',
       'Hosts',
       'Response headers',
       'Maintenance',
@@ -85,7 +85,7 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     await press(site, 'Add to Routes');
     await field(route, 'Path').fill('/admin');
     await field(route, 'Backend').selectOption('wiki');
-    await press(route, 'Add a rule to Routes 1');
+    await press(route, 'Add a rule to Route 1');
     await checkLooks(t, page, 'rules-offered');
   });
 
@@ -103,26 +103,26 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     await addRule('Allow');
     await field(route, 'Allow 1').fill('office');
     await addRule('Passwords');
-    await field(route, 'Passwords 1: name').fill('ops');
+    await field(route, 'User name 1').fill('ops');
     await addRule('Request headers');
-    await field(route, 'Request headers 1: name').fill('X Team');
-    await field(route, 'Request headers 1: value').fill('ops');
+    await field(route, 'Header 1').fill('X Team');
+    await field(route, 'Value 1').fill('ops');
     await button(page, 'Review…').click();
     await page.getByText('Correct 3 mistakes first.').waitFor();
     t.match(await page.locator('.field:has([aria-invalid="true"])').allInnerTexts(), [
       /^Allow 1.*an address or a network/s,
-      /^Passwords 1: value.*This is required/s,
-      /^Request headers 1: name.*a header's name/s,
+      /^Password 1.*This is required/s,
+      /^Header 1.*a header's name/s,
     ]);
     await checkLooks(t, page, 'rules-mistakes');
   });
 
   await t.test('the balancer enforces them, and the other rules stay as written', async (t) => {
     await field(route, 'Allow 1').fill(office);
-    await field(route, 'Passwords 1: value').selectOption('ops-password');
-    await field(route, 'Request headers 1: name').fill('X-Team');
+    await field(route, 'Password 1').selectOption('ops-password');
+    await field(route, 'Header 1').fill('X-Team');
     await press(route, 'Add to Request headers');
-    await field(route, 'Request headers 2: name').fill('X-Debug');
+    await field(route, 'Header 2').fill('X-Debug');
     await yaml.getByText('X-Debug: ""').waitFor();
     await button(page, 'Review…').click();
     await page.getByText(/checked, no problems found/).waitFor();

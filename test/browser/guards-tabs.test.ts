@@ -26,7 +26,7 @@ function specOf(site: object): string {
   return JSON.stringify({ cluster: 'demo', create: { secrets: ['ops'] }, services: { edge }, rollout });
 }
 
-const siteOn = (page: Page) => page.getByRole('group', { name: 'Virtual hosts 1', exact: true });
+const siteOn = (page: Page) => page.getByRole('group', { name: 'Virtual host 1', exact: true });
 
 test("a form keeps another's edit, and asks before a rule goes", {
   skip: needs('chromium', 'nginx', 'haproxy'),
@@ -50,7 +50,7 @@ test("a form keeps another's edit, and asks before a rule goes", {
 
   await t.test('both edits are applied, and the user decides a conflict', async (t) => {
     await page.goto(`${url}/services/edge/settings`);
-    await button(page, 'Add a rule to Virtual hosts 1').click();
+    await button(page, 'Add a rule to Virtual host 1').click();
     await button(page, 'Compress').click();
     await siteOn(page).getByLabel('Read timeout', { exact: true }).fill('20s');
     await apply({ routes: [admin], readTimeout: '30s' });
@@ -68,7 +68,7 @@ test("a form keeps another's edit, and asks before a rule goes", {
 
   await t.test('losing a password needs a confirmation', async (t) => {
     await page.goto(`${url}/services/edge/settings`);
-    await button(page, 'Remove Routes 1').click();
+    await button(page, 'Remove Route 1').click();
     await button(page, 'Review…').click();
     await page.getByText('On edge, wiki.example/admin loses the password check.').waitFor();
     await page.getByLabel('Apply anyway').check();

@@ -7,6 +7,7 @@ backends:
     expected: a name of up to 41 characters from a-z, 0-9 and '-', starting with a letter
   additionalProperties:
     type: object
+    title: Backend
     properties:
       service:
         type: string
@@ -17,7 +18,8 @@ backends:
       port: { type: integer, minimum: 1, maximum: 65535, description: TCP port of the service on its nodes }
       weights:
         type: object
-        additionalProperties: { type: integer, minimum: 1, maximum: 100 }
+        propertyNames: { title: Node }
+        additionalProperties: { type: integer, title: Weight, minimum: 1, maximum: 100 }
         description: Weights by node name. Other nodes have weight 1
       servers:
         type: array
@@ -25,6 +27,7 @@ backends:
         maxItems: 100
         items:
           type: object
+          title: Server
           properties:
             address:
               type: string
@@ -116,6 +119,7 @@ sites:
   maxItems: 200
   items:
     type: object
+    title: Virtual host
     properties:
       hosts: &hosts
         type: array
@@ -123,6 +127,7 @@ sites:
         maxItems: 100
         items:
           type: string
+          title: Host name
           maxLength: 253
           pattern: "^(\\*\\.)?[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*$"
           expected: a host name such as shop.example or *.shop.example, without a port (international names as xn--)
@@ -144,7 +149,8 @@ sites:
       split: &split
         type: object
         minProperties: 1
-        additionalProperties: { type: integer, minimum: 0, maximum: 100 }
+        propertyNames: { title: Backend }
+        additionalProperties: { type: integer, title: Percent, minimum: 0, maximum: 100 }
         description: Divide the requests between backends, in percent
       splitBy: &splitBy
         type: string
@@ -174,6 +180,7 @@ sites:
         maxItems: 100
         items:
           type: object
+          title: Route
           properties:
             path:
               type: string
@@ -186,7 +193,8 @@ sites:
               type: object
               minProperties: 1
               maxProperties: 8
-              propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
+              propertyNames:
+                { title: Header, pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
               additionalProperties:
                 type: string
                 pattern: "^[A-Za-z0-9._~:/=+,;@*-]([A-Za-z0-9 ._~:/=+,;@*-]{0,200}[A-Za-z0-9._~:/=+,;@*-])?$"

@@ -24,9 +24,10 @@ passwords: &passwords
   minProperties: 1
   maxProperties: 100
   propertyNames:
+    title: User name
     pattern: "^[A-Za-z0-9][A-Za-z0-9._@-]{0,62}$"
     expected: a user name from letters, digits and ._@-
-  additionalProperties: { type: string, minLength: 1, maxLength: 200, secret: true }
+  additionalProperties: { type: string, title: Password, minLength: 1, maxLength: 200, secret: true }
   description: Ask for one of these user names and its password
 clientCertificates: &clientCertificates
   type: array
@@ -82,7 +83,8 @@ requestHeaders: &requestHeaders
   group: rule
   minProperties: 1
   maxProperties: 32
-  propertyNames: &headerName { pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
+  propertyNames:
+    &headerName { title: Header, pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
   additionalProperties: &headerValue
     type: string
     maxLength: 2000

@@ -229,6 +229,7 @@ function ListField({
 }: FieldProps & { items: readonly (Input | undefined)[] }): JSX.Element {
   const [removals, countRemoval] = useRemovals();
   const own = partSchema(schema, '');
+  const title = titleOf(own) ?? label;
   const change = (next: readonly (Input | undefined)[]) =>
     onChange(
       next.length === 0 && schema['default'] === undefined ? undefined : { kind: 'list', items: next },
@@ -240,10 +241,10 @@ function ListField({
   return (
     <Group label={label} hint={hintFor(schema)} error={mistakeText(mistakes, Object.keys(items))}>
       {items.map((item, index) => (
-        <Entry key={`${removals} ${index}`} label={`${label} ${index + 1}`} onRemove={() => remove(index)}>
+        <Entry key={`${removals} ${index}`} label={`${title} ${index + 1}`} onRemove={() => remove(index)}>
           <SchemaField
             name=""
-            label={`${label} ${index + 1}`}
+            label={`${title} ${index + 1}`}
             schema={own}
             input={item}
             isRequired
@@ -289,6 +290,10 @@ function MappingField(props: FieldProps & { members: readonly Member[] }): JSX.E
   );
 }
 
+function titleOf(schema: unknown): string | undefined {
+  return isMapping(schema) && typeof schema['title'] === 'string' ? schema['title'] : undefined;
+}
+
 /** The members of a mapping whose keys the user chooses. */
 function NamedEntries({
   label,
@@ -298,6 +303,8 @@ function NamedEntries({
   change,
 }: FieldProps & { members: readonly Member[]; change: (members: readonly Member[]) => void }): JSX.Element {
   const [removals, countRemoval] = useRemovals();
+  const keyTitle = titleOf(schema['propertyNames']) ?? 'Name';
+  const valueTitle = titleOf(schema['additionalProperties']) ?? 'Value';
   const isOfName = ({ path, isOfKey }: Mistake) => isOfKey === true && path.length === 0;
   const replace = (index: number, member: Member) =>
     change(members.map((one, at) => (at === index ? member : one)));
@@ -310,7 +317,7 @@ function NamedEntries({
       {members.map(([key, input], index) => (
         <Entry key={`${removals} ${index}`} label={`${label} ${index + 1}`} onRemove={() => remove(index)}>
           <Field
-            label={`${label} ${index + 1}: name`}
+            label={`${keyTitle} ${index + 1}`}
             value={key}
             onInput={(typed) => replace(index, [typed, input])}
             error={
@@ -321,7 +328,7 @@ function NamedEntries({
           />
           <SchemaField
             name=""
-            label={`${label} ${index + 1}: value`}
+            label={`${valueTitle} ${index + 1}`}
             schema={partSchema(schema, key)}
             input={input}
             isRequired={false}
