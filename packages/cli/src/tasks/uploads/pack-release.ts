@@ -13,6 +13,7 @@ import {
   messageOf,
   ShoalError,
 } from '@shoal/common';
+import { releaseName } from '@shoal/common/send-upload';
 import { Header } from 'tar/header';
 import { Pax } from 'tar/pax';
 import { type Entry, listFolder, type Selection, tooLarge } from './list-folder.js';
@@ -20,7 +21,7 @@ import { type Entry, listFolder, type Selection, tooLarge } from './list-folder.
 /** A file that is ready for its upload. The caller closes `file`. */
 export interface Release {
   readonly service: string;
-  /** The service's name with an ending, so that commands in the spec fit every version. */
+  /** See `releaseName`. */
   readonly name: string;
   readonly sha256: string;
   readonly bytes: number;
@@ -29,7 +30,6 @@ export interface Release {
   readonly skipped: readonly string[];
 }
 
-const knownEnding = /\.(tar\.gz|tgz|tar|zip|jar|war|[cm]?js|pyz?|rb|phar|sh)$/;
 const blockBytes = 512;
 const chunkBytes = 1024 * 1024;
 /** The same for all entries. GNU tar warns about 0. */
@@ -60,10 +60,9 @@ export async function packRelease(
       throw tooLarge(
         `${path} has ${formatBytes(found.size)}, but the limit is ${formatBytes(defaultDownloadBytes)}`,
       );
-    const name = service + (knownEnding.exec(path.toLowerCase())?.[0] ?? '');
     return {
       service,
-      name,
+      name: releaseName(service, path),
       skipped: [],
       sha256: await fileSha256(path),
       bytes: found.size,
