@@ -1,5 +1,11 @@
 import type { Base64 } from '../../base/numbers.js';
-import type { AdditionLine, AdditionSummary, AdditionView, NewHost } from '../views/addition-views.js';
+import type {
+  AdditionLine,
+  AdditionSummary,
+  AdditionView,
+  NewHost,
+  NewHostProxy,
+} from '../views/addition-views.js';
 import type { Name, NoInput } from './inputs.js';
 
 /** @asType integer @minimum 1 */
@@ -28,6 +34,7 @@ export interface AdditionOperations {
     input: {
       /** @minItems 1 @maxItems 100 */
       hosts: readonly NewHost[];
+      proxy?: NewHostProxy;
     };
     output: AdditionView;
   };

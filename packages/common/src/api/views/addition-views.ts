@@ -82,3 +82,15 @@ export interface AdditionView extends AdditionSummary {
   /** When the hosts refuse the key, even where it is left. */
   readonly keyExpiresAt: Timestamp;
 }
+
+/** The HTTP proxy that new hosts use for packages and downloads. */
+export interface NewHostProxy {
+  /** Such as `http://proxy.example.com:3128`, without a login. */
+  readonly url: string;
+  /** @maxLength 1000 */
+  readonly user?: string;
+  /** It is stored encrypted until the addition ends. @maxLength 1000 @writeOnly */
+  readonly password?: string;
+  /** Domains, addresses and networks that are reached directly. @maxItems 1000 */
+  readonly except?: readonly string[];
+}

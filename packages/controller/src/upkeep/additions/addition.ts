@@ -34,6 +34,8 @@ export interface Addition {
   readonly publicKey: string;
   /** The private key, encrypted with the vault's key. Null: the addition has ended. */
   readonly sealedKey: string | null;
+  /** The hosts' proxy as JSON, encrypted and deleted like the key. */
+  readonly sealedProxy?: string | undefined;
   readonly hosts: readonly AdditionHost[];
 }
 

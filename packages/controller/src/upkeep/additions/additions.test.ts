@@ -22,6 +22,7 @@ type Fault =
   | 'no-packages';
 
 const fingerprint = `SHA256:${'a'.repeat(43)}`;
+const proxy = { url: 'http://proxy.example:3128', user: 'ops', password: 'sesame seed' };
 const statuses = ({ hosts }: AdditionView) => hosts.map(({ status, access }) => `${status} ${access}`);
 
 function checkOf(name: string, ready: boolean): HostCheckView {
@@ -92,7 +93,7 @@ async function begin(t: Test, given: Record<string, Fault> = {}) {
     accesses.push(access);
     return fakeTools(faults, calls, access);
   });
-  await scene.additions.create([{ host: 'a' }, { host: 'b' }], ann);
+  await scene.additions.create([{ host: 'a' }, { host: 'b' }], ann, proxy);
   await scene.reaches('waiting');
   const install = async () => {
     await scene.confirmAll();
@@ -176,6 +177,8 @@ t.test('a restart continues the work and its bounded output, without stored secr
   await scene.reaches('finished');
   t.same(calls.slice(4), ['install a', 'install b', 'install b', 'delete a', 'delete b']);
   t.equal(accesses.filter(({ sudoPassword }) => sudoPassword !== undefined).length, 1);
+  t.same(accesses.at(-1)?.proxy(), proxy);
+  t.notMatch(await scene.stored(), /sealedProxy/);
   const lines = await scene.additions.output(1, 'b');
   t.match([lines.length, lines[0]?.text.length, lines[0]?.text], [200, 300, /^100 /]);
 });
@@ -304,4 +307,18 @@ t.test('lists are decoded and limited', async (t) => {
   await t.rejects(readHostList(Buffer.from(many)), /has 101 hosts/);
   await t.rejects(readHostList(Buffer.alloc(300_000, 'a')), /larger than 256 KiB/);
   await t.rejects(readHostList(Buffer.of(0x50, 0x4b, 3, 4, 0, 0xff), 'hosts.xlsx'), /hosts\.xlsx/);
+});
+
+t.test('a wrong proxy is refused, without repeating its password', { skip }, async (t) => {
+  const { scene } = await begin(t);
+  for (const wrong of [
+    { url: 'http://ops:sesame@proxy' },
+    { url: 'proxy' },
+    { password: '' },
+    { except: ['a b'] },
+  ])
+    await t.rejects(scene.additions.create([{ host: 'c' }], ann, { ...proxy, ...wrong }), {
+      name: 'ShoalError',
+      message: /^(?!.*sesame).*proxy/,
+    });
 });

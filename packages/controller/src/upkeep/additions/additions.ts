@@ -2,8 +2,10 @@ import {
   type AdditionLine,
   type AdditionSummary,
   type AdditionView,
+  checkProxySettings,
   type Logger,
   type NewHost,
+  type NewHostProxy,
   type OperationInput,
   openText,
   ShoalError,
@@ -100,7 +102,8 @@ export class Additions {
     return (this.#running.get(id)?.output ?? new AdditionOutput(this.#deps.store, id)).read(target.name);
   }
 
-  async create(hosts: readonly NewHost[], actor: Actor): Promise<AdditionView> {
+  async create(hosts: readonly NewHost[], actor: Actor, proxy?: NewHostProxy): Promise<AdditionView> {
+    if (proxy !== undefined) checkProxy(proxy);
     const targets = await targetsOf(hosts);
     const { publicKey, privateKey } = await createKeyPair();
     const createdAt = this.#deps.now();
@@ -112,6 +115,9 @@ export class Additions {
       actor,
       publicKey,
       sealedKey: sealText(privateKey, this.#sealingKey(), ['addition', publicKey]).toString('base64'),
+      sealedProxy:
+        proxy &&
+        sealText(JSON.stringify(proxy), this.#sealingKey(), ['addition-proxy', publicKey]).toString('base64'),
       hosts: targets.map(newHost),
     });
     this.#continue(id);
@@ -179,6 +185,7 @@ export class Additions {
       actor,
       publicKey,
       privateKey,
+      proxy: () => this.#proxy(addition),
       signal,
       sudoPassword: this.#sudoPasswords.get(id),
     });
@@ -204,8 +211,29 @@ export class Additions {
     return openText(sealed, this.#sealingKey(), ['addition', publicKey], "The addition's key");
   }
 
+  #proxy({ sealedProxy, publicKey }: Addition): NewHostProxy | undefined {
+    if (sealedProxy === undefined) return undefined;
+    const sealed = Buffer.from(sealedProxy, 'base64');
+    return JSON.parse(
+      openText(sealed, this.#sealingKey(), ['addition-proxy', publicKey], "The addition's proxy"),
+    );
+  }
+
   #sealingKey(): Buffer {
     if (ShoalError.is(this.#deps.sealingKey)) throw this.#deps.sealingKey;
     return this.#deps.sealingKey;
   }
+}
+
+function checkProxy({ user, password, ...settings }: NewHostProxy): void {
+  const hasLogin = (user ?? password) !== undefined;
+  if (
+    settings.url.includes('@') ||
+    (hasLogin && !(/^[^:\n]+$/.test(user ?? '') && /^.+$/.test(password ?? '')))
+  )
+    throw new ShoalError(
+      'argument-invalid',
+      "Expected the proxy's login in its own fields: a user without a colon, and a password",
+    );
+  checkProxySettings(settings);
 }

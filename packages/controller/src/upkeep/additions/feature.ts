@@ -22,8 +22,13 @@ const operations: Rows<AdditionOperations, OperationDeps> = {
     summary: 'Start adding hosts over SSH, with a new key pair',
     role: 'admin',
     http: { method: 'POST', path: '/additions' },
-    audit: { input: ({ hosts }) => ({ hosts: hosts.map(withoutPassword) }) },
-    run: ({ hosts }, { parts, actor }) => parts.additions.create(hosts, actor),
+    audit: {
+      input: ({ hosts, proxy }) => ({
+        hosts: hosts.map(withoutPassword),
+        ...(proxy && { proxy: URL.parse(proxy.url)?.host }),
+      }),
+    },
+    run: ({ hosts, proxy }, { parts, actor }) => parts.additions.create(hosts, actor, proxy),
   },
   'addition.list': {
     summary: 'List additions of hosts, newest first',

@@ -76,7 +76,14 @@ t.test('the services of a host that has joined are awaited without a login', { s
   };
   const { signal } = new AbortController();
   const tools = sshTools(
-    { actor: ann, publicKey: '', privateKey: () => '', sudoPassword: undefined, signal },
+    {
+      actor: ann,
+      publicKey: '',
+      privateKey: () => '',
+      sudoPassword: undefined,
+      proxy: () => undefined,
+      signal,
+    },
     { call: async (name) => answers[name], async *watch() {} },
   );
   t.match(await tools.install([{ ...newHost(target), joined: true }], () => {}), [

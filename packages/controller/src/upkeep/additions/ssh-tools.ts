@@ -1,4 +1,4 @@
-import { type ErrorReason, ShoalError } from '@shoal/common';
+import { type ErrorReason, type NewHostProxy, ShoalError } from '@shoal/common';
 import type { AddCluster } from '@shoal/hosts/add';
 import type { CheckCluster } from '@shoal/hosts/check';
 import type { Connect, Ssh } from '@shoal/hosts/ssh';
@@ -13,6 +13,7 @@ export interface HostAccess {
   readonly publicKey: string;
   /** @throws ShoalError if it can't be decrypted */
   readonly privateKey: () => string;
+  readonly proxy: () => NewHostProxy | undefined;
   readonly sudoPassword: string | undefined;
   readonly signal: AbortSignal;
 }
@@ -60,7 +61,7 @@ export function sshTools(access: HostAccess, operations: Operations): HostTools 
       const { addHosts } = await import('@shoal/hosts/add');
       const joined = hosts.filter((host) => host.joined).map(({ target }) => target.name);
       return withSsh(access, hosts, (ssh) =>
-        addHosts({ ...optionsOf(ssh, hosts), joined, cluster, onEvent }),
+        addHosts({ ...optionsOf(ssh, hosts), joined, cluster, onEvent, proxy: access.proxy() }),
       );
     },
     // Without sudo: it may be refused or need a password, and root shouldn't edit a file that the user controls.

@@ -49,7 +49,9 @@ export async function work(job: WorkDeps): Promise<void> {
   await deleteKeys(job, ending !== undefined);
   signal.throwIfAborted();
   await additions.change(id, (addition) =>
-    ending === undefined ? afterWork(addition) : { ...addition, state: ending, sealedKey: null },
+    ending === undefined
+      ? afterWork(addition)
+      : { ...addition, state: ending, sealedKey: null, sealedProxy: undefined },
   );
 }
 
