@@ -63,7 +63,7 @@ await finish(
   script('Building the blueprints', 'scripts/generate/blueprints.mjs'),
   once(
     'console',
-    digestOf(root, ['packages/console', 'packages/common/src', 'package-lock.json']),
+    digestOf(root, ['packages/console', 'packages/common/src', 'docs', 'package-lock.json']),
     existsSync(join(root, 'packages/console/dist/index.html')),
     'Building the console',
     () => program('npm', 'run', 'build', '--workspace', '@shoal/console'),

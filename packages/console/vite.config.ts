@@ -1,4 +1,5 @@
 import { defineConfig } from 'vite';
+import { renderManual } from './manual/render.ts';
 
 /**
  * The controller serves these files with the policy `default-src 'self'`, so nothing can be inlined: neither scripts
@@ -6,6 +7,7 @@ import { defineConfig } from 'vite';
  */
 export default defineConfig({
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+  plugins: [{ name: 'manual', writeBundle: ({ dir }) => renderManual(`${dir}/manual`) }],
   build: {
     // One script, which browsers cache until the next version.
     chunkSizeWarningLimit: 600,

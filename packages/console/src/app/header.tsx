@@ -5,13 +5,14 @@ import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
 import { useStore } from '../data/state/store.js';
 import { theme, toggleTheme } from '../data/state/theme.js';
+import { GuideLink } from '../ui/guide-link.js';
 import { Icon, Mark } from '../ui/icon.js';
 import { Link } from '../ui/link.js';
 import { isWithin, sectionOf, sections, settings } from '../ui/navigation.js';
 import { UserMenu } from '../ui/user-menu.js';
 
 /** The cluster's name, license and connection, the navigation, and the user's menu. */
-export function Header({ user, path }: { user: User; path: string }): JSX.Element {
+export function Header({ user, path, guide }: { user: User; path: string; guide: string }): JSX.Element {
   const status = useStore(cluster, (state) => state.status);
   const nav = useRef<HTMLElement>(null);
   const current = sectionOf(path);
@@ -56,6 +57,10 @@ export function Header({ user, path }: { user: User; path: string }): JSX.Elemen
           <Icon name="sliders" />
           <span class="settings-name">{settings.label}</span>
         </Link>
+        <GuideLink to={guide} class="button quiet settings">
+          <Icon name="help" />
+          <span class="settings-name">Guide</span>
+        </GuideLink>
         <ThemeButton />
         <UserMenu user={user} />
       </div>
@@ -70,19 +75,10 @@ export function SectionPages({ user, path }: { user: User; path: string }): JSX.
   const pages = section.pages.filter(({ role }) => may(user.role, role));
   return (
     <nav class="subnav" aria-label={section.label}>
-      {[...new Set(pages.map(({ group }) => group))].map((group) => (
-        <div key={group} class="subnav-row">
-          {group !== undefined && <span class="subnav-group">{group}</span>}
-          <div class="subnav-links">
-            {pages
-              .filter((page) => page.group === group)
-              .map((page) => (
-                <Link key={page.to} to={page.to} current={isWithin(path, page)}>
-                  {page.label}
-                </Link>
-              ))}
-          </div>
-        </div>
+      {pages.map((page) => (
+        <Link key={page.to} to={page.to} current={isWithin(path, page)}>
+          {page.label}
+        </Link>
       ))}
     </nav>
   );

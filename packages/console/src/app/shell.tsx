@@ -45,50 +45,53 @@ import { SingleSignOnPage } from '../pages/single-sign-on-page.js';
 import { TokensPage } from '../pages/tokens-page.js';
 import { UsersPage } from '../pages/users-page.js';
 import { ConnectionBanner } from '../ui/connection-banner.js';
+import { sectionOf, settings } from '../ui/navigation.js';
 import { RolloutBanner } from '../ui/rollout-banner.js';
 import { Warnings } from '../ui/warnings.js';
 import { Header, SectionPages } from './header.js';
+import { SettingsNavigation } from './settings-navigation.js';
 
-const routes: readonly (readonly [string, ComponentType<PageProps>])[] = [
-  ['', ActivityPage],
-  ['/services', ServicesPage],
-  ['/catalog', NewServicePage],
-  ['/services/:name', ServicePage],
-  ['/services/:name/settings', ServiceSettingsPage],
-  ['/nodes', NodesPage],
-  ['/nodes/:name', NodePage],
-  ['/logs', LogsPage],
-  ['/additions', AdditionsPage],
-  ['/additions/:id', AdditionPage],
-  ['/events', EventsPage],
-  ['/audit', AuditPage],
-  ['/apply', ApplyPage],
-  ['/cli-login', CliLoginPage],
-  ['/recovery', RecoveryPage],
-  ['/revisions', RevisionsPage],
-  ['/revisions/:number', RevisionPage],
-  ['/rollouts', RevisionsPage],
-  ['/rollouts/:revision', RolloutPage],
-  ['/git', GitPage],
-  ['/blueprints', BlueprintsPage],
-  ['/blueprints/:name', BlueprintPage],
-  ['/maintenance', MaintenancePage],
-  ['/secrets', SecretsPage],
-  ['/protection', ProtectionPage],
-  ['/certificates', CertificatesPage],
-  ['/certificates/:name', CertificatePage],
-  ['/alerts', AlertsPage],
-  ['/backups', BackupsPage],
-  ['/controllers', ControllersPage],
-  ['/gossip-keys', GossipKeysPage],
-  ['/packages', PackagesPage],
-  ['/signing-keys', SigningKeysPage],
-  ['/single-sign-on', SingleSignOnPage],
-  ['/users', UsersPage],
-  ['/tokens', TokensPage],
-  ['/api-tokens', ApiTokensPage],
-  ['/license', LicensePage],
-  ['/account', AccountPage],
+/** Each page, with its guide in `docs/`. */
+const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps>, guide: string])[] = [
+  ['', ActivityPage, 'guides/console.md'],
+  ['/services', ServicesPage, 'guides/applications.md'],
+  ['/catalog', NewServicePage, 'guides/console.md#add-or-change-a-service'],
+  ['/services/:name', ServicePage, 'guides/troubleshooting.md'],
+  ['/services/:name/settings', ServiceSettingsPage, 'guides/console.md#add-or-change-a-service'],
+  ['/nodes', NodesPage, 'guides/hosts.md'],
+  ['/nodes/:name', NodePage, 'guides/troubleshooting.md#what-a-nodes-status-means'],
+  ['/logs', LogsPage, 'guides/logs.md'],
+  ['/additions', AdditionsPage, 'guides/hosts.md#from-the-console'],
+  ['/additions/:id', AdditionPage, 'guides/hosts.md#from-the-console'],
+  ['/events', EventsPage, 'guides/troubleshooting.md'],
+  ['/audit', AuditPage, 'guides/audit.md'],
+  ['/apply', ApplyPage, 'guides/rollouts.md#make-a-change'],
+  ['/cli-login', CliLoginPage, 'guides/people.md#log-in-from-the-command-line'],
+  ['/recovery', RecoveryPage, 'guides/backups.md#when-nodes-are-ahead-of-the-controller'],
+  ['/revisions', RevisionsPage, 'guides/rollouts.md'],
+  ['/revisions/:number', RevisionPage, 'guides/rollouts.md#undo-a-change'],
+  ['/rollouts', RevisionsPage, 'guides/rollouts.md'],
+  ['/rollouts/:revision', RolloutPage, 'guides/rollouts.md'],
+  ['/git', GitPage, 'guides/git.md'],
+  ['/blueprints', BlueprintsPage, 'reference/blueprints.md'],
+  ['/blueprints/:name', BlueprintPage, 'reference/parameters.md'],
+  ['/maintenance', MaintenancePage, 'guides/maintenance.md'],
+  ['/secrets', SecretsPage, 'guides/secrets.md'],
+  ['/protection', ProtectionPage, 'guides/floods.md'],
+  ['/certificates', CertificatesPage, 'guides/https.md'],
+  ['/certificates/:name', CertificatePage, 'guides/https.md'],
+  ['/alerts', AlertsPage, 'guides/alerts.md'],
+  ['/backups', BackupsPage, 'guides/backups.md'],
+  ['/controllers', ControllersPage, 'guides/controllers.md'],
+  ['/gossip-keys', GossipKeysPage, 'guides/gossip-keys.md'],
+  ['/packages', PackagesPage, 'guides/offline.md'],
+  ['/signing-keys', SigningKeysPage, 'guides/signing-keys.md'],
+  ['/single-sign-on', SingleSignOnPage, 'guides/single-sign-on.md'],
+  ['/users', UsersPage, 'guides/people.md#users'],
+  ['/tokens', TokensPage, 'guides/hosts.md#without-ssh'],
+  ['/api-tokens', ApiTokensPage, 'reference/api.md#api-tokens'],
+  ['/license', LicensePage, 'guides/licensing.md'],
+  ['/account', AccountPage, 'guides/people.md#your-account'],
 ];
 
 /** The frame around every page after the login. It keeps the live connection open. */
@@ -101,26 +104,24 @@ export function Shell({ user }: { user: User }): JSX.Element {
     followCluster(abort.signal);
     return () => abort.abort();
   }, [user.name]);
+  const [pattern = '', Page = NotFoundPage, guide = 'guides/console.md'] =
+    routes.find(([one]) => matchPath(one, path) !== undefined) ?? [];
+  const isSettings = sectionOf(path) === settings;
   return (
     <>
       <a class="skip" href="#main">
         Skip to content
       </a>
-      <Header user={user} path={path} />
-      <SectionPages user={user} path={path} />
+      <Header user={user} path={path} guide={guide} />
+      {!isSettings && <SectionPages user={user} path={path} />}
       <ConnectionBanner />
       <LicenseBanner path={path} />
       <RolloutBanner path={path} />
       {(path !== '/' || isEmpty) && <Warnings />}
-      <CurrentPage path={path} user={user} />
+      <div class={isSettings ? 'with-sidebar' : undefined} key={path}>
+        {isSettings && <SettingsNavigation user={user} path={path} />}
+        <Page user={user} params={matchPath(pattern, path) ?? {}} />
+      </div>
     </>
   );
-}
-
-function CurrentPage({ path, user }: { path: string; user: User }): JSX.Element {
-  for (const [pattern, Page] of routes) {
-    const params = matchPath(pattern, path);
-    if (params !== undefined) return <Page key={path} user={user} params={params} />;
-  }
-  return <NotFoundPage />;
 }

@@ -1,7 +1,9 @@
 import type { ShoalError } from '@shoal/common';
 import { decodeText } from '@shoal/common/decode-text';
+import { cleanText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useId, useState } from 'preact/hooks';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
 
 /** The controller's limit for a license, in bytes. */
 const maxBytes = 16 * 1024;
@@ -14,6 +16,7 @@ interface LicenseTextProps {
 /** Asks for a license, as text or from a file. */
 export function LicenseText({ value, onChange }: LicenseTextProps): JSX.Element {
   const id = useId();
+  const change = useDraftField('License', value, onChange, true);
   const [error, setError] = useState<string>();
   const readFile = async (file: File | undefined) => {
     setError(undefined);
@@ -24,7 +27,7 @@ export function LicenseText({ value, onChange }: LicenseTextProps): JSX.Element 
       );
     }
     try {
-      onChange(decodeText(new Uint8Array(await file.arrayBuffer()), file.name).trim());
+      change(decodeText(new Uint8Array(await file.arrayBuffer()), file.name).trim());
     } catch (thrown) {
       setError((thrown as ShoalError).message);
     }
@@ -41,7 +44,7 @@ export function LicenseText({ value, onChange }: LicenseTextProps): JSX.Element 
           spellcheck={false}
           autocomplete="off"
           maxLength={maxBytes}
-          onInput={(event) => onChange(event.currentTarget.value)}
+          onInput={(event) => change(cleanText(event.currentTarget.value))}
           aria-describedby={`${id}-hint`}
         />
         <p id={`${id}-hint`} class="hint">

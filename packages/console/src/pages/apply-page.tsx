@@ -4,12 +4,14 @@ import { useEffect, useState } from 'preact/hooks';
 import { ChangeEditor } from '../changes/editor/change-editor.js';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
+import { drafts } from '../data/drafts/drafts.js';
 import { cluster } from '../data/state/cluster.js';
-import { type Draft, draft, isEdited } from '../data/state/draft.js';
+import { type Draft, draft, editorKey, isEdited, restoreEdit } from '../data/state/draft.js';
 import { may } from '../data/state/roles.js';
 import { location, navigate } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
+import { DraftNotice } from '../ui/draft-notice.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
@@ -19,6 +21,12 @@ export function ApplyPage({ user }: PageProps): JSX.Element {
   const value = useStore(draft);
   const from = useStore(location, ({ query }) => query.get('from'));
   const [error, setError] = useState<ApiError>();
+  const [found, setFound] = useState(drafts.get().get(editorKey));
+  const discard = () => {
+    setFound(undefined);
+    setError(undefined);
+    reload().catch((thrown) => setError(ApiError.from(thrown)));
+  };
   useEffect(() => {
     const abort = new AbortController();
     load(from === null ? undefined : Number(from), abort.signal).catch((thrown) => {
@@ -38,20 +46,17 @@ export function ApplyPage({ user }: PageProps): JSX.Element {
       {may(user.role, 'operator') && user.scope !== undefined && (
         <p class="lead muted">You can apply changes that affect only your scope: {scopeText(user.scope)}.</p>
       )}
+      <DraftNotice restored={found && { hasGaps: found.hasGaps ?? false, discard }} />
       {error !== undefined && <ErrorNotice error={error} />}
       {value === undefined && error === undefined && <Loading what="the spec" />}
-      {value !== undefined && may(user.role, 'operator') && (
-        <ChangeEditor
-          value={value}
-          reload={() => reload().catch((thrown) => setError(ApiError.from(thrown)))}
-        />
-      )}
+      {value !== undefined && may(user.role, 'operator') && <ChangeEditor value={value} reload={discard} />}
     </Page>
   );
 }
 
 /** Loads the text of revision `from`, or of the newest one unless there is already an edit. */
 async function load(from: number | undefined, signal: AbortSignal): Promise<void> {
+  await restoreEdit(signal);
   if (from === undefined && isEdited(draft.get())) return;
   const newest = await readNewest(signal);
   if (from === undefined) {

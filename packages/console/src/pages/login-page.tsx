@@ -5,7 +5,9 @@ import { logIn } from '../data/api/session.js';
 import { refreshSession } from '../data/state/session.js';
 import { SecondStep } from '../people/second-factor/second-step.js';
 import { SsoLogin } from '../people/sso/sso-login.js';
+import { LoginReason } from '../people/users/login-reason.js';
 import { Field } from '../ui/field.js';
+import { GuideLink } from '../ui/guide-link.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 
@@ -47,6 +49,7 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
       <h1>
         <Mark /> Log in to Shoal
       </h1>
+      {!firstRun && <LoginReason />}
       {firstRun && (
         <Notice tone="warn" title="No users exist yet">
           <p>
@@ -88,6 +91,7 @@ export function LoginPage({ firstRun }: { firstRun: boolean }): JSX.Element {
           {busy ? 'Logging in…' : 'Log in'}
         </button>
       </form>
+      <GuideLink to="guides/people.md">Guide</GuideLink>
     </main>
   );
 }

@@ -1,4 +1,5 @@
 import type { NodeView } from '@shoal/common';
+import { cleanHost } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
@@ -49,7 +50,7 @@ function NodeList({ nodes }: { nodes: readonly NodeView[] }): JSX.Element {
     [nodes],
   );
   const listed = useMemo(
-    () => filterNodes(nodes, { search, site, service, status: '' }),
+    () => filterNodes(nodes, { search: cleanHost(search), site, service, status: '' }),
     [nodes, search, site, service],
   );
   const groups = useMemo(

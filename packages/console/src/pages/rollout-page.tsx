@@ -1,7 +1,6 @@
-import type { RolloutView, StepEventView } from '@shoal/common';
+import type { RolloutView } from '@shoal/common';
 import { strategyWords, watchWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
 import { duration } from '../data/lib/time.js';
 import { useQuery } from '../data/lib/use-query.js';
@@ -11,6 +10,7 @@ import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { CanaryTraffic } from '../observe/traffic/canary-traffic.js';
+import { CurrentSteps, useRolloutEvents } from '../ui/current-steps.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { NoticeText } from '../ui/notice-text.js';
@@ -19,7 +19,6 @@ import { RolloutActions, useRolloutRequests } from '../ui/rollout-actions.js';
 import { RolloutNodes } from '../ui/rollout-nodes.js';
 import { ProgressBar, progressWords } from '../ui/rollout-progress.js';
 import { RolloutBadge } from '../ui/status.js';
-import { mergeSteps } from '../ui/steps.js';
 import { Time } from '../ui/text.js';
 
 /** One rollout, live: its progress, batches, nodes and failures. Operators can control it. */
@@ -70,28 +69,13 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
     >
       {requests.error !== undefined && requests.isOnPage && <ErrorNotice error={requests.error} />}
       <Progress rollout={rollout} />
+      <CurrentSteps rollout={rollout} events={events} />
       <StatusNotice rollout={rollout} mayApply={may(user.role, 'operator')} />
       <WatchNotice rollout={rollout} />
       <CanaryTraffic rollout={rollout} />
       <RolloutNodes rollout={rollout} events={events} />
     </Page>
   );
-}
-
-/** The steps of the rollout. For nodes that roll back, this includes the steps of their previous revision. */
-function useRolloutEvents(
-  rollout: RolloutView | undefined,
-  stored: readonly StepEventView[] | undefined,
-): readonly StepEventView[] {
-  const live = useStore(cluster, (state) => state.steps);
-  return useMemo(() => {
-    if (rollout === undefined) return [];
-    const { revision, startedAt, nodes } = rollout;
-    const previous = new Map(nodes.map((node) => [node.node, node.previous]));
-    const belongs = (event: StepEventView) =>
-      event.revision === revision || (event.at >= startedAt && event.revision === previous.get(event.node));
-    return mergeSteps(stored ?? [], live.filter(belongs));
-  }, [rollout, stored, live]);
 }
 
 function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {

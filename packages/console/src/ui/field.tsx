@@ -39,7 +39,13 @@ export function Field({
   ...input
 }: FieldProps): JSX.Element {
   const id = useId();
-  const control = useCleanInput(value, useDraftField(label, value, onInput, secret), clean);
+  // A proof of identity must be entered each time.
+  const isProof = input.autocomplete === 'current-password' || input.autocomplete === 'one-time-code';
+  const control = useCleanInput(
+    value,
+    useDraftField(isProof ? undefined : label, value, onInput, secret),
+    clean,
+  );
   return (
     <div class="field">
       <label for={id}>{label}</label>

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
-import { useId } from 'preact/hooks';
+import { useId, useRef } from 'preact/hooks';
+import { useDraftField } from '../data/drafts/dialog-draft.js';
 
 interface FileFieldProps {
   readonly label: string;
@@ -11,6 +12,14 @@ interface FileFieldProps {
 /** A labeled input for one file, or several. */
 export function FileField({ label, accept, multiple = false, onChange }: FileFieldProps): JSX.Element {
   const id = useId();
+  const input = useRef<HTMLInputElement>(null);
+  const show = (files: readonly File[] = []) => {
+    const transfer = new DataTransfer();
+    for (const file of files) transfer.items.add(file);
+    if (input.current) input.current.files = transfer.files;
+    onChange(files[0], files);
+  };
+  const choose = useDraftField<readonly File[] | undefined>(label, undefined, show, true);
   return (
     <div class="field">
       <label for={id}>{label}</label>
@@ -19,12 +28,10 @@ export function FileField({ label, accept, multiple = false, onChange }: FileFie
         type="file"
         accept={accept}
         multiple={multiple}
-        onClick={(event) => {
-          // Allows choosing the same file again after it was corrected.
-          event.currentTarget.value = '';
-          onChange(undefined, []);
-        }}
-        onChange={(event) => onChange(event.currentTarget.files?.[0], [...(event.currentTarget.files ?? [])])}
+        ref={input}
+        // Allows choosing the same file again after it was corrected.
+        onClick={() => choose(undefined)}
+        onChange={(event) => choose([...(event.currentTarget.files ?? [])])}
       />
     </div>
   );

@@ -6,7 +6,7 @@ export interface NavigationPage {
   readonly label: string;
   /** Who can use it. */
   readonly role: Role;
-  /** The row of the section's navigation, if it has several. */
+  /** Its heading in the navigation of the settings. */
   readonly group?: string;
 }
 
@@ -41,22 +41,22 @@ export const settings: NavigationSection = {
   label: 'Settings',
   role: 'viewer',
   pages: [
-    { to: '/blueprints', label: 'Blueprints', role: 'viewer', group: 'Services' },
-    { to: '/secrets', label: 'Secrets', role: 'viewer', group: 'Services' },
-    { to: '/certificates', label: 'Certificates', role: 'viewer', group: 'Services' },
-    { to: '/signing-keys', label: 'Signing keys', role: 'viewer', group: 'Services' },
-    { to: '/protection', label: 'Protection', role: 'viewer', group: 'Services' },
-    { to: '/backups', label: 'Backups', role: 'viewer', group: 'Cluster' },
-    { to: '/alerts', label: 'Alerts', role: 'viewer', group: 'Cluster' },
+    { to: '/blueprints', label: 'Blueprints', role: 'viewer', group: 'Software' },
+    { to: '/packages', label: 'Packages and images', role: 'viewer', group: 'Software' },
+    { to: '/secrets', label: 'Secrets', role: 'viewer', group: 'Security' },
+    { to: '/certificates', label: 'Certificates', role: 'viewer', group: 'Security' },
+    { to: '/signing-keys', label: 'Signing keys', role: 'viewer', group: 'Security' },
+    { to: '/protection', label: 'Protection', role: 'viewer', group: 'Security' },
+    { to: '/alerts', label: 'Alerts', role: 'viewer', group: 'Operations' },
+    { to: '/backups', label: 'Backups', role: 'viewer', group: 'Operations' },
+    { to: '/audit', label: 'Audit log', role: 'admin', group: 'Operations' },
     { to: '/controllers', label: 'Controllers', role: 'viewer', group: 'Cluster' },
+    { to: '/tokens', label: 'Join tokens', role: 'admin', group: 'Cluster' },
     { to: '/gossip-keys', label: 'Gossip keys', role: 'viewer', group: 'Cluster' },
-    { to: '/packages', label: 'Packages and images', role: 'viewer', group: 'Cluster' },
     { to: '/license', label: 'License', role: 'viewer', group: 'Cluster' },
     { to: '/users', label: 'Users', role: 'admin', group: 'Access' },
     { to: '/single-sign-on', label: 'Single sign-on', role: 'admin', group: 'Access' },
-    { to: '/tokens', label: 'Join tokens', role: 'admin', group: 'Access' },
     { to: '/api-tokens', label: 'API tokens', role: 'admin', group: 'Access' },
-    { to: '/audit', label: 'Audit log', role: 'admin', group: 'Access' },
     { to: '/account', label: 'Account', role: 'viewer', group: 'Access' },
   ],
 };

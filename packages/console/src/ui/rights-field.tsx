@@ -1,7 +1,8 @@
 import type { ProgramRights, Rights, Role } from '@shoal/common';
 import type { JSX } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { Field } from './field.js';
+import { SelectField } from './select-field.js';
 
 const meanings: Readonly<Record<Role, string>> = {
   viewer: 'Can see the cluster, but can’t change it',
@@ -47,7 +48,6 @@ export function RightsField({
   onChange,
   withBlueprints = false,
 }: RightsFieldProps): JSX.Element {
-  const id = useId();
   const [typed, setTyped] = useState<Typed>({
     role,
     sites: scope?.sites?.join(', ') ?? '',
@@ -60,24 +60,13 @@ export function RightsField({
   };
   return (
     <>
-      <div class="field">
-        <label for={id}>Role</label>
-        <select
-          id={id}
-          value={typed.role}
-          onChange={(event) => change({ role: event.currentTarget.value as Role })}
-          aria-describedby={`${id}-hint`}
-        >
-          {Object.keys(meanings).map((name) => (
-            <option key={name} value={name}>
-              {name}
-            </option>
-          ))}
-        </select>
-        <p id={`${id}-hint`} class="hint">
-          {meanings[typed.role]}
-        </p>
-      </div>
+      <SelectField
+        label="Role"
+        options={Object.keys(meanings).map((name) => [name, name])}
+        value={typed.role}
+        onChange={(name) => change({ role: name as Role })}
+        hint={meanings[typed.role]}
+      />
       {typed.role !== 'admin' && (
         <>
           <Field

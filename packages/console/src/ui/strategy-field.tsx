@@ -1,7 +1,7 @@
 import type { RolloutStrategy } from '@shoal/common';
 import { capitalized, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useId } from 'preact/hooks';
+import { SelectField } from './select-field.js';
 
 const strategies: readonly RolloutStrategy[] = ['one-by-one', 'batches', 'canary', 'all-at-once'];
 
@@ -15,29 +15,21 @@ interface StrategyFieldProps {
 
 /** Selects the strategy of a single rollout. */
 export function StrategyField({ value, onChange, specDefault }: StrategyFieldProps): JSX.Element {
-  const id = useId();
   const choose = (chosen: string) => onChange(strategies.find((strategy) => strategy === chosen));
   return (
-    <div class="field">
-      <label for={id}>Strategy</label>
-      <select
-        id={id}
-        value={value ?? ''}
-        onChange={(event) => choose(event.currentTarget.value)}
-        aria-describedby={`${id}-hint`}
-      >
-        <option value="">{specDefault}</option>
-        {strategies.map((strategy) => (
-          <option key={strategy} value={strategy}>
-            {capitalized(strategyWords(strategy))}
-          </option>
-        ))}
-      </select>
-      <p id={`${id}-hint`} class="hint">
-        {value === undefined
+    <SelectField
+      label="Strategy"
+      options={[
+        ['', specDefault],
+        ...strategies.map((one) => [one, capitalized(strategyWords(one))] as const),
+      ]}
+      value={value ?? ''}
+      onChange={choose}
+      hint={
+        value === undefined
           ? 'You can choose another strategy for this rollout only'
-          : 'Overrides the spec for this rollout only. Batch and canary sizes still come from the spec.'}
-      </p>
-    </div>
+          : 'Overrides the spec for this rollout only. Batch and canary sizes still come from the spec.'
+      }
+    />
   );
 }

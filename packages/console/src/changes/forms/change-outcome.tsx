@@ -1,10 +1,12 @@
 import type { JSX } from 'preact';
 import { call } from '../../data/api/operations.js';
+import { useDialogDone } from '../../data/drafts/dialog-draft.js';
 import { usePoll } from '../../data/lib/use-poll.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { cluster } from '../../data/state/cluster.js';
 import { servicePath } from '../../data/state/router.js';
 import { useStore } from '../../data/state/store.js';
+import { CurrentSteps, useRolloutEvents } from '../../ui/current-steps.js';
 import { Failure } from '../../ui/failure.js';
 import { Link } from '../../ui/link.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
@@ -25,6 +27,8 @@ export function ChangeOutcome({ service, host, revision, onBack }: ChangeOutcome
   const live = useStore(cluster, (state) => state.rollouts.get(revision));
   const { data, error } = useQuery((signal) => call('rollout.get', { revision }, signal), [revision]);
   const rollout = live ?? data;
+  const events = useRolloutEvents(rollout, data?.events);
+  useDialogDone();
   const failed = rollout?.nodes.find(({ failure }) => failure !== null);
   const hasEnded = rollout !== undefined && rollout.endedAt !== null;
   return (
@@ -36,6 +40,7 @@ export function ChangeOutcome({ service, host, revision, onBack }: ChangeOutcome
           <p role="status">
             <RolloutBadge status={rollout.status} rollout={rollout} /> {progressWords(rollout)}
           </p>
+          <CurrentSteps rollout={rollout} events={events} />
         </>
       )}
       {failed?.failure && (

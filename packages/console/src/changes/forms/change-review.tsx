@@ -1,13 +1,17 @@
 import type { EditedSpec, Plan } from '@shoal/common';
 import { capitalized, intendedWords, lostRuleWords, strategyWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useContext, useEffect, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { DialogDraftContext } from '../../data/drafts/dialog-draft.js';
+import { removeDraft } from '../../data/drafts/drafts.js';
+import { useDraft } from '../../data/drafts/use-draft.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Diff } from '../../ui/diff.js';
+import { DraftNotice } from '../../ui/draft-notice.js';
 import { LostRules } from '../../ui/lost-rules.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { PausesGit } from '../../ui/pauses-git.js';
@@ -67,7 +71,10 @@ function Planned({
   onApplied,
 }: ChangeReviewProps & { plan: Plan }): JSX.Element {
   const { spec, basedOn, ports = [] } = edited;
-  const [reason, setReason] = useState(suggested);
+  const draftKey = `reason ${suggested}`;
+  // A dialog keeps its fields itself.
+  const isDone = useContext(DialogDraftContext) !== undefined;
+  const [reason, setReason, restored] = useDraft(draftKey, () => suggested, { isDone });
   const [confirmed, setConfirmed] = useState(false);
   const { busy, error, run } = useRequest();
   const check = useNodeCheck(spec, plan, { newSecrets });
@@ -83,9 +90,11 @@ function Planned({
   const submit = (event: Event) => {
     event.preventDefault();
     if (isBlocked) return;
-    void run(async () =>
-      onApplied((await call('spec.apply', { spec, reason, basedOn, confirmed, newSecrets })).revision),
-    );
+    void run(async () => {
+      const { revision } = await call('spec.apply', { spec, reason, basedOn, confirmed, newSecrets });
+      removeDraft(draftKey);
+      onApplied(revision);
+    });
   };
   return (
     <form class="form" onSubmit={submit}>
@@ -105,6 +114,7 @@ function Planned({
       <RenewedSecrets secrets={plan.secrets} />
       <PausesGit />
       <NodeCheckPanel check={check} disabled={busy} />
+      <DraftNotice restored={restored} />
       <ReasonField value={reason} onInput={setReason} />
       {mustConfirm && (
         <Checkbox checked={confirmed} onChange={setConfirmed}>

@@ -7,6 +7,7 @@ import { count, sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { Diff } from '../../ui/diff.js';
+import { DraftNotice } from '../../ui/draft-notice.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { Section } from '../../ui/page.js';
 import { PlanWarnings } from '../editor/planned-rollout.js';
@@ -35,9 +36,13 @@ interface ServiceFormProps {
 
 /** Adds or changes a service: its form, then the plan, then the rollout. */
 export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): JSX.Element {
-  const { entered, setEntered, conflicts, decide } = useFormValues(subject, name);
   const [reviewed, setReviewed] = useState<EditedSpec>();
   const [revision, setRevision] = useState<number>();
+  const { entered, setEntered, conflicts, decide, restored } = useFormValues(
+    subject,
+    name,
+    revision !== undefined,
+  );
   // If a cluster's first revision fails, the next one starts from it, so it has this service already.
   const [tried, setTried] = useState<string>();
   const back = () => {
@@ -53,15 +58,25 @@ export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): 
   const [conflict] = conflicts;
   if (conflict !== undefined)
     return (
-      <FormConflict
-        conflict={conflict}
-        more={conflicts.length - 1}
-        onChoose={(side) => decide(conflict, side)}
-      />
+      <>
+        <DraftNotice restored={restored} />
+        <FormConflict
+          conflict={conflict}
+          more={conflicts.length - 1}
+          onChoose={(side) => decide(conflict, side)}
+        />
+      </>
     );
   if (reviewed === undefined)
     return (
-      <Editing {...{ subject, base, reload, entered, tried }} onChange={setEntered} onReview={setReviewed} />
+      <>
+        <DraftNotice restored={restored} />
+        <Editing
+          {...{ subject, base, reload, entered, tried }}
+          onChange={setEntered}
+          onReview={setReviewed}
+        />
+      </>
     );
   return (
     <ChangeReview

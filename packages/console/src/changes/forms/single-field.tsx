@@ -5,6 +5,8 @@ import { formatValue, sentence } from '../../data/lib/format.js';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
+import { verbatim } from '../../ui/use-clean-input.js';
+import { cleaningFor } from './cleaning.js';
 import { type Input, inputKind, type Member, pickerFor, type Reference, toInput } from './inputs.js';
 import { type Mistake, mistakeText } from './mistakes.js';
 
@@ -59,7 +61,9 @@ function TextField({ label, schema, input, isRequired, mistakes, onChange }: Fie
   // Where there is a default, an empty text is a value of its own.
   const onInput = (text: string) => onChange(text === '' && !schema['default'] ? undefined : { kind, text });
   const hint = `${hintFor(schema)}${kind === 'json' ? ' Write it as JSON.' : ''}`;
-  const field = { label, value, onInput, hint, error: mistakeText(mistakes) };
+  const clean = kind === 'json' ? verbatim : cleaningFor(schema, label);
+  const secret = schema['secret'] === true && { secret: true };
+  const field = { label, value, onInput, hint, clean, ...secret, error: mistakeText(mistakes) };
   if (hasLines) return <LinesField {...field} rows={Math.min(value.split('\n').length, 12)} />;
   return <Field {...field} autocomplete="off" />;
 }

@@ -1,3 +1,4 @@
+import { cleanHost } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Field } from '../../ui/field.js';
@@ -25,6 +26,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
     <>
       <LinesField
         label="Host names"
+        clean={cleanHost}
         rows={3}
         value={draft.hosts}
         onInput={(hosts) => change({ hosts })}
@@ -40,6 +42,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
         <>
           <Field
             label="Directory URL"
+            clean={cleanHost}
             required
             value={draft.directory}
             onInput={(directory) => change({ directory })}
@@ -55,6 +58,7 @@ export function AcmeFields({ draft, change }: DraftProps): JSX.Element {
       )}
       <Field
         label="Email"
+        clean={cleanHost}
         value={draft.email}
         onInput={(email) => change({ email })}
         hint="Optional. The contact for the cluster’s account at this CA."

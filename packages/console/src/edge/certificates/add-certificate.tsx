@@ -1,3 +1,4 @@
+import { cleanHost } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { useRights } from '../../data/state/session.js';
@@ -111,6 +112,7 @@ function ClusterFields({ draft, change }: DraftProps): JSX.Element {
     <>
       <LinesField
         label="Host names"
+        clean={cleanHost}
         rows={3}
         value={draft.hosts}
         onInput={(hosts) => change({ hosts })}

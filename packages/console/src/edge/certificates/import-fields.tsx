@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useId } from 'preact/hooks';
+import { useDraftField } from '../../data/drafts/dialog-draft.js';
 import { Field } from '../../ui/field.js';
 import { LinesField } from '../../ui/lines-field.js';
 import type { DraftProps } from './draft.js';
@@ -7,9 +8,10 @@ import type { DraftProps } from './draft.js';
 /** Asks for the files of an existing certificate. They can be chosen one after another. */
 export function ImportFields({ draft: { files, pasted, password }, change }: DraftProps): JSX.Element {
   const id = useId();
+  const setFiles = useDraftField('Files', files, (next) => change({ files: next }), true);
   const add = (input: HTMLInputElement) => {
     const chosen = [...(input.files ?? [])];
-    change({ files: [...files.filter(({ name }) => !chosen.some((file) => file.name === name)), ...chosen] });
+    setFiles([...files.filter(({ name }) => !chosen.some((file) => file.name === name)), ...chosen]);
     // Allows choosing the same file again after it was corrected.
     input.value = '';
   };
@@ -35,7 +37,7 @@ export function ImportFields({ draft: { files, pasted, password }, change }: Dra
                 <button
                   type="button"
                   class="button small"
-                  onClick={() => change({ files: files.filter((other) => other !== file) })}
+                  onClick={() => setFiles(files.filter((other) => other !== file))}
                 >
                   <span>
                     Remove<span class="visually-hidden"> {file.name}</span>
@@ -48,6 +50,7 @@ export function ImportFields({ draft: { files, pasted, password }, change }: Dra
       </div>
       <LinesField
         label="Pasted PEM"
+        secret
         rows={3}
         value={pasted}
         onInput={(text) => change({ pasted: text })}

@@ -1,5 +1,5 @@
 import type { Ban } from '@shoal/common';
-import { escapeInvisible } from '@shoal/common/words';
+import { cleanText, escapeInvisible } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -65,7 +65,7 @@ export function BansPanel({ mayChange }: { mayChange: boolean }): JSX.Element {
           placeholder="address or network, then Enter"
           spellcheck={false}
           autocomplete="off"
-          onChange={(event) => setNetwork(event.currentTarget.value.trim())}
+          onChange={(event) => setNetwork(cleanText(event.currentTarget.value))}
         />
       </search>
       {error !== undefined && <ErrorNotice error={error} />}

@@ -2,6 +2,7 @@ import type { ShoalError } from '@shoal/common';
 import { decodeText } from '@shoal/common/decode-text';
 import type { JSX } from 'preact';
 import { useId, useState } from 'preact/hooks';
+import { useDraftField } from '../../data/drafts/dialog-draft.js';
 import { Field } from '../../ui/field.js';
 
 /** The controller's limit for a value, in bytes. */
@@ -33,6 +34,7 @@ export function SecretValue({ value, onChange }: SecretValueProps): JSX.Element 
       setError(`${message}. ${hint ?? 'Encode binary values, for example as base64.'}`);
     }
   };
+  const choose = useDraftField<File | undefined>('File', undefined, (chosen) => void readFile(chosen), true);
   const onPaste = (event: ClipboardEvent) => {
     if (!/\S\s*\n\s*\S/.test(event.clipboardData?.getData('text') ?? '')) return;
     event.preventDefault();
@@ -61,7 +63,7 @@ export function SecretValue({ value, onChange }: SecretValueProps): JSX.Element 
       )}
       <div class="field">
         <label for={id}>{file === undefined ? 'Or from a file' : 'From a file'}</label>
-        <input id={id} type="file" onChange={(event) => void readFile(event.currentTarget.files?.[0])} />
+        <input id={id} type="file" onChange={(event) => choose(event.currentTarget.files?.[0])} />
       </div>
     </div>
   );

@@ -1,11 +1,26 @@
+import { cleanText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { removeDraft } from '../../data/drafts/drafts.js';
+import { useDraft } from '../../data/drafts/use-draft.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { navigate } from '../../data/state/router.js';
+import { DraftNotice } from '../../ui/draft-notice.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { ImportList } from './import-list.js';
-import { type HostRow, hostOf, isFilled, nextRow, rowOf, savedRows, saveRows } from './rows.js';
+import { ProxyFields } from './proxy-fields.js';
+import {
+  type HostRow,
+  hostOf,
+  hostsInput,
+  hostsKey,
+  isFilled,
+  nextRow,
+  proxyOf,
+  rowOf,
+  withoutSecrets,
+} from './rows.js';
 
 const fields = [
   ['name', 'Name', {}],
@@ -17,13 +32,13 @@ const fields = [
 
 /** Asks for the hosts, and starts an addition. */
 export function HostsForm(): JSX.Element {
-  const [rows, setRows] = useState(savedRows);
+  const [{ rows, proxy }, setInput, restored] = useDraft(hostsKey, () => hostsInput(), { withoutSecrets });
+  const setRows = (next: readonly HostRow[]) => setInput({ rows: next, proxy });
   const [importing, setImporting] = useState(false);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
   const [focus, setFocus] = useState<{ row: number }>();
   const form = useRef<HTMLFormElement>(null);
   const { busy, error, run } = useRequest();
-  useLayoutEffect(() => saveRows(rows), [rows]);
   useLayoutEffect(() => {
     if (focus !== undefined)
       form.current?.querySelectorAll('fieldset')[focus.row]?.querySelector('input')?.focus();
@@ -38,14 +53,19 @@ export function HostsForm(): JSX.Element {
     // Errors name hosts by their number.
     setRows(filled);
     void run(async () => {
-      const { id } = await call('addition.create', { hosts: filled.map(hostOf) });
-      saveRows([]);
+      const given = proxyOf(proxy);
+      const { id } = await call('addition.create', {
+        hosts: filled.map(hostOf),
+        ...(given && { proxy: given }),
+      });
+      removeDraft(hostsKey);
       navigate(`/additions/${id}`);
     });
   };
   return (
     <>
       <form ref={form} class="form" onSubmit={submit}>
+        <DraftNotice restored={restored} />
         {rows.map((row, index) => (
           <Row
             key={index}
@@ -55,6 +75,7 @@ export function HostsForm(): JSX.Element {
             onRemove={() => resize(rows.toSpliced(index, 1), index - 1)}
           />
         ))}
+        <ProxyFields proxy={proxy} onChange={(next) => setInput({ rows, proxy: next })} />
         {warnings.length > 0 && (
           <Notice tone="warn" title="Parts of the list weren’t imported" urgent>
             <ul class="problems">
@@ -116,7 +137,9 @@ function Row({ number, row, onChange, onRemove }: RowProps): JSX.Element {
             autocomplete="off"
             autocapitalize="off"
             value={row[field]}
-            onInput={(event) => onChange({ ...row, [field]: event.currentTarget.value })}
+            onInput={({ currentTarget: { value } }) =>
+              onChange({ ...row, [field]: field === 'port' ? cleanText(value) : value })
+            }
           />
         </label>
       ))}

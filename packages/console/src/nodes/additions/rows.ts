@@ -1,4 +1,7 @@
-import type { NewHost } from '@shoal/common';
+import type { NewHost, NewHostProxy } from '@shoal/common';
+import { cleanHost, cleanText } from '@shoal/common/words';
+import { saveDraft } from '../../data/drafts/drafts.js';
+import { blankSecrets } from '../../data/drafts/secret-text.js';
 
 /** A row of the form, as typed. */
 export interface HostRow {
@@ -11,7 +14,15 @@ export interface HostRow {
   readonly more: Pick<NewHost, 'fingerprint'>;
 }
 
-const storageKey = 'shoal-new-hosts';
+export type TypedProxy = Readonly<Record<keyof NewHostProxy, string>>;
+
+/** The content of the form. */
+export interface HostsInput {
+  readonly rows: readonly HostRow[];
+  readonly proxy: TypedProxy;
+}
+
+export const hostsKey = 'hosts';
 
 /** The row that shows a host. */
 export function rowOf({ name = '', host, user = '', port, site = '', ...more }: NewHost): HostRow {
@@ -24,36 +35,44 @@ export function nextRow(last?: HostRow): HostRow {
 }
 
 /** Whether the row names a host. */
-export const isFilled = ({ name, host }: HostRow): boolean => `${name}${host}`.trim() !== '';
+export const isFilled = ({ name, host }: HostRow): boolean => cleanText(name + host) !== '';
 
 /** Leaves out empty fields. Without an address, the name is the address. */
-export function hostOf({ more, port, ...texts }: HostRow): NewHost {
-  const given = Object.entries(texts).flatMap(([field, text]) =>
-    text.trim() === '' ? [] : [[field, text.trim()]],
-  );
+export function hostOf({ more, ...row }: HostRow): NewHost {
+  const texts = { name: cleanHost(row.name), user: cleanText(row.user), site: cleanText(row.site) };
   return {
-    host: texts.name.trim(),
-    ...Object.fromEntries(given),
-    ...(port === '' ? {} : { port: Number(port) }),
+    host: cleanHost(row.host) || texts.name,
+    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== '')),
+    ...(row.port === '' ? {} : { port: Number(row.port) }),
     ...more,
   };
 }
 
-/** The rows that this browser tab had before a reload; at least one. */
-export function savedRows(): readonly HostRow[] {
-  try {
-    const rows = JSON.parse(sessionStorage.getItem(storageKey) ?? '[]') as HostRow[];
-    return rows.length > 0 ? rows : [nextRow()];
-  } catch {
-    return [nextRow()];
-  }
+/** Undefined if all its fields are empty. */
+export function proxyOf({ url, user, password, except }: TypedProxy): NewHostProxy | undefined {
+  if (url + user + password + except === '') return undefined;
+  return {
+    url,
+    ...(user && { user }),
+    ...(password && { password }),
+    ...(except && { except: except.split(/[,\s]+/).filter(Boolean) }),
+  };
 }
 
-/** Keeps rows for `savedRows`. */
+export function hostsInput(rows: readonly HostRow[] = [nextRow()]): HostsInput {
+  return { rows, proxy: { url: '', user: '', password: '', except: '' } };
+}
+
+/** Fingerprints stay: they only look like secrets. */
+export function withoutSecrets({ rows, proxy }: HostsInput): HostsInput {
+  return {
+    rows: rows.map((row) => ({ ...blankSecrets(row), more: row.more })),
+    proxy: blankSecrets({ ...proxy, password: '' }),
+  };
+}
+
+/** Fills in the form for its next visit. */
 export function saveRows(rows: readonly HostRow[]): void {
-  try {
-    sessionStorage.setItem(storageKey, JSON.stringify(rows));
-  } catch {
-    // The form also works where storage is turned off.
-  }
+  const value = hostsInput(rows);
+  saveDraft(hostsKey, { value, stored: value, isPartial: false });
 }

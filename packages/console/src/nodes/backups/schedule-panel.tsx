@@ -20,6 +20,7 @@ const fields: readonly SettingField[] = [
   },
   {
     path: 's3.url',
+    hasHost: true,
     label: 'Bucket address',
     hint: 'Such as https://s3.example.com/BUCKET.',
     required: true,

@@ -35,8 +35,9 @@ export function StartUpdate({ onClose }: { readonly onClose: () => void }): JSX.
       {choices.map(([key, label]) => (
         <Checkbox
           key={key}
+          draftName={key}
           checked={chosen[key]}
-          onChange={() => setChosen({ ...chosen, [key]: !chosen[key] })}
+          onChange={(isOn) => setChosen({ ...chosen, [key]: isOn })}
         >
           {label}
         </Checkbox>

@@ -22,6 +22,7 @@ const kinds: Readonly<
     fields: [
       {
         path: 'webhook',
+        hasHost: true,
         label: 'Address',
         kind: 'secret',
         required: true,
@@ -33,9 +34,15 @@ const kinds: Readonly<
   email: {
     name: 'e-mail',
     fields: [
-      { path: 'email', label: 'To', required: true, hint: 'One address.' },
-      { path: 'smtp', label: 'Mail server', required: true, hint: 'Such as mail.example.com:587.' },
-      { path: 'from', label: 'From', hint: 'Default: the same address.' },
+      { path: 'email', hasHost: true, label: 'To', required: true, hint: 'One address.' },
+      {
+        path: 'smtp',
+        hasHost: true,
+        label: 'Mail server',
+        required: true,
+        hint: 'Such as mail.example.com:587.',
+      },
+      { path: 'from', hasHost: true, label: 'From', hint: 'Default: the same address.' },
       ...login,
     ],
   },
@@ -44,6 +51,7 @@ const kinds: Readonly<
     fields: [
       {
         path: 'alertmanager',
+        hasHost: true,
         label: 'Address',
         required: true,
         hint: 'Such as http://alertmanager.example.com:9093.',

@@ -2,6 +2,7 @@ import type { ActionRunView, ActionSummary, ServiceView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { isSecretName } from '../../data/drafts/secret-text.js';
 import { base64 } from '../../data/lib/base64.js';
 import { Checkbox } from '../../ui/checkbox.js';
 import { Dialog, DoneButton } from '../../ui/dialog.js';
@@ -9,6 +10,7 @@ import { Field } from '../../ui/field.js';
 import { FileField } from '../../ui/file-field.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { SelectField } from '../../ui/select-field.js';
+import { verbatim } from '../../ui/use-clean-input.js';
 
 interface ActionProps {
   readonly service: ServiceView;
@@ -68,6 +70,7 @@ export function ActionDialog({ service, action, onClose }: ActionProps): JSX.Ele
             key={name}
             label={description}
             required={required}
+            {...(isSecretName(name) && { secret: true, clean: verbatim })}
             value={values[name] ?? ''}
             onInput={(value) => set(name, value)}
           />

@@ -1,5 +1,5 @@
 import type { ServiceView } from '@shoal/common';
-import { containerServices, ownMetrics, serviceMetric } from '@shoal/common/words';
+import { cleanText, containerServices, ownMetrics, serviceMetric } from '@shoal/common/words';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
@@ -54,7 +54,7 @@ function Metrics({ service, nodes, names }: MetricsProps): JSX.Element {
   const [range, setRange] = useState<number>(ranges[0].value);
   const [search, setSearch] = useState('');
   const pointer = usePointerTime();
-  const wanted = search.trim().toLowerCase();
+  const wanted = cleanText(search).toLowerCase();
   const chosen = (service.charts ?? []).filter(({ metric }) => names.includes(metric));
   const found = names.filter((name) => name.toLowerCase().includes(wanted)).slice(0, mostCharts);
   const shown = wanted === '' && chosen.length > 0 ? chosen : found.map(plainChart);

@@ -127,6 +127,7 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
           {starting.takesArguments && (
             <LinesField
               label="Arguments"
+              secret
               hint="One on each line, without quotes. Others can see them, so enter no secrets."
               rows={4}
               value={argumentLines}

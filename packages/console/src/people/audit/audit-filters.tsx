@@ -1,4 +1,5 @@
 import type { AuditResult, OperationInput } from '@shoal/common';
+import { cleanText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { useParameter } from '../../data/state/parameter.js';
@@ -49,7 +50,7 @@ function FilterField({
   return (
     <label>
       {label}
-      <input {...kind} ref={ref} onChange={(event) => setValue(event.currentTarget.value.trim())} />
+      <input {...kind} ref={ref} onChange={(event) => setValue(cleanText(event.currentTarget.value))} />
     </label>
   );
 }

@@ -13,7 +13,13 @@ type Rule = Scope & { readonly value: string; readonly role: Role };
 const roles: readonly Role[] = ['admin', 'operator', 'viewer'];
 
 const fields: readonly SettingField[] = [
-  { path: 'issuer', label: 'Issuer', required: true, hint: 'Such as https://id.example.com/realms/staff.' },
+  {
+    path: 'issuer',
+    hasHost: true,
+    label: 'Issuer',
+    required: true,
+    hint: 'Such as https://id.example.com/realms/staff.',
+  },
   { path: 'clientId', label: 'Client ID' },
   { path: 'clientSecret', label: 'Client secret', kind: 'secret' },
   { path: 'groups.admin', label: 'Groups of administrators', kind: 'list', hint: 'One on each line.' },

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { requestJson } from '../../data/api/http.js';
+import { hasUnstoredInput } from '../../data/drafts/drafts.js';
 import { location, setParameter } from '../../data/state/router.js';
 import { Notice } from '../../ui/notice.js';
 
@@ -48,6 +49,7 @@ export function SsoLogin(): JSX.Element | null {
   const [title, remedy] = explanations.get(reason ?? '') ?? otherwise;
   const { pathname, search, hash } = window.location;
   const query = new URLSearchParams({ next: `${pathname}${search}${hash}` });
+  const mustStay = hasUnstoredInput();
   return (
     <>
       {reason !== null && (
@@ -56,9 +58,15 @@ export function SsoLogin(): JSX.Element | null {
         </Notice>
       )}
       {/* A link, because the content security policy lets no form lead to another site. */}
-      <a class="button primary wide" href={`${provider.loginUrl}?${query}`}>
+      <a
+        class="button primary wide"
+        href={`${provider.loginUrl}?${query}`}
+        target={mustStay ? '_blank' : undefined}
+        rel="noopener"
+      >
         Log in with {provider.name}
       </a>
+      {mustStay && <p>This opens a new tab. Come back to this one afterwards: it has your draft.</p>}
       <p class="muted">Or log in as a local user:</p>
     </>
   );

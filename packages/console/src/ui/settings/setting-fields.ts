@@ -12,6 +12,8 @@ export interface SettingField {
   /** Default: one line of text. `list`: one item a line. `secret` and `pem` are sealed, and can only be replaced. */
   readonly kind?: 'number' | 'list' | 'secret' | 'pem';
   readonly options?: readonly (readonly [value: string, text: string])[];
+  /** It holds a host name, a URL or an e-mail address. */
+  readonly hasHost?: boolean;
   readonly required?: boolean;
   /** Otherwise it is hidden, and its value is removed. */
   readonly when?: (values: SettingValues) => boolean;
@@ -58,6 +60,6 @@ export function applyEdits(
     const path = field.path.split('.');
     if (edit === null || field.when?.(result) === false) return withValue(result, path, undefined);
     if (edit === undefined || (edit === '' && isSealed(field))) return result;
-    return withValue(result, path, parse(field, edit.trim()));
+    return withValue(result, path, parse(field, field.path === 'password' ? edit : edit.trim()));
   }, values);
 }

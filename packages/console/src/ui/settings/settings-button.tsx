@@ -1,4 +1,5 @@
 import type { SettingValues } from '@shoal/common';
+import { cleanHost, cleanText } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { Checkbox } from '../checkbox.js';
@@ -6,6 +7,7 @@ import { Field } from '../field.js';
 import { FormDialog } from '../form-dialog.js';
 import { LinesField } from '../lines-field.js';
 import { SelectField } from '../select-field.js';
+import { verbatim } from '../use-clean-input.js';
 import { applyEdits, type Edits, fieldText, isSealed, type SettingField, valueAt } from './setting-fields.js';
 
 interface SettingsButtonProps {
@@ -79,7 +81,8 @@ function Input({ field, stored, usual, edit, onEdit }: InputProps): JSX.Element 
   const hint = isKept
     ? 'It is set. Leave this empty to keep it.'
     : `${field.hint ?? ''}${usual === undefined ? '' : ` Default: ${usual}.`}`;
-  const common = { label, value, hint, onInput: onEdit };
+  const clean = field.hasHost ? cleanHost : field.path === 'password' ? verbatim : cleanText;
+  const common = { label, value, hint, clean, secret: isSealed(field), onInput: onEdit };
   return (
     <>
       {kind === 'list' || kind === 'pem' ? (
