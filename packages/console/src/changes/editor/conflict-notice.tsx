@@ -2,7 +2,7 @@ import type { RevisionView } from '@shoal/common';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
-import { type Draft, draft, isEdited } from '../../data/state/draft.js';
+import { type Draft, draft, isEdited } from '../../data/drafts/editor-draft.js';
 import { Link } from '../../ui/link.js';
 import { Notice } from '../../ui/notice.js';
 import { RevisionDifference } from '../../ui/revision-difference.js';

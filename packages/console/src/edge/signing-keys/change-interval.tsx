@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApplyDialog } from '../../changes/editor/apply-dialog.js';
 import { call } from '../../data/api/operations.js';
-import type { Draft } from '../../data/state/draft.js';
+import type { Draft } from '../../data/drafts/editor-draft.js';
 import { DialogButton } from '../../ui/dialog-button.js';
 import { Field } from '../../ui/field.js';
 

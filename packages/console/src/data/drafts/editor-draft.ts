@@ -1,8 +1,8 @@
 import { call } from '../api/operations.js';
-import { drafts, lastUser, removeDraft, saveDraft } from '../drafts/drafts.js';
-import { restoredText, type StoredLine, storedLines } from '../drafts/stored-lines.js';
-import { session } from './session.js';
-import { createStore, type Store } from './store.js';
+import { session } from '../state/session.js';
+import { createStore, type Store } from '../state/store.js';
+import { drafts, lastUser, removeDraft, saveDraft } from './drafts.js';
+import { restoredText, type StoredLine, storedLines } from './stored-lines.js';
 
 /** The spec being edited. It is kept as a draft of this tab. */
 export interface Draft {
