@@ -316,6 +316,7 @@ parameters:
     expected: a Debian package's version
     default: ""
     description: Version of the package krakend; empty takes what is installed, or the newest
+  #include shared/systemd/own-unit-parameter.yaml name="krakend"
   limitNoFile:
     type: integer
     minimum: 1024
@@ -370,7 +371,9 @@ variables:
   metricsAddress: "{{ params.configuration.extra_config['telemetry/metrics'].listen_address | default: '' | replace: '0.0.0.0:', ':' }}"
   defaultMetrics: ":{{ params.metricsPort }}"
   metricsHost: "{% assign first = metricsAddress | slice: 0 %}{% if first == '' or first == ':' %}127.0.0.1{% endif %}{{ metricsAddress | default: defaultMetrics }}"
-  config: "{% if supervisor == 'systemd' %}/etc/krakend/krakend.json{% else %}{{ service.directory }}/krakend.json{% endif %}"
+  unit: &unit "{% if params.ownUnit %}shoal-krakend-{{ service.name }}{% else %}krakend{% endif %}.service"
+  configDirectory: "/etc/krakend{% if params.ownUnit %}-shoal-{{ service.name }}{% endif %}"
+  config: "{% if supervisor == 'systemd' %}{{ configDirectory }}/krakend.json{% else %}{{ service.directory }}/krakend.json{% endif %}"
 
 steps:
   # The package makes it too; here it is known before.
@@ -379,15 +382,16 @@ steps:
     name: krakend
     system: true
     when: supervisor == 'systemd'
+  #include shared/systemd/own-unit-steps.yaml name="krakend"
   - id: package
     type: package
     name: krakend
     version: "{{ params.version }}"
-    hint: Add KrakenD's repository to the host, or add its .deb file with "shoal package add"
+    hint: Add KrakenD's repository https://repo.krakend.io/apt to the host, or add its .deb file with "shoal package add"
     when: supervisor == 'systemd'
   - id: directory
     type: directory
-    path: /etc/krakend
+    path: "{{ configDirectory }}"
     when: supervisor == 'systemd'
   # Between double quotes, systemd and the shell have the same rules.
   - id: environment
@@ -401,7 +405,7 @@ steps:
     notify: restart
   - id: dropin
     type: dropin
-    unit: krakend.service
+    unit: *unit
     name: shoal
     template: krakend.conf.liquid
     when: supervisor == 'systemd'
@@ -454,14 +458,14 @@ steps:
     when: supervisor == 'process'
   - id: unit
     type: unit
-    unit: krakend.service
+    unit: *unit
     enabled: true
     when: supervisor == 'systemd'
   - id: run
     type: service
 
 process:
-  unit: krakend.service
+  unit: *unit
   command: [sh, -ac, '. "$1" && exec krakend run -c "$2"', krakend, "{{ environmentFile }}", "{{ config }}"]
   environment:
     USAGE_DISABLE: "1"
@@ -481,7 +485,7 @@ ports:
 replaces:
   - path: /etc/krakend/krakend.json
     keep: To keep its endpoints, give its content as the parameter configuration.
-    when: supervisor == 'systemd'
+    when: supervisor == 'systemd' and params.ownUnit == false
 
 # KrakenD's health page doesn't say that it is about to stop, so balancers have to know before it does.
 drain:
@@ -524,7 +528,7 @@ metrics:
 
 logs:
   - source: access
-    unit: krakend.service
+    unit: *unit
     parser: krakend
     traffic: { status: status, seconds: seconds }
     when: supervisor == 'systemd'

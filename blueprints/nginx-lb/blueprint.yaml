@@ -161,7 +161,7 @@ variables:
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
   address: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
-  #include shared/nginx/path-variables.yaml
+  #include shared/nginx/path-variables.yaml name="nginx"
   certificatePath: "{% if params.tlsCertificate contains '-----BEGIN' %}{{ service.directory }}/tls.crt{% else %}{{ params.tlsCertificate }}{% endif %}"
   tls: "{% assign own = params.sites | map: 'tls' | compact %}{% if params.tlsCertificate != '' or params.tlsCertificates.size > 0 or own.size > 0 %}yes{% endif %}"
   keyPath: "{% if params.tlsKey contains '-----BEGIN' %}{{ service.directory }}/tls.key{% else %}{{ params.tlsKey | default: certificatePath }}{% endif %}"
@@ -192,7 +192,7 @@ variables:
     {%- elsif protectionMode == "dry-run" %}{% unless lease.limits.requestsPerSecond %}yes{% endunless %}{% endif %}
 
 steps:
-  #include shared/nginx/install-steps.yaml
+  #include shared/nginx/install-steps.yaml unit="nginx.service"
   - id: stream-module
     type: package
     name: libnginx-mod-stream
@@ -281,7 +281,7 @@ steps:
       - "{{ privateMap }}"
       - "{{ files.private.staged | default: '' }}"
     notify: reload
-  #include shared/nginx/run-steps.yaml
+  #include shared/nginx/run-steps.yaml unit="nginx.service"
 
 process:
   unit: nginx.service

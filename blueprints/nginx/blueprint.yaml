@@ -92,6 +92,7 @@ parameters:
     description: >-
       Under systemd, keep serving the virtual hosts that this host's nginx has in /etc/nginx/sites-enabled and /etc/nginx/conf.d. On a shared port they get
       the requests for their own server names, and this service gets all others, or only those for its serverName if that is set
+  #include shared/systemd/own-unit-parameter.yaml name="nginx"
   extraConfig:
     type: string
     default: ""
@@ -110,9 +111,13 @@ variables:
     {%- assign parts = node.address | split: "." %}
     {%- if parts.size == 4 %}127.{{ parts[1] | plus: 128 | modulo: 256 }}.{{ parts[2] }}.{{ parts[3] }}{% else %}127.128.0.1{% endif %}
   keepsSites: "{% if params.keepExistingSites and supervisor == 'systemd' %}yes{% endif %}"
-  #include shared/nginx/path-variables.yaml
+  unit: &unit "{% if params.ownUnit %}shoal-nginx-{{ service.name }}{% else %}nginx{% endif %}.service"
+  instance: "nginx{% if params.ownUnit %}-shoal-{{ service.name }}{% endif %}"
+  #include shared/nginx/path-variables.yaml name="{{ instance }}"
+  # The package rotates *.log, and then only signals its own unit.
+  errorLog: "{{ logDirectory }}/{% if params.ownUnit %}shoal-{{ service.name }}.error{% else %}error.log{% endif %}"
   # The host's own sites keep theirs.
-  accessLog: "{{ logDirectory }}/{% if keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
+  accessLog: "{{ logDirectory }}/{% if params.ownUnit %}shoal-{{ service.name }}.access{% elsif keepsSites != '' %}shoal-{{ service.name }}.access.log{% else %}access.log{% endif %}"
   # Under systemd the workers' own user has to read it: the agent's directory is closed to that user.
   webRoot: "{% if supervisor == 'systemd' %}/var/www/shoal-{{ service.name }}{% else %}{{ service.directory }}/www{% endif %}"
   releases: "{% if supervisor == 'systemd' %}/var/www/shoal.releases-{{ service.name }}{% else %}{{ service.directory }}/releases{% endif %}"
@@ -137,7 +142,8 @@ variables:
     {%- elsif protectionMode == "dry-run" %}{% unless lease.limits.requestsPerSecond %}yes{% endunless %}{% endif %}
 
 steps:
-  #include shared/nginx/install-steps.yaml
+  #include shared/systemd/own-unit-steps.yaml name="nginx"
+  #include shared/nginx/install-steps.yaml unit="{{ unit }}"
   - id: selinux-tools
     type: package
     name: policycoreutils-python-utils
@@ -215,10 +221,10 @@ steps:
     template: nginx.conf.liquid
     validate: [nginx, -t, -q, -p, "{{ prefix }}", -c, "{{ staged }}"]
     notify: reload
-  #include shared/nginx/run-steps.yaml
+  #include shared/nginx/run-steps.yaml unit="{{ unit }}"
 
 process:
-  unit: nginx.service
+  unit: *unit
   command: [nginx, -p, "{{ prefix }}", -c, "{{ config }}"]
   reloadSignal: SIGHUP
   stopSignal: SIGQUIT
@@ -230,10 +236,10 @@ ports:
     address: "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
 
 replaces:
-  - { path: /etc/nginx/nginx.conf, when: supervisor == 'systemd' }
+  - { path: /etc/nginx/nginx.conf, when: supervisor == 'systemd' and params.ownUnit == false }
   - path: /etc/nginx/conf.d/*.conf
     keep: &sites "To keep these virtual hosts, set the parameter keepExistingSites: true."
-    when: &dropsSites supervisor == 'systemd' and params.keepExistingSites == false
+    when: &dropsSites supervisor == 'systemd' and params.keepExistingSites == false and params.ownUnit == false
   - { path: /etc/nginx/sites-enabled/*, keep: *sites, when: *dropsSites }
 
 follows:
@@ -266,7 +272,7 @@ logs:
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
   - source: error
-    file: "{{ logDirectory }}/error.log"
+    file: "{{ errorLog }}"
     bounded: true
     parser: nginx-error
 

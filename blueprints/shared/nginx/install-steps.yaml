@@ -1,7 +1,7 @@
 # Debian's unit leaves nginx stopped after a crash, and after a boot at which a name couldn't be resolved.
 - id: restart
   type: dropin
-  unit: nginx.service
+  unit: "<<unit>>"
   name: shoal
   content: |
     [Unit]

@@ -4,7 +4,7 @@
   template: exceeded-limits.mjs
 - id: unit
   type: unit
-  unit: nginx.service
+  unit: "<<unit>>"
   enabled: true
   state: started
   when: supervisor == 'systemd'

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
 	"time"
@@ -35,6 +36,7 @@ type endpoint struct {
 	Timeout  duration  `json:"timeout"`
 	Output   string    `json:"output_encoding"`
 	Query    []string  `json:"input_query_strings"`
+	Headers  []string  `json:"input_headers"`
 	Backend  []backend `json:"backend"`
 	Extra    struct {
 		Limit *struct {
@@ -86,6 +88,12 @@ func (config *configuration) complete(e *endpoint) error {
 	}
 	if e.Method == "" {
 		e.Method = "GET"
+	}
+	if len(e.Headers) == 0 {
+		e.Headers = []string{"Content-Type"}
+	}
+	for i, name := range e.Headers {
+		e.Headers[i] = http.CanonicalHeaderKey(name)
 	}
 	if e.Timeout.Duration == 0 {
 		e.Timeout = config.Timeout

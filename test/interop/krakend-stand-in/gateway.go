@@ -100,7 +100,7 @@ func (g *gateway) answer(w http.ResponseWriter, request *http.Request) (int, str
 	if request.URL.Path == g.health {
 		return reply(w, 200, map[string]any{"status": "ok", "agents": map[string]string{}, "now": time.Now().String()}), ""
 	}
-	r := g.routes[request.Method+" "+request.URL.Path]
+	r := g.find(request)
 	if r == nil {
 		w.Header().Set("X-Krakend-Completed", "false")
 		http.Error(w, "404 page not found", 404)
@@ -111,6 +111,35 @@ func (g *gateway) answer(w http.ResponseWriter, request *http.Request) (int, str
 	r.answers[status]++
 	r.mutex.Unlock()
 	return status, problem
+}
+
+// find prefers an endpoint without parameters.
+func (g *gateway) find(request *http.Request) *route {
+	if r := g.routes[request.Method+" "+request.URL.Path]; r != nil {
+		return r
+	}
+	for _, e := range g.config.Endpoints {
+		if _, matches := parameters(e.Endpoint, request.URL.Path); matches && e.Method == request.Method {
+			return g.routes[e.Method+" "+e.Endpoint]
+		}
+	}
+	return nil
+}
+
+// parameters lists each {name} of the pattern, followed by its segment of the path.
+func parameters(pattern, path string) (pairs []string, matches bool) {
+	wanted, given := strings.Split(pattern, "/"), strings.Split(path, "/")
+	if len(wanted) != len(given) {
+		return nil, false
+	}
+	for i, segment := range wanted {
+		if strings.HasPrefix(segment, "{") && given[i] != "" {
+			pairs = append(pairs, segment, url.PathEscape(given[i]))
+		} else if segment != given[i] {
+			return nil, false
+		}
+	}
+	return pairs, true
 }
 
 func (g *gateway) route(w http.ResponseWriter, request *http.Request, r *route) (int, string) {
@@ -126,7 +155,7 @@ func (g *gateway) route(w http.ResponseWriter, request *http.Request, r *route) 
 	defer cancel()
 	merged := map[string]any{}
 	for _, b := range r.endpoint.Backend {
-		body, err := g.call(context, r, b, passed(r.endpoint.Query, request.URL.Query()))
+		body, err := g.call(context, r, b, request)
 		if err != nil {
 			atomic.AddInt64(&r.calls[1], 1)
 			g.log("ERROR", "[ENDPOINT: "+r.endpoint.Endpoint+"] "+err.Error())
@@ -145,7 +174,7 @@ func (g *gateway) route(w http.ResponseWriter, request *http.Request, r *route) 
 	return reply(w, 200, merged), ""
 }
 
-// passed holds the query parameters that the endpoint passes on: those that it names, or all by "*".
+// passed holds the query parameters or headers that the endpoint passes on: those that it names, or all by "*".
 func passed(names []string, given url.Values) url.Values {
 	query := url.Values{}
 	for _, name := range names {
@@ -159,20 +188,22 @@ func passed(names []string, given url.Values) url.Values {
 	return query
 }
 
-func (g *gateway) call(ctx context.Context, r *route, b backend, query url.Values) ([]byte, error) {
+func (g *gateway) call(ctx context.Context, r *route, b backend, incoming *http.Request) ([]byte, error) {
 	host := b.Host[atomic.AddUint64(&r.turn, 1)%uint64(len(b.Host))]
 	if !strings.Contains(host, "://") {
 		host = "http://" + host
 	}
-	target, err := url.Parse(host + b.URLPattern)
+	pairs, _ := parameters(r.endpoint.Endpoint, incoming.URL.Path)
+	target, err := url.Parse(host + strings.NewReplacer(pairs...).Replace(b.URLPattern))
 	if err != nil {
 		return nil, err
 	}
-	target.RawQuery = query.Encode()
-	request, err := http.NewRequestWithContext(ctx, r.endpoint.Method, target.String(), nil)
+	target.RawQuery = passed(r.endpoint.Query, incoming.URL.Query()).Encode()
+	request, err := http.NewRequestWithContext(ctx, r.endpoint.Method, target.String(), incoming.Body)
 	if err != nil {
 		return nil, err
 	}
+	request.Header = http.Header(passed(r.endpoint.Headers, url.Values(incoming.Header)))
 	response, err := g.client.Do(request)
 	if err != nil {
 		return nil, err

@@ -1,33 +1,23 @@
 /** The recipe "Identity cluster". This module works in browsers. */
 
 import { proxyPort } from '../model/references/proxy-port.js';
-import {
-  type Answers,
-  adminPort,
-  balancerQuestions,
-  chosenNodes,
-  createCertificate,
-  createSecrets,
-  freeName,
-  hostQuestion,
-  onlyForBalancers,
-  type Question,
-  type Recipe,
-  type RecipeContext,
-  type SpecEdit,
-  setService,
-  toPort,
-} from './recipe-parts.js';
+import type { NodeSelector } from '../model/spec/spec.js';
+import { chosenNodes, type Question } from './question.js';
+import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './recipe-balancer.js';
+import { addDatabase, databaseQuestion, databaseServices, hostnameOf } from './recipe-database.js';
+import { Draft } from './recipe-draft.js';
+import { type NamedService, neighbors, serviceChoices } from './recipe-neighbors.js';
+import { freeName, type Recipe, type RecipeContext, words } from './recipe-parts.js';
+import { blueprintName } from './recipe-ports.js';
 
 const withDirectory: Question['when'] = ({ directory }) => Boolean(directory);
 const withDownload: Question['when'] = ({ download }) => Boolean(download);
 
-const entranceQuestions = (around: RecipeContext): Question[] => [
+const entranceQuestions = (around: RecipeContext, nodes: NodeSelector): Question[] => [
   {
-    ...hostQuestion,
+    ...hostQuestion(around, nodes),
     hint: 'Such as id.example. Point it to the nodes, or to your own load balancer, in your DNS.',
     isRequired: true,
-    at: /\/sites\/0\/hosts|^\/create\/certificates\/.*\/hosts|\/publicUrl/,
   },
   {
     key: 'external',
@@ -38,14 +28,17 @@ const entranceQuestions = (around: RecipeContext): Question[] => [
   {
     key: 'proxies',
     label: 'Its addresses',
-    kind: 'lines',
-    hint: 'One on each line. It must send HTTPS to port 8443 of the nodes, with sticky sessions, and check https://NODE:9000/health/ready.',
+    kind: 'list',
+    hint: 'One on each line. Keycloak trusts their X-Forwarded headers.',
     isRequired: true,
     when: ({ external }) => Boolean(external),
     at: /\/trustedProxies/,
   },
-  ...balancerQuestions(around).map(
-    (question): Question => ({ ...question, when: ({ external }) => !external }),
+  ...balancerQuestions(around, nodes).map(
+    (question): Question => ({
+      ...question,
+      when: (texts) => !texts['external'] && (question.when?.(texts) ?? true),
+    }),
   ),
 ];
 
@@ -127,7 +120,7 @@ const otherQuestions: readonly Question[] = [
   {
     key: 'folders',
     label: 'Shared folders',
-    kind: 'lines',
+    kind: 'list',
     hint: 'Optional. A path on each line, such as /srv/uploads. What one node writes there reaches the others.',
     at: /\/folders/,
   },
@@ -160,67 +153,14 @@ const otherQuestions: readonly Question[] = [
   },
 ];
 
-const words = (text = ''): string[] => text.split(/\s+/).filter((word) => word !== '');
-
-/** Collects the secrets and certificates that the services refer to. Their names start with the recipe's. */
-class Credentials {
-  readonly edits: SpecEdit[] = [];
-  readonly passwords: Record<string, string> = {};
-  readonly #name: string;
-  readonly #around: RecipeContext;
-
-  constructor(name: string, around: RecipeContext) {
-    this.#name = name;
-    this.#around = around;
-  }
-
-  /** With a random value, unless one was typed. */
-  secret(suffix: string, typed = ''): { secret: string } {
-    const secret = freeName(this.#name + suffix, this.#around.secrets);
-    if (typed === '') this.edits.push(...createSecrets([secret], this.#around));
-    else this.passwords[secret] = typed;
-    return { secret };
-  }
-
-  certificate(suffix: string, host: string): { certificate: string } {
-    const certificate = freeName(this.#name + suffix, this.#around.certificates);
-    this.edits.push(createCertificate(certificate, [host]));
-    return { certificate };
-  }
-
-  /** The parameters by which the nodes of a service recognize each other. */
-  peers(suffix: string): { hostname: string; certificate: object } {
-    const hostname = `${this.#name}${suffix}.internal`;
-    return { hostname, certificate: this.certificate(suffix, hostname) };
-  }
-}
-
-interface Making extends Answers {
-  readonly around: RecipeContext;
-  readonly create: Credentials;
-  /** Keycloak's. */
-  readonly port: number;
-}
-
-function haproxy({ name, nodes, texts, around, create, port }: Making): SpecEdit {
-  const { host = '', certificate, httpPort, tlsPort } = texts;
-  const clientCertificate = create.certificate('-lb', `${name}-lb.internal`);
-  const login = {
-    service: name,
-    port,
-    checkPort: 9000,
-    checkPath: '/health/ready',
-    sticky: 'cookie',
-    tls: { serverName: `${name}.internal`, ca: 'cluster', clientCertificate },
-  };
-  const tls = certificate ? { certificate } : create.certificate('', host);
-  return setService(`${name}-lb`, 'haproxy', nodes, {
-    listenPort: toPort(httpPort),
-    tlsPort: toPort(tlsPort),
-    backends: { login },
-    sites: [{ hosts: [host], tls, backend: 'login' }],
-    ...adminPort(around),
-  });
+/** Each Keycloak maps its database's host name to its own proxy in /etc/hosts, so two on a node can't share one. */
+function usableDatabases(around: RecipeContext, nodes: NodeSelector): NamedService[] {
+  const mapped = neighbors(around, nodes)
+    .filter((service) => blueprintName(service) === 'keycloak')
+    .map(
+      ({ params }) => (params?.['database'] as { host?: string } | undefined)?.host ?? 'postgresql.internal',
+    );
+  return databaseServices(around).filter((service) => !mapped.includes(hostnameOf(service)));
 }
 
 /** Its tokens have the claim `groups`, in which the console looks for roles. */
@@ -237,82 +177,94 @@ function consoleClient(url: string, secret: object): object {
   };
 }
 
-/** Keycloak and its signing keys. `database` and `directory` are parameters. */
-function keycloak(
-  making: Making,
-  database: object,
-  password: object,
-  directory?: { service: string },
-): SpecEdit[] {
-  const { name, nodes, texts, around, create, port } = making;
-  const {
-    host,
-    tlsPort = '443',
-    realm = '',
-    clientSecret,
-    external,
-    proxies,
-    downloadFrom,
-    version,
-    javaOptions,
-  } = texts;
-  const { consoleUrl, spec } = around;
-  const signingKey = freeName(name, Object.keys(spec.signingKeys ?? {}));
+/** The parameter `realms`, and its signing keys. */
+function addRealm(draft: Draft, directory: object | undefined): object {
+  const { realm = '', clientSecret } = draft.texts;
+  const { consoleUrl, spec } = draft.around;
+  const used = JSON.stringify(spec.services);
+  const signingKey = freeName(draft.name, (name) => used.includes(`"signingKey":"${name}"`));
+  if (!Object.hasOwn(spec.signingKeys ?? {}, signingKey))
+    draft.set(['signingKeys', signingKey], { rotateEvery: '30d', cacheTime: '5m' });
   const definition = {
     bruteForceProtected: true,
     ...(consoleUrl &&
       clientSecret && {
-        clients: [consoleClient(consoleUrl, create.secret('-console-secret', clientSecret))],
+        clients: [consoleClient(consoleUrl, draft.secret('-console-secret', clientSecret))],
       }),
   };
+  return { [realm]: { signingKey: { signingKey }, ...(directory && { directory }), definition } };
+}
+
+/** With its database, directory and load balancer. */
+function addKeycloak(draft: Draft): void {
+  const { host, password, external, proxies, downloadFrom, version, javaOptions } = draft.texts;
+  const entrance = external ? undefined : chooseEntrance(draft);
+  const tlsPort = entrance?.tlsPort ?? (Number(draft.texts['tlsPort']) || 443);
+  const [port, checkPort] = [draft.port(8443), draft.port(9000)];
+  const db = addDatabase(draft, 'keycloak');
+  const directory = draft.texts['directory'] ? addDirectory(draft) : undefined;
+  const { hostname, certificate } = draft.identity('-internal', '');
   const params = {
-    publicUrl: `https://${host}${tlsPort === '443' ? '' : `:${tlsPort}`}`,
-    internalName: `${name}.internal`,
-    certificate: create.certificate('-internal', `${name}.internal`),
+    publicUrl: `https://${host}${tlsPort === 443 ? '' : `:${tlsPort}`}`,
+    internalName: hostname,
+    certificate,
     listenPort: port,
+    managementPort: checkPort,
     ...(external && { trustedProxies: words(proxies) }),
-    database,
-    databasePassword: password,
-    adminPassword: create.secret('-admin-password', texts['password']),
-    automationSecret: create.secret('-automation-secret'),
+    database: {
+      host: db.hostname,
+      address: { host: db.service, via: 'proxy' },
+      port: proxyPort,
+      name: db.name,
+    },
+    databasePassword: db.password,
+    adminPassword: draft.secret('-admin-password', password),
+    automationSecret: draft.secret('-automation-secret'),
     ...(downloadFrom && { downloadFrom }),
     ...(version && { version }),
     ...(javaOptions && { javaOptions: words(javaOptions) }),
-    realms: { [realm]: { signingKey: { signingKey }, ...(directory && { directory }), definition } },
+    realms: addRealm(draft, directory),
   };
-  return [
-    setService(name, 'keycloak', nodes, params, directory && [directory.service]),
-    { op: 'set', path: ['signingKeys', signingKey], value: { rotateEvery: '30d', cacheTime: '5m' } },
-  ];
-}
-
-function openldap(making: Making, readerPassword: object): SpecEdit {
-  const { name, texts, create } = making;
-  const { suffix, directoryPassword, schema } = texts;
-  return setService(`${name}-ldap`, 'openldap', chosenNodes(making, 'directoryNodes'), {
-    ...create.peers('-ldap'),
-    suffix,
-    adminPassword: create.secret('-ldap-password', directoryPassword),
-    readerPassword,
-    ...(schema && { schemas: { custom: schema } }),
-  });
-}
-
-function cacheAndFolders({ name, nodes, texts, create }: Making): SpecEdit[] {
-  const edits: SpecEdit[] = [];
-  if (texts['cache']) {
-    const params = { ...create.peers('-cache'), password: create.secret('-cache-password') };
-    edits.push(setService(`${name}-cache`, 'redis', nodes, params));
+  draft.service('', 'keycloak', params, directory && { needs: [directory.service] });
+  if (entrance === undefined) {
+    draft.notes.push(
+      `Your load balancer must send HTTPS to port ${port} of the nodes, with sticky sessions, and check https://NODE:${checkPort}/health/ready.`,
+    );
+    return;
   }
-  const folders = words(texts['folders']).map((path, index) => [
+  const tls = { serverName: hostname, ca: 'cluster', clientCertificate: draft.identity('-lb').certificate };
+  expose(draft, entrance, { port, checkPort, checkPath: '/health/ready', sticky: 'cookie', tls });
+}
+
+/** Returns the realm's `directory`. */
+function addDirectory(draft: Draft): { service: string; suffix: string; password: object; tlsPort: number } {
+  const { suffix = '', directoryPassword, schema } = draft.texts;
+  const nodes = chosenNodes(draft, 'directoryNodes');
+  const [password, port] = [draft.secret('-ldap-reader'), draft.port(636, 1636, nodes)];
+  const params = {
+    ...draft.identity('-ldap'),
+    suffix,
+    tlsPort: port,
+    adminPassword: draft.secret('-ldap-password', directoryPassword),
+    readerPassword: password,
+    ...(schema && { schemas: { custom: schema } }),
+  };
+  draft.service('-ldap', 'openldap', params, { nodes });
+  return { service: `${draft.name}-ldap`, suffix, password, tlsPort: port };
+}
+
+function addCacheAndFolders(draft: Draft): void {
+  if (draft.texts['cache'])
+    draft.service('-cache', 'redis', {
+      ...draft.identity('-cache'),
+      password: draft.secret('-cache-password'),
+    });
+  const folders = words(draft.texts['folders']).map((path, index) => [
     `folder-${index + 1}`,
     { path, shared: true },
   ]);
-  if (folders.length > 0) {
-    const params = { ...create.peers('-files'), folders: Object.fromEntries(folders) };
-    edits.push(setService(`${name}-files`, 'files', nodes, params));
-  }
-  return edits;
+  if (folders.length > 0)
+    draft.service('-files', 'files', { ...draft.identity('-files'), folders: Object.fromEntries(folders) });
 }
 
 /** What examples/identity-cluster has, and the other parts of Gluu's Cluster Manager on request. */
@@ -324,39 +276,20 @@ export const identityCluster: Recipe = {
   suffixes: ['', '-db', '-lb', '-ldap', '-cache', '-files'],
   entrance: '',
   needsNames: true,
-  questions: (around) => [
-    ...entranceQuestions(around),
+  questions: (around, { nodes = 'all' } = {}) => [
+    ...entranceQuestions(around, nodes),
+    databaseQuestion(serviceChoices(usableDatabases(around, nodes), around, nodes)),
     ...realmQuestions,
     ...(around.consoleUrl ? [consoleQuestion] : []),
     ...directoryQuestions,
-    ...otherQuestions,
+    ...otherQuestions.map((question) => ({ ...question, isAdvanced: true })),
   ],
   add(answers, around) {
-    const { name, nodes, texts } = answers;
-    const create = new Credentials(name, around);
-    const port = texts['tlsPort'] === '8443' ? 8444 : 8443;
-    const making = { ...answers, around, create, port };
-    const [db, password] = [create.peers('-db'), create.secret('-db-password')];
-    const directory = texts['directory']
-      ? { service: `${name}-ldap`, suffix: texts['suffix'], password: create.secret('-ldap-reader') }
-      : undefined;
-    const services = [
-      setService(`${name}-db`, 'postgresql', nodes, { ...db, databases: { keycloak: { password } } }),
-      ...(directory ? [openldap(making, directory.password)] : []),
-      ...keycloak(
-        making,
-        { host: db.hostname, address: { host: `${name}-db`, via: 'proxy' }, port: proxyPort },
-        password,
-        directory,
-      ),
-      ...(texts['external'] ? [] : [haproxy(making), ...onlyForBalancers(answers, around)]),
-      ...cacheAndFolders(making),
-    ];
+    const draft = new Draft(answers, around);
+    addKeycloak(draft);
+    addCacheAndFolders(draft);
     // A bare host installs Java and builds Keycloak, which can take longer than the default.
-    const deadline: SpecEdit = { op: 'set', path: ['rollout', 'nodeDeadline'], value: '20m' };
-    return {
-      edits: [...services, ...create.edits, ...(around.spec.rollout?.nodeDeadline ? [] : [deadline])],
-      passwords: create.passwords,
-    };
+    if (!around.spec.rollout?.nodeDeadline) draft.set(['rollout', 'nodeDeadline'], '20m');
+    return draft.addition;
   },
 };

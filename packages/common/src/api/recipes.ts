@@ -1,24 +1,15 @@
 /** Recipes turn a few answers into several services (`@shoal/common/recipes`). This module works in browsers. */
 
+import { application } from './application-recipe.js';
 import { identityCluster } from './identity-recipe.js';
-import {
-  balancer,
-  balancerQuestions,
-  createCertificate,
-  createSecrets,
-  freeName,
-  freePort,
-  hostQuestion,
-  type Question,
-  type Recipe,
-  setService,
-} from './recipe-parts.js';
+import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './recipe-balancer.js';
+import { Draft } from './recipe-draft.js';
+import { unitOwner } from './recipe-neighbors.js';
+import { type Recipe, words } from './recipe-parts.js';
 
+export { type Answers, chosenNodes, type Question } from './question.js';
 export {
-  type Answers,
-  chosenNodes,
-  joinedBalancer,
-  type Question,
+  type Addition,
   type Recipe,
   type RecipeContext,
   recipeNameMistake,
@@ -29,41 +20,53 @@ export {
 const httpsSite: Recipe = {
   id: 'https-site',
   title: 'HTTPS site',
-  description: 'Your files on nginx, behind HAProxy with a certificate',
+  description: 'Your files on nginx, behind a load balancer with a certificate',
   name: 'site',
   suffixes: ['', '-lb'],
-  questions: (around) => [
-    hostQuestion,
+  questions: (around, { nodes = 'all' } = {}) => [
+    hostQuestion(around, nodes),
     {
       key: 'root',
       label: 'Directory',
       hint: 'Where the files are on each node, such as /var/www/shop. Empty: a placeholder page.',
       at: /\/params\/root/,
     },
-    ...balancerQuestions(around),
+    ...balancerQuestions(around, nodes),
   ],
   add(answers, around) {
     const { name, nodes, texts } = answers;
     const { root } = texts;
-    const listenPort = freePort(8081, around);
-    const content = root ? { root } : { body: `${name} is running.` };
-    return {
-      edits: [
-        setService(name, 'nginx', nodes, { listenPort, listenOn: 'node', ...content }),
-        ...balancer(answers, around, listenPort),
-      ],
-    };
+    const draft = new Draft(answers, around);
+    const [entrance, port] = [chooseEntrance(draft), draft.port(8081)];
+    const addsNginx = entrance.shared === undefined && entrance.blueprint === 'nginx-lb';
+    draft.service('', 'nginx', {
+      listenPort: port,
+      listenOn: 'node',
+      ...((addsNginx || unitOwner(around, nodes, 'nginx')) && { ownUnit: true }),
+      ...(root ? { root } : { body: `${name} is running.` }),
+    });
+    expose(draft, entrance, { port });
+    return draft.addition;
   },
 };
+
+/** KrakenD drops all others. Its wildcard would also pass on headers that an API only trusts from a proxy. */
+const passedHeaders = [
+  ...['Authorization', 'Cookie', 'Origin', 'User-Agent', 'X-Forwarded-Proto'],
+  ...['Accept', 'Accept-Language', 'Content-Type', 'Content-Length', 'Content-Encoding'],
+  ...['If-Match', 'If-None-Match', 'If-Modified-Since'],
+];
 
 const apiGateway: Recipe = {
   id: 'api-gateway',
   title: 'API gateway',
-  description: 'KrakenD passes requests to your API, behind HAProxy with a certificate',
+  description: 'KrakenD passes requests to your API, behind a load balancer with a certificate',
+  prerequisite:
+    'KrakenD isn’t part of Debian or Ubuntu. Add its repository https://repo.krakend.io/apt to the nodes, or give its .deb file to the controller: shoal package add FILE',
   name: 'api',
   suffixes: ['', '-lb'],
-  questions: (around) => [
-    hostQuestion,
+  questions: (around, { nodes = 'all' } = {}) => [
+    hostQuestion(around, nodes),
     {
       key: 'backend',
       label: 'Address of your API',
@@ -74,118 +77,50 @@ const apiGateway: Recipe = {
     {
       key: 'path',
       label: 'First endpoint',
-      hint: 'A path for GET requests, such as /users/{id}. Add more in the settings of the service.',
+      hint: 'A path such as /users/{id}. Your API also gets the query, Authorization and other usual headers. Add more endpoints in the service’s settings.',
       isRequired: true,
-      at: /\/params\/endpoints/,
+      at: /\/params\/endpoints(?!.*\/(method|inputHeaders))/,
     },
-    ...balancerQuestions(around),
+    {
+      key: 'methods',
+      label: 'Methods',
+      kind: 'list',
+      hint: 'Any of GET, POST, PUT, PATCH and DELETE.',
+      suggested: 'GET',
+      at: /\/params\/endpoints\/.*\/method/,
+    },
+    {
+      key: 'headers',
+      label: 'More headers to pass on',
+      kind: 'list',
+      hint: `Optional, such as X-Api-Key. These always pass: ${passedHeaders.join(', ')}.`,
+      isAdvanced: true,
+      mistake: (text) => (/[^\w\s-]/.test(text) ? 'Enter only names, such as X-Api-Key' : undefined),
+    },
+    ...balancerQuestions(around, nodes),
   ],
   add(answers, around) {
-    const { name, nodes, texts } = answers;
-    const { backend = '', path = '' } = texts;
-    const listenPort = freePort(8081, around);
-    // Without no-op, KrakenD accepts only JSON objects, and hides the API's errors.
-    const endpoints = [
-      { path, outputEncoding: 'no-op', backends: [{ urlPattern: path, encoding: 'no-op' }] },
-    ];
-    return {
-      edits: [
-        setService(name, 'krakend', nodes, { listenPort, listenOn: 'node', hosts: [backend], endpoints }),
-        ...balancer(answers, around, listenPort),
-      ],
-    };
-  },
-};
-
-const applicationQuestions: readonly Question[] = [
-  {
-    key: 'url',
-    label: 'Download URL',
-    hint: 'Your program, or an archive with it. It gets PORT and DATABASE_URL in its environment.',
-    isRequired: true,
-    at: /\/params\/url/,
-  },
-  {
-    key: 'sha256',
-    label: 'SHA-256',
-    hint: 'The checksum of the download.',
-    isRequired: true,
-    at: /\/params\/sha256/,
-  },
-  {
-    key: 'command',
-    label: 'Command',
-    hint: 'Words without quotes, such as ./bin/shop serve. Empty: the downloaded program.',
-    at: /\/params\/command/,
-  },
-  {
-    key: 'password',
-    label: 'Administrator’s password',
-    kind: 'password',
-    hint: 'Optional. Review stores it as a secret, which the program gets as ADMIN_PASSWORD.',
-    at: /\/environment\/ADMIN_PASSWORD/,
-  },
-  {
-    key: 'environment',
-    label: 'More variables',
-    kind: 'lines',
-    hint: 'NAME=value on each line. Everyone who can see the spec can read them.',
-    at: /\/params\/environment\/(?!ADMIN_PASSWORD|DATABASE_URL)/,
-  },
-];
-
-/** Lines of `NAME=value`. A line without `=` has no value, so that the controller reports it. */
-function variables(text: string): Record<string, string | null> {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
-  return Object.fromEntries(
-    lines.map((line) => {
-      const [key = '', ...rest] = line.split('=');
-      return [key.trim(), rest.length === 0 ? null : rest.join('=').trim()];
-    }),
-  );
-}
-
-const application: Recipe = {
-  id: 'application',
-  title: 'Application with a database',
-  description: 'Your program with replicated PostgreSQL, behind HAProxy with a certificate',
-  name: 'app',
-  suffixes: ['', '-db', '-lb'],
-  needsNames: true,
-  questions: (around) => [hostQuestion, ...applicationQuestions, ...balancerQuestions(around)],
-  add(answers, around) {
-    const { name, nodes, texts } = answers;
-    const { url = '', sha256 = '', command, password, environment = '' } = texts;
-    const [db, user, port] = [`${name}-db`, name.replaceAll('-', '_'), freePort(8081, around)];
-    const [hostname, certificate] = [`${db}.internal`, freeName(db, around.certificates)];
-    const secret = freeName(`${db}-password`, around.secrets);
-    const admin = freeName(`${name}-admin-password`, around.secrets);
-    return {
-      edits: [
-        setService(db, 'postgresql', nodes, {
-          hostname,
-          certificate: { certificate },
-          databases: { [user]: { password: { secret } } },
-        }),
-        setService(name, 'app', nodes, {
-          url,
-          sha256,
-          ...(command && { command: command.split(/\s+/) }),
-          port,
-          environment: {
-            DATABASE_URL: {
-              url: [`postgres://${user}:`, { secret }, '@', { address: db, via: 'proxy' }, `/${user}`],
-            },
-            ...variables(environment),
-            ...(password && { ADMIN_PASSWORD: { secret: admin } }),
-          },
-        }),
-        ...balancer(answers, around, port),
-        createCertificate(certificate, [hostname]),
-        ...createSecrets([secret], around),
-      ],
-      ...(password && { passwords: { [admin]: password } }),
-    };
+    const { backend = '', path = '', methods, headers } = answers.texts;
+    const draft = new Draft(answers, around);
+    const [entrance, port] = [chooseEntrance(draft), draft.port(8081)];
+    const endpoints = [...new Set(words(methods?.toUpperCase() || 'GET'))].map((method) => ({
+      path,
+      method,
+      inputQueryStrings: ['*'],
+      inputHeaders: [...new Set([...passedHeaders, ...words(headers)])],
+      // Without no-op, KrakenD accepts only JSON objects, and hides the API's errors.
+      outputEncoding: 'no-op',
+      backends: [{ urlPattern: path, encoding: 'no-op' }],
+    }));
+    draft.service('', 'krakend', {
+      listenPort: port,
+      listenOn: 'node',
+      ...(unitOwner(around, answers.nodes, 'krakend') && { ownUnit: true }),
+      hosts: [backend.replace(/\/$/, '')],
+      endpoints,
+    });
+    expose(draft, entrance, { port });
+    return draft.addition;
   },
 };
 

@@ -119,7 +119,7 @@ export class SpecChecker {
     const warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
-    checkUnits({ spec, blueprints }, running, withSystemd, document);
+    await checkUnits({ spec, blueprints }, running, withSystemd, document);
     await this.#checkImmutable({ spec, blueprints }, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);

@@ -10,6 +10,9 @@ import type { EnrolledNodes } from '../../membership/enrolled.js';
 
 type Step = ManifestService['steps'][number];
 
+/** The id of the step that loads the rules. */
+export const firewallLoadStep = 'firewall.load';
+
 /** The unit that loads a service's rules at boot. Stopping it removes them. */
 export const firewallUnit = (service: string): string => `shoal-firewall-${service}.service`;
 
@@ -89,7 +92,7 @@ ExecStopPost=${restore}
     { id: 'firewall.package', type: 'package', name: 'nftables' },
     // Before the file, so that its undo finds the earlier one.
     {
-      id: 'firewall.load',
+      id: firewallLoadStep,
       type: 'exec',
       check: ['sh', '-c', 'nft list table inet "$0" | grep -q "$1"', table, digest],
       command: ['sh', '-c', 'printf %s "$RULES" | nft -f -'],

@@ -50,7 +50,7 @@ function clusterStart(context: CommandContext): Promise<Start> {
     const around = {
       spec,
       secrets: secrets.map(({ name }) => name),
-      certificates: certificates.map(({ name }) => name),
+      certificates,
       isOneMachine: shareOneMachine(nodes),
       nodes,
     };

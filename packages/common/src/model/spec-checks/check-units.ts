@@ -2,9 +2,12 @@ import { pointer } from '../../base/config/validate.js';
 import type { YamlDocument } from '../../base/config/yaml-document.js';
 import { problemsError } from '../../base/errors/problems.js';
 import { listed } from '../../base/text/listed.js';
+import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
-import type { Spec } from '../spec/spec.js';
+import { type NodePlace, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { renderTemplate } from '../template/render-template.js';
+import { usedVariables } from '../template/used-variables.js';
 
 interface Content {
   readonly spec: Spec;
@@ -20,27 +23,31 @@ interface Clash {
 
 /**
  * Rejects a spec in which two services on a node need the same systemd unit, unless a `running` revision has them there
- * too. `nodes`: those that use systemd. Units whose name is a template, and services with a count, are left to the agent.
+ * too. `nodes`: those that use systemd. Units that `unitsOf` doesn't know, and services with a count, are left to the agent.
  * @throws ShoalError `invalid_input` with each conflict and its position in `source`
  */
-export function checkUnits(
+export async function checkUnits(
   wanted: Content,
   running: readonly Content[],
   nodes: readonly NodePlace[],
   source: YamlDocument,
-): void {
+): Promise<void> {
   const keyOf = ({ unit, first, second }: Clash, node: string) =>
     [unit, node, ...[first, second].sort()].join();
   const known = new Set(
-    running
-      .flatMap((content) => clashesOf(content, nodes))
+    (await Promise.all(running.map((content) => clashesOf(content, nodes))))
+      .flat()
       .flatMap((clash) => clash.nodes.map((node) => keyOf(clash, node))),
   );
-  const problems = clashesOf(wanted, nodes).flatMap((clash) => {
+  const problems = (await clashesOf(wanted, nodes)).flatMap((clash) => {
     const names = clash.nodes.filter((node) => !known.has(keyOf(clash, node)));
     if (names.length === 0) return [];
     const where = `${names.length === 1 ? 'node' : 'nodes'} ${listed(names, 3)}`;
-    const message = `services "${clash.first}" and "${clash.second}" both need ${clash.unit} on ${where}; run them on different nodes`;
+    const hasOwn = [clash.second, clash.first].find(
+      (name) => wanted.blueprints.get(wanted.spec.services[name]?.blueprint ?? '')?.parameters['ownUnit'],
+    );
+    const other = hasOwn ? `, or give "${hasOwn}" the parameter ownUnit: true` : '';
+    const message = `services "${clash.first}" and "${clash.second}" both need ${clash.unit} on ${where}; run them on different nodes${other}`;
     const path = ['services', clash.second, 'nodes'];
     return [{ message, path: pointer(path), position: source.positionOf(path) }];
   });
@@ -48,18 +55,46 @@ export function checkUnits(
 }
 
 /** Each service clashes with the first one that has its unit on a node. */
-function clashesOf({ spec, blueprints }: Content, nodes: readonly NodePlace[]): Clash[] {
+async function clashesOf({ spec, blueprints }: Content, nodes: readonly NodePlace[]): Promise<Clash[]> {
   const owners = new Map<string, string>();
-  return Object.entries(spec.services).flatMap(([second, service]) => {
-    const { process: { unit } = {}, steps = [] } = blueprints.get(service.blueprint) ?? {};
-    const isRun = steps.some(({ type, when }) => type === 'service' && when === undefined);
-    if (unit === undefined || unit.includes('{') || !isRun || service.count !== undefined) return [];
-    const shared = new Map<string, string[]>();
-    for (const { name } of nodes.filter((node) => runsOn(service, node))) {
-      const first = owners.get(`${unit} ${name}`);
-      if (first === undefined) owners.set(`${unit} ${name}`, second);
-      else shared.set(first, [...(shared.get(first) ?? []), name]);
+  const clashes = new Map<string, Clash & { nodes: string[] }>();
+  for (const [second, service] of Object.entries(spec.services)) {
+    const blueprint = blueprints.get(service.blueprint);
+    const isRun = blueprint?.steps.some(({ type, when }) => type === 'service' && when === undefined);
+    if (!blueprint || !isRun || service.count !== undefined) continue;
+    for (const [node, unit] of await unitsOf(second, service, blueprint, nodes)) {
+      const first = owners.get(`${unit} ${node}`) ?? second;
+      owners.set(`${unit} ${node}`, first);
+      if (first === second) continue;
+      const key = [unit, first, second].join();
+      const clash = clashes.get(key) ?? { unit, first, second, nodes: [] };
+      clash.nodes.push(node);
+      clashes.set(key, clash);
     }
-    return [...shared].map(([first, names]) => ({ unit, first, second, nodes: names }));
-  });
+  }
+  return [...clashes.values()];
+}
+
+/** A service's unit by the names of its nodes. Empty if that depends on more than its name and parameters. */
+export async function unitsOf(
+  name: string,
+  service: ServiceSpec,
+  blueprint: Blueprint,
+  nodes: readonly NodePlace[],
+): Promise<Map<string, string>> {
+  const { unit: template = '' } = blueprint.process;
+  const [units, byLayers] = [new Map<string, string>(), new Map<string, string>()];
+  const used = await usedVariables(template);
+  if (used.some(({ path: [root] }) => root !== 'params' && root !== 'service')) return units;
+  for (const node of nodes.filter((one) => runsOn(service, one))) {
+    const layers = paramLayers(service, node);
+    const key = layers.map(({ path }) => path).join();
+    if (!byLayers.has(key)) {
+      const context = { params: resolveLayers(blueprint, layers).params, service: { name } };
+      byLayers.set(key, await renderTemplate(template, 'process.unit', context).catch(() => ''));
+    }
+    const unit = byLayers.get(key);
+    if (unit) units.set(node.name, unit);
+  }
+  return units;
 }

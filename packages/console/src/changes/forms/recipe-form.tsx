@@ -1,7 +1,6 @@
 import type { EditedSpec, NodeView, Problem } from '@shoal/common';
 import {
   type Answers,
-  joinedBalancer,
   type Question,
   type Recipe,
   type RecipeContext,
@@ -151,8 +150,7 @@ function Asking({
   const questions = recipe.questions(around).filter(({ when }) => when?.(answers.texts) ?? true);
   const given = trimmed(answers, questions);
   const nameError = recipeNameMistake(recipe, answers.name, around);
-  const { edits, passwords = {} } = recipe.add(given, { ...around, certificates });
-  const joined = joinedBalancer(edits);
+  const { edits, passwords, balancer: joined } = recipe.add(given, around);
   const services = edits.flatMap(({ path: [root, name] }) =>
     root === 'services' && name !== joined ? [`${name}`] : [],
   );

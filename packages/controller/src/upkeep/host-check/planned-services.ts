@@ -4,6 +4,7 @@ import {
   type PlannedHostView,
   runsOn,
   SpecPorts,
+  unitsOf,
 } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 
@@ -14,9 +15,10 @@ export function plannedServices(
   const services = Object.entries(content?.spec.services ?? {}).flatMap(([name, service]) => {
     const blueprint = content?.blueprints.get(service.blueprint);
     if (blueprint === undefined) return [];
-    const unit =
-      blueprint.process.container === undefined ? blueprint.process.unit : containerIdentifier(name);
-    const units = unit === undefined ? [] : [unit.replace(/\.service$/, '')];
+    const units = async (host: NodeWithAddress) =>
+      blueprint.process.container === undefined
+        ? [...(await unitsOf(name, service, blueprint, [host])).values()]
+        : [containerIdentifier(name)];
     return [{ name, service, units, ports: new SpecPorts(name, service, blueprint) }];
   });
   return (host) =>
@@ -25,7 +27,7 @@ export function plannedServices(
         .filter(({ service }) => runsOn(service, host))
         .map(async ({ name, units, ports }) => ({
           name,
-          units,
+          units: (await units(host)).map((unit) => unit.replace(/\.service$/, '')),
           ports: (await ports.on(host, 'systemd')).map(({ protocol, port, address }) => ({
             protocol,
             port,

@@ -1,0 +1,78 @@
+/** The existing services that a recipe can share, or must make room for. This module works in browsers. */
+
+import { paramLayers, runsOn } from '../model/manifest/resolve-params.js';
+import type { NodeSelector, ServiceSpec } from '../model/spec/spec.js';
+import type { Choice } from './question.js';
+import type { RecipeContext } from './recipe-parts.js';
+import { blueprintName } from './recipe-ports.js';
+
+/** A service of the spec. */
+export type NamedService = ServiceSpec & { readonly name: string };
+
+/** The answer that asks for a service of the recipe's own. */
+export const newService = 'new';
+
+function mayOverlap(a: NodeSelector, b: NodeSelector, { nodes = [] }: RecipeContext): boolean {
+  if (a === 'all' || b === 'all') return true;
+  if ('site' in a) return 'site' in b ? a.site === b.site : hasNodeIn(b, a.site);
+  if ('site' in b) return hasNodeIn(a, b.site);
+  const names = new Set(a);
+  return b.some((name) => names.has(name));
+
+  function hasNodeIn(names: readonly string[], site: string): boolean {
+    const elsewhere = new Set(nodes.flatMap((node) => (node.site === site ? [] : node.name)));
+    return names.some((name) => !elsewhere.has(name));
+  }
+}
+
+/** The services that may run on one of these nodes. */
+export function neighbors(around: RecipeContext, nodes: NodeSelector): NamedService[] {
+  return Object.entries(around.spec.services)
+    .map(([name, service]) => ({ ...service, name, nodes: service.nodes ?? 'all' }))
+    .filter((service) => mayOverlap(nodes, service.nodes, around));
+}
+
+/** The service that runs the systemd unit of this program's package on one of the nodes. A host has only one such unit. */
+export function unitOwner(
+  around: RecipeContext,
+  nodes: NodeSelector,
+  program: 'haproxy' | 'nginx' | 'krakend',
+): string | undefined {
+  const own = (around.nodes ?? []).filter((node) => runsOn({ nodes }, node));
+  if (own.length > 0 && own.every(({ facts }) => facts['supervisor'] === 'process')) return undefined;
+  const blueprints = [program, `${program}-lb`, `adopted-${program}`];
+  return neighbors(around, nodes).find(
+    (service) => blueprints.includes(blueprintName(service)) && service.params?.['ownUnit'] !== true,
+  )?.name;
+}
+
+/**
+ * The services of these blueprints whose parameters `keys` can be added to. An override would hide the addition, and a
+ * pinned version may not understand it.
+ */
+export function shareable(
+  services: readonly NamedService[],
+  blueprints: readonly string[],
+  keys: readonly string[],
+): NamedService[] {
+  return services.filter((service) => {
+    const [, ...overrides] = paramLayers(service);
+    const isOverridden = overrides.some(({ params }) => keys.some((key) => key in params));
+    return blueprints.includes(service.blueprint) && service.name !== newService && !isOverridden;
+  });
+}
+
+/** Those on the recipe's nodes, a new one, and then those elsewhere. The first is the default. */
+export function serviceChoices(
+  services: readonly NamedService[],
+  around: RecipeContext,
+  nodes: NodeSelector,
+): Choice[] {
+  const near = services.filter((service) => mayOverlap(nodes, service.nodes, around));
+  const far = services.filter((service) => !near.includes(service));
+  return [
+    ...near.map(({ name }) => ({ value: name, label: `Share ${name}` })),
+    { value: newService, label: 'Add a new one' },
+    ...far.map(({ name }) => ({ value: name, label: `Share ${name}, on other nodes` })),
+  ];
+}
