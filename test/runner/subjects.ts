@@ -186,7 +186,7 @@ export const subjects: readonly Subject[] = [
     [integration('forms-commands.')],
   ),
   subject(
-    [common('api/recipes. api/recipe-parts. api/identity-recipe.')],
+    [common('api/recipe api/application-recipe. api/identity-recipe.')],
     [
       ['test/browser/forms-https-site.', 'test/browser/forms-recipes.'],
       lab('identity/alone/forms-identity.'),
