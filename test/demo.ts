@@ -68,14 +68,18 @@ blueprints: [${blueprints}]
 /**
  * Starts `shoal demo` in a directory with its own loopback network. Resolves with its output once it serves.
  * It is stopped when the test ends. `program`: another `shoal` than the one in the checkout.
+ * The default `flags` leave only the service web, which gets no requests except the test's.
  */
 export async function startDemo(
   t: Test,
   cwd: string,
   network: string,
-  program: string = command,
+  {
+    program = command,
+    flags = ['--no-balancer', '--no-traffic'],
+  }: { program?: string; flags?: readonly string[] } = {},
 ): Promise<{ demo: ChildProcess; welcome: string }> {
-  const demo = spawn(process.execPath, [program, 'demo', '--network', network], { cwd });
+  const demo = spawn(process.execPath, [program, 'demo', '--network', network, ...flags], { cwd });
   t.teardown(async () => {
     if (demo.exitCode !== null || demo.signalCode !== null) return;
     const gone = ended(demo);

@@ -19,7 +19,10 @@ export interface Demo {
 export async function withDemo<T>(command: string, use: (demo: Demo) => Promise<T>): Promise<T> {
   const cwd = await mkdtemp(join(tmpdir(), 'shoal-'));
   const env = { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() };
-  const demo = spawn(command, ['demo', '--network', '127.86.0'], { cwd, env });
+  const demo = spawn(command, ['demo', '--network', '127.86.0', '--no-balancer', '--no-traffic'], {
+    cwd,
+    env,
+  });
   const ended = once(demo, 'exit');
   const shoal = (...args: string[]) => promisify(execFile)(command, args, { cwd, env });
   const apply = async (spec: string): Promise<number> => {

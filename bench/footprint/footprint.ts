@@ -20,7 +20,8 @@ async function versionOf(node: string): Promise<string> {
 }
 
 function startDemo(command: string, directory: string): ChildProcess {
-  return spawn(command, ['demo', '--dir', join(directory, 'demo'), '--network', network], {
+  const idle = ['--no-balancer', '--no-traffic'];
+  return spawn(command, ['demo', '--dir', join(directory, 'demo'), '--network', network, ...idle], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: {
       ...process.env,

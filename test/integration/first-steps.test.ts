@@ -8,7 +8,7 @@ import { ended, shoal, startDemo, temporaryDirectory } from '../demo.js';
 
 t.test('the demo serves, takes a change, refuses a bad one, and returns to its first revision', async (t) => {
   const [cwd, network] = [await temporaryDirectory(t), await ownNetwork('127.59')];
-  const { demo } = await startDemo(t, cwd, network);
+  const { demo } = await startDemo(t, cwd, network, { flags: [] });
   const served = async (body: string, message: string): Promise<void> => {
     const ask = async (node: number): Promise<string> =>
       (await fetch(`http://${network}.${node}:8080/`, { headers: { connection: 'close' } })).text();
@@ -24,6 +24,7 @@ t.test('the demo serves, takes a change, refuses a bad one, and returns to its f
   const changed = first.replace('Hello from Shoal.', 'Changed.');
   t.match(await apply(changed), { code: 0 });
   await served('Changed.\n', 'all nodes serve the change');
+  t.equal(await (await fetch(`http://${network}.1:8088/`)).text(), 'Changed.\n', 'so does the load balancer');
 
   // nginx and the gateway that stands in for it both refuse this port.
   const bad = changed.replace(/^( +)body:/m, '$1upstreams: ["127.0.0.1:99999"]\n$&');

@@ -37,8 +37,8 @@ test('npm installs the command from a git address or a tarball, and its demo wor
         recursive: true,
       });
       t.ok(proto.includes('shoal/api/v1/specs.proto'), 'it has the .proto files');
-      await startDemo(t, empty, network, join(installed, 'node_modules/.bin/shoal'));
-      const page = await fetch(`http://${network}.1:8080/`);
+      await startDemo(t, empty, network, { program: join(installed, 'node_modules/.bin/shoal'), flags: [] });
+      const page = await fetch(`http://${network}.1:8088/`);
       t.equal(await page.text(), 'Hello from Shoal.\n');
       const console = await fetch(`http://${network}.1:9897/`);
       t.match(await console.text(), /<title>Shoal/, 'the console is there');

@@ -48,6 +48,7 @@ import { ConnectionBanner } from '../ui/connection-banner.js';
 import { sectionOf, settings } from '../ui/navigation.js';
 import { RolloutBanner } from '../ui/rollout-banner.js';
 import { Warnings } from '../ui/warnings.js';
+import { DemoBanner } from './demo-banner.js';
 import { Header, SectionPages } from './header.js';
 import { SettingsNavigation } from './settings-navigation.js';
 
@@ -115,6 +116,7 @@ export function Shell({ user }: { user: User }): JSX.Element {
       <Header user={user} path={path} guide={guide} />
       {!isSettings && <SectionPages user={user} path={path} />}
       <ConnectionBanner />
+      <DemoBanner />
       <LicenseBanner path={path} />
       <RolloutBanner path={path} />
       {(path !== '/' || isEmpty) && <Warnings />}

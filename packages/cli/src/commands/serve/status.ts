@@ -33,6 +33,7 @@ function statusText(s: StatusView, paint: Palette): string {
     lines.push(
       `leases      ${leases.map(([state, count]) => `${count} ${paintStatus(state, paint)}`).join(', ')}`,
     );
+  if (s.demoTraffic) lines.push('traffic     from the demo itself. To stop it: shoal demo traffic off');
   if (s.backup !== undefined) lines.push(`backup      controller: ${backupLine(s.backup)}`);
   for (const one of s.dataBackups ?? []) lines.push(`            ${dataBackupLine(one)}`);
   for (const { node, services, by, at } of s.drained.slice(0, shownDrained)) {

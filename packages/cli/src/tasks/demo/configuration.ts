@@ -8,6 +8,7 @@ export interface DemoNode {
   readonly name: string;
   /** Loopback address that it has for itself. */
   readonly address: string;
+  readonly metricsAddress: string;
   readonly directory: string;
   readonly configFile: string;
   readonly tokenFile: string;
@@ -16,6 +17,8 @@ export interface DemoNode {
 /** Addresses and files of a demo. */
 export interface DemoLayout {
   readonly directory: string;
+  /** The address of the controller and of the first node. */
+  readonly host: string;
   /** host:port of console and REST. */
   readonly httpAddress: string;
   readonly grpcAddress: string;
@@ -31,6 +34,18 @@ export type DemoService = 'nginx' | 'gateway';
 
 /** Port of the service on each node's own address. */
 export const servicePort = 8080;
+
+/** Port of the load balancer on the first node, unless it is taken. */
+export const balancerPort = 8088;
+export const balancerBlueprint = 'demo-balancer';
+
+/** What `shoal demo try` can show. */
+export const scenarioSummaries = {
+  'bad-release': 'a bad release undoes itself (30 s)',
+  'lost-node': 'a node dies, and the others take over (30 s)',
+  'stopped-controller': 'nodes degrade, keep serving, and recover (2 min)',
+} as const;
+export type ScenarioName = keyof typeof scenarioSummaries;
 
 /**
  * First three numbers of the demo's loopback addresses. Nodes use .1 to .3, and the controller's gossip uses
@@ -53,6 +68,7 @@ export function layoutOf(directory: string, network: string = defaultNetwork): D
   const root = resolve(directory);
   return {
     directory: root,
+    host: `${network}.1`,
     httpAddress: `${network}.1:9897`,
     grpcAddress: `${network}.1:9898`,
     gossipAddress: `${network}.4:9896`,
@@ -62,6 +78,7 @@ export function layoutOf(directory: string, network: string = defaultNetwork): D
     nodes: [1, 2, 3].map((n) => ({
       name: `node-${n}`,
       address: `${network}.${n}`,
+      metricsAddress: `${network}.${n}:9899`,
       directory: join(root, `node-${n}`),
       configFile: join(root, `node-${n}.yaml`),
       tokenFile: join(root, `node-${n}.token`),
@@ -100,7 +117,7 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
         dataDir: node.directory,
         cluster: { controller: layout.grpcAddress, tokenFile: node.tokenFile },
         gossip: { listen: `${node.address}:9896` },
-        metrics: { listen: `${node.address}:9899` },
+        metrics: { listen: node.metricsAddress },
         supervisor: 'process',
         blueprints,
       }),
@@ -108,32 +125,32 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
   }
 }
 
-const specs: Readonly<Record<DemoService, string>> = {
-  nginx: `# The demo's spec. Edit it, then run \`shoal plan\` and \`shoal apply\`.
-cluster: demo
-services:
-  web:
-    blueprint: nginx
-    nodes: all
-    params:
-      listenPort: ${servicePort}
-      listenOn: node
-      body: "Hello from Shoal.\\n"
-`,
-  gateway: `# The demo's spec. Edit it, then run \`shoal plan\` and \`shoal apply\`.
-cluster: demo
-services:
-  web:
-    blueprint: gateway
-    nodes: all
-    params:
-      port: ${servicePort}
-      body: "Hello from Shoal.\\n"
-`,
+/** The load balancer's line in the spec. */
+export function balancerSpec(port: number = balancerPort): string {
+  return `  balancer: { blueprint: ${balancerBlueprint}, nodes: [node-1], params: { service: web, listenPort: ${port} } }`;
+}
+
+const listenParams: Readonly<Record<DemoService, string>> = {
+  nginx: `listenPort: ${servicePort}\n      listenOn: node`,
+  gateway: `port: ${servicePort}`,
 };
 
-/** Writes the demo's spec unless it exists, and returns its text. */
-export async function writeSpec(layout: DemoLayout, service: DemoService): Promise<string> {
-  await writeOnce(layout.spec, specs[service]);
+/** The demo's own spec. `port`: that of its load balancer; undefined for none. */
+export function demoSpec(service: DemoService, port: number | undefined): string {
+  return `# The demo's spec. Edit it, then run \`shoal plan\` and \`shoal apply\`.
+cluster: demo
+services:${port === undefined ? '' : `\n${balancerSpec(port)}`}
+  web:
+    blueprint: ${service}
+    nodes: all
+    params:
+      ${listenParams[service]}
+      body: "Hello from Shoal.\\n"
+`;
+}
+
+/** Writes this spec unless the demo has one, and returns the text of its file. */
+export async function writeSpec(layout: DemoLayout, spec: string): Promise<string> {
+  await writeOnce(layout.spec, spec);
   return await readFile(layout.spec, 'utf8');
 }

@@ -2,8 +2,23 @@ import { join } from 'node:path';
 import { didYouMean, lockHolder, ShoalError } from '@shoal/common';
 import type { CommandContext } from '../../terminal/context.js';
 import { layoutOf } from './configuration.js';
-import { userCommand } from './demo.js';
 import { until } from './until.js';
+import { userCommand } from './user-command.js';
+
+/** Ends the process that has this data directory, and returns its id; undefined if there is none. */
+export async function endLockHolder(
+  name: string,
+  directory: string,
+  signal: NodeJS.Signals,
+): Promise<number | undefined> {
+  const pid = await lockHolder(directory);
+  if (pid === undefined) return undefined;
+  process.kill(pid, signal);
+  await until(async () => (await lockHolder(directory)) !== pid, `${name} (process ${pid}) to exit`, {
+    ref: true,
+  });
+  return pid;
+}
 
 /**
  * Stops one process of a demo gracefully, so that the user can watch how the others react, and prints how to
@@ -34,17 +49,13 @@ export async function stopDemoProcess(
       `Unknown process "${name}"${didYouMean(name, names) || `. Choose one of: ${names.join(', ')}`}`,
     );
   }
-  const pid = await lockHolder(part.directory);
+  const pid = await endLockHolder(name, part.directory, 'SIGTERM');
   if (pid === undefined) {
     throw new ShoalError(
       'demo-not-running',
       `${name} isn't running. The demo's directory is ${layout.directory}`,
     );
   }
-  process.kill(pid, 'SIGTERM');
-  await until(async () => (await lockHolder(part.directory)) !== pid, `${name} (process ${pid}) to exit`, {
-    ref: true,
-  });
   const start = `${userCommand()} ${part.start}`;
   context.show({ name, pid, start }, () => `stopped ${name} (process ${pid})\n`);
   if (!context.json) context.note(`To start it again: ${start}`);

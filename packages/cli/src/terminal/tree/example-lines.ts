@@ -263,6 +263,10 @@ sudo shoal agent restore-hosts
 
 shoal demo
 shoal demo --reset # Start again with an empty state
+shoal demo try bad-release # Watch a release undo itself
+shoal demo try lost-node # Kill a node under traffic
+shoal demo try stopped-controller # Watch the nodes degrade and recover
+shoal demo traffic off
 shoal demo stop node-2
 shoal version
 shoal completion bash > ~/.local/share/bash-completion/completions/shoal

@@ -116,6 +116,8 @@ export interface StatusView {
   readonly controllers?: readonly ListedController[];
   /** Absent: the cluster follows no Git branch. */
   readonly git?: GitCommits;
+  /** `shoal demo` sends requests of its own to the cluster. Absent: it doesn't. */
+  readonly demoTraffic?: boolean;
   readonly rollout: RolloutView | null;
   /** What needs attention, except for the license: see `license.warnings`. */
   readonly notices: readonly Notice[];

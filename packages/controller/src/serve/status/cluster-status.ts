@@ -1,5 +1,8 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   type ControllersView,
+  demoTrafficMarker,
   type NodeView,
   type Notice,
   noticeText,
@@ -38,6 +41,7 @@ import { scopedSources } from './scoped-sources.js';
 export interface StatusDeps {
   readonly cluster: { readonly id: string; readonly name: string };
   readonly startedAt: number;
+  readonly config: { readonly dataDir: string };
   readonly license: Pick<LicenseKeeper, 'view'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
   readonly holds: Pick<PauseReasons, 'notices' | 'isHeld'>;
@@ -106,6 +110,7 @@ export class ClusterStatus {
       ...(git && {
         git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting, paused: git.paused },
       }),
+      ...(existsSync(join(this.#deps.config.dataDir, demoTrafficMarker)) && { demoTraffic: true }),
       rollout: newest === undefined ? null : rolloutView(newest, newest.revision, holds.isHeld),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
@@ -156,6 +161,7 @@ function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
     .map((drain) => ({ ...drain, services: scopedDrains(drain.node, drain.services, scope) }));
   return {
     cluster,
+    config: deps.config,
     startedAt,
     license,
     holds,

@@ -527,7 +527,7 @@ export const fieldNumbers: FieldNumbers = {
   'StatsLatestResponse': 'nodes',
   'StatsQueryRequest': 'node metrics since until points',
   'StatsQueryResponse': 'series missing',
-  'Status': 'cluster_id cluster_name version started_at tier license revision scope nodes leases drained backup data_backups controllers rollout notices warnings git',
+  'Status': 'cluster_id cluster_name version started_at tier license revision scope nodes leases drained backup data_backups controllers rollout notices warnings git demo_traffic',
   'Status.Revision': 'running latest',
   'Status.Scope': 'sites services',
   'StatusCounts': 'status_2xx status_3xx status_4xx',

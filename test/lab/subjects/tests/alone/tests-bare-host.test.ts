@@ -36,8 +36,8 @@ t.test('npm start serves', async (t) => {
   t.comment(`npm start: serving in ${took(output)}`);
   const get = async (url: string): Promise<string> =>
     (await host.exec(['node', '-e', `fetch('${url}').then((got) => got.text()).then(console.log)`])).stdout;
-  const services = [...new Set(output.match(/http:\/\/[\d.]+:8080/g))];
-  t.equal(services.length, 3);
+  const services = [...new Set(output.match(/http:\/\/[\d.]+:808[08]/g))];
+  t.equal(services.length, 4, 'three nodes and the load balancer');
   for (const url of services) t.match(await get(url), 'Hello from Shoal.');
   t.match(await get(/http:\/\/[\d.]+:9897/.exec(output)?.[0] ?? ''), '<title>Shoal');
   await host.exec('kill -INT $(cat /home/dev/pid)');

@@ -68,5 +68,6 @@ export const cliReasons = {
   'signing-key-revoked': 'failed_precondition',
   'signing-key-untrusted': 'failed_precondition',
   'demo-process-ended': 'failed_precondition',
+  'demo-not-ready': 'failed_precondition',
   'demo-not-running': 'failed_precondition',
 } as const;

@@ -69,6 +69,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         $ref: '#/components/schemas/GitCommits',
         description: 'Absent: the cluster follows no Git branch.',
       },
+      demoTraffic: {
+        type: 'boolean',
+        description: "`shoal demo` sends requests of its own to the cluster. Absent: it doesn't.",
+      },
       rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
       notices: {
         type: 'array',
