@@ -33,6 +33,7 @@ export * from './bans/ban-keeper.js';
 export * from './bans/ban-rules.js';
 export * from './bans/ban-store.js';
 export * from './bans/protected-networks.js';
+export * from './base/compare-versions.js';
 export { maxYamlDepth } from './base/config/compose-yaml.js';
 export { formatPath, isSecretName } from './base/config/describe-mistake.js';
 export * from './base/config/duration.js';

@@ -1,5 +1,5 @@
+import { compareVersions } from '../../base/compare-versions.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
-import { compareVersions } from '../../model/blueprint/blueprint-set.js';
 import { parseSignature, trustedStatement } from './package-signature.js';
 import { mostPackageBytes } from './staged-packages.js';
 

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
+import { compareVersions } from '../../base/compare-versions.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
-import { compareVersions } from '../blueprint/blueprint-set.js';
 import type { TestedRoute } from '../routing/route-views.js';
 import { hasReference, hostName, siteFor } from '../routing/sites.js';
 import { readPath } from '../routing/spellings.js';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import t from 'tap';
+import { compareVersions } from '../../base/compare-versions.js';
 import { formatProblems } from '../../base/errors/problems.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
 import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
-import { compareVersions } from './blueprint-set.js';
 
 const head = 'name: web\nversion: 1.0.0\ndescription: A web server\n';
 const good = `${head}parameters:
