@@ -18,3 +18,8 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   for (const item of items) getOrAdd(groups, keyOf(item), () => []).push(item);
   return groups as Map<K, [T, ...T[]]>;
 }
+
+/** The first item for each key, in their order. */
+export function firstOfEach<T>(items: Iterable<T>, keyOf: (item: T) => unknown = (item) => item): T[] {
+  return [...groupBy(items, keyOf).values()].map(([first]) => first);
+}

@@ -1,4 +1,6 @@
 // What the templates of both load balancers get.
+
+import { firstOfEach } from '../../base/maps.js';
 import { applicationRoutes, type CompiledRoute, compileRoutes } from '../routing/routes.js';
 import {
   type BalancerParams,
@@ -9,7 +11,7 @@ import {
   type VirtualHost,
 } from '../routing/sites.js';
 import { compileRewrite, otherSpellingPattern, patterns, type Rewrite } from './patterns.js';
-import { compilePolicy, firstOfEach, type Policy } from './policy.js';
+import { compilePolicy, type Policy } from './policy.js';
 
 /** A route with its names in a configuration. */
 export interface NamedRoute {

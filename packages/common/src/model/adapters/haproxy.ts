@@ -1,9 +1,10 @@
 // HAProxy tests its lines one by one, so whatever a map can decide is left to the map.
 import { parseDuration } from '../../base/config/duration.js';
+import { firstOfEach, groupBy } from '../../base/maps.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import { type BalancerParams, bytesOf, levelsOf, withSlash } from '../routing/sites.js';
 import { balancerModel, type NamedRoute, type NamedSite, nameSites } from './balancer.js';
-import { firstOfEach, type Policy } from './policy.js';
+import type { Policy } from './policy.js';
 
 /** A line has at most 64 words. */
 const networksPerLine = 50;
@@ -148,8 +149,9 @@ function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: Bal
     ),
   );
   // Health checks ask like a client of the first virtual host that uses the backend.
+  const uses = groupBy(used, ({ backend }) => backend);
   const httpPools = [...used, ...checkers.map((backend) => ({ name: `${backend}_pool`, backend }))].map(
-    ({ name, backend }) => ({ ...used.find((first) => first.backend === backend), name, backend }),
+    ({ name, backend }) => ({ ...uses.get(backend)?.[0], name, backend }),
   );
   const checked = used.filter(({ backend }) => backends[backend]?.checkPath);
   return {

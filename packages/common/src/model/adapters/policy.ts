@@ -1,3 +1,4 @@
+import { firstOfEach } from '../../base/maps.js';
 import type { CompiledRoute } from '../routing/routes.js';
 import type { Rules, VirtualHost } from '../routing/sites.js';
 
@@ -71,12 +72,6 @@ export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: strin
     maintenance: enabled ? message : undefined,
     readTimeout: timed && (timed.readTimeout ?? '1h'),
   };
-}
-
-/** The first item for each key, in their order. */
-export function firstOfEach<T>(items: readonly T[], keyOf: (item: T) => unknown = (item) => item): T[] {
-  const seen = new Set<unknown>();
-  return items.filter((item) => !seen.has(keyOf(item)) && seen.add(keyOf(item)));
 }
 
 function header(name: string, value = ''): Header {
