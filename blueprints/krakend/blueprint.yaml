@@ -372,6 +372,9 @@ variables:
   defaultMetrics: ":{{ params.metricsPort }}"
   metricsHost: "{% assign first = metricsAddress | slice: 0 %}{% if first == '' or first == ':' %}127.0.0.1{% endif %}{{ metricsAddress | default: defaultMetrics }}"
   unit: &unit "{% if params.ownUnit %}shoal-krakend-{{ service.name }}{% else %}krakend{% endif %}.service"
+  # Only under systemd does a step install it.
+  ifMissing: >-
+    {% if supervisor == 'systemd' %}exit 0{% else %}{ echo "krakend isn't installed. Get it from https://www.krakend.io"; exit 1; }{% endif %}
   configDirectory: "/etc/krakend{% if params.ownUnit %}-shoal-{{ service.name }}{% endif %}"
   config: "{% if supervisor == 'systemd' %}{{ configDirectory }}/krakend.json{% else %}{{ service.directory }}/krakend.json{% endif %}"
 
@@ -430,7 +433,7 @@ steps:
       # `-t` serves all endpoints for a second, without their token checks: only in a network that nobody can reach.
       # KrakenD's schema refuses a host in `listen_address`, although the program takes one, so it gets a copy without.
       - |
-        command -v krakend > /dev/null || exit 0
+        command -v krakend > /dev/null || {{ ifMissing }}
         alone=
         if [ -n "$2" ]; then
           for flags in --net '--map-root-user --net'; do

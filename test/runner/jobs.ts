@@ -25,6 +25,7 @@ const alone = [
   'test/load/',
   'test/lab/subjects/directory/',
   'apps-miniflux',
+  'console/console-recipes.',
   'outage-identity',
   'outage-year-',
   'test/lab/subjects/soak/',

@@ -189,7 +189,7 @@ export const subjects: readonly Subject[] = [
     [common('api/recipe api/application-recipe. api/identity-recipe.')],
     [
       ['test/browser/forms-https-site.', 'test/browser/forms-recipes.'],
-      lab('identity/alone/forms-identity.'),
+      lab('identity/alone/forms-identity. console/console-recipes. console/console-gateways.'),
     ],
   ),
   subject(

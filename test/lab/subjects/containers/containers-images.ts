@@ -24,6 +24,8 @@ export interface ImageOptions {
   readonly architecture?: string;
   /** More variables, such as `MODE`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** A static program instead of the test service. */
+  readonly program?: string;
   /** The paths of its `VOLUME` lines. */
   readonly volumes?: readonly string[];
 }
@@ -56,7 +58,7 @@ export function serviceProgram(): Promise<string> {
 /** Builds an image with the test service as its entry point `/bin/web`, and busybox. Equal options give equal images. */
 export async function buildImage(options: ImageOptions): Promise<TestImage> {
   const { name = `localhost/web:${options.version}`, format = 'docker-archive' } = options;
-  const layer = readFileSync(await ensureFiles());
+  const layer = readFileSync(await ensureFiles(options.program ?? (await serviceProgram())));
   const variables = { PATH: '/bin', VERSION: options.version, ...options.environment };
   const config = JSON.stringify({
     created: '2025-01-01T00:00:00Z',
@@ -108,10 +110,9 @@ function ociFiles(name: string, config: string, layer: Buffer): Files {
   return { ...files, 'index.json': index, 'oci-layout': '{"imageLayoutVersion":"1.0.0"}' };
 }
 
-/** The only layer of all images. */
-async function ensureFiles(): Promise<string> {
+/** The only layer of an image. */
+async function ensureFiles(service: string): Promise<string> {
   const [installed = ''] = (await ensureContainersLayers()).installed.split(':');
-  const service = await serviceProgram();
   const key = sha256(installed + sha256(readFileSync(service))).slice(0, 12);
   return await cached(`image-files-${key}.tar`, (path) =>
     pack(path, async (folder) => {

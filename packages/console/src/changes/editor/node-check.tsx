@@ -73,6 +73,18 @@ export function problemsOf(
   );
 }
 
+/** What the nodes couldn't rule out, such as a missing package. Agents report it as lines of a difference. */
+function warningsOf(nodes: readonly PlanNode[]): string[] {
+  const byText = new Map<string, string[]>();
+  for (const { node, differences } of nodes)
+    for (const { service, difference } of differences)
+      for (const [, warning] of difference.matchAll(/^Warning: (.+)/gm)) {
+        const text = `${service}: ${warning}`;
+        byText.set(text, [...(byText.get(text) ?? []), node]);
+      }
+  return [...byText].map(([text, names]) => `On ${shownNames(names)}, service ${text}`);
+}
+
 /** Names of nodes; long lists are cut. */
 export function shownNames(names: readonly string[]): string {
   return listed(names, 12);
@@ -82,6 +94,7 @@ export function shownNames(names: readonly string[]): string {
 export function NodeCheckPanel({ check, disabled }: { check: NodeCheck; disabled: boolean }): JSX.Element {
   const { done, total, busy, nodes, run } = check;
   const problems = problemsOf(nodes);
+  const warnings = warningsOf(nodes);
   const unchecked = nodes.filter(({ note }) => note !== '');
   return (
     <div class="node-check">
@@ -100,6 +113,7 @@ export function NodeCheckPanel({ check, disabled }: { check: NodeCheck; disabled
             done > 0 &&
             done === total &&
             problems.length === 0 &&
+            warnings.length === 0 &&
             unchecked.length === 0 &&
             ', no problems found'}
         </span>
@@ -110,6 +124,16 @@ export function NodeCheckPanel({ check, disabled }: { check: NodeCheck; disabled
           {node}: {note}
         </p>
       ))}
+      {warnings.length > 0 && (
+        <Notice
+          tone="warn"
+          title={`The rollout may fail: ${count(warnings.length, 'warning')} from the nodes`}
+        >
+          {warnings.map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </Notice>
+      )}
       {problems.length > 0 && (
         <Notice
           tone="warn"
