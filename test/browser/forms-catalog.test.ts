@@ -17,6 +17,7 @@ runStory(
     ['a failed rollout leads back to the form, which has kept its values', failure],
     ['a load balancer has pickers, and shows all its mistakes at once', balancer],
     ['a directory gets its certificate and its password with the revision', directory],
+    ['the review names a program that a node lacks', missingProgram],
   ],
   async (story) => {
     await logInFirst(story);
@@ -144,4 +145,21 @@ async function directory(t: Test, { page, cluster }: Story): Promise<void> {
     await yaml(page).textContent(),
     /openldap-certificate:.*hosts: \[\w+\.internal\].*secrets: \[openldap-admin-password\]/s,
   );
+}
+
+async function missingProgram(t: Test, story: Story): Promise<void> {
+  const { page, cluster } = story;
+  const definition = `name: absent
+version: 1.0.0
+description: Its program isn't there
+parameters: {}
+steps: [{ id: run, type: service }]
+process: { command: [absent-program] }
+`;
+  await post(story, '/blueprints', { files: { 'blueprint.yaml': definition } });
+  await page.goto(`${cluster.url}/catalog?blueprint=absent`);
+  await button(page, 'Review…').click();
+  await page.getByText("On node-1, service absent: absent-program isn't installed").waitFor();
+  t.equal(await page.getByText('no problems found').count(), 0);
+  await checkLooks(t, page, 'review-warning');
 }

@@ -28,7 +28,8 @@ export async function prepareLaunch(spec: ProcessSpec): Promise<void> {
   if (!isInstalled(program)) throw new StepError(`${program} isn't installed`);
 }
 
-function isInstalled(program: string): boolean {
+/** For a path, or a name to find in a service's PATH. */
+export function isInstalled(program: string): boolean {
   if (program.includes('/')) return existsSync(program);
   const path = commandEnvironment()['PATH'] ?? '';
   return path.split(delimiter).some((directory) => existsSync(join(directory, program)));

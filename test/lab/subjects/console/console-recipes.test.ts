@@ -31,7 +31,8 @@ const layer = await ensurePreinstalledLayers(
   'recipes-installed',
   await ensureRepositoryLayer('recipes', packages),
   {
-    packages,
+    // Java's installation fails in a layer.
+    packages: packages.filter((name) => !name.includes('jre')),
     units: ['etcd', 'patroni', 'haproxy'],
   },
 );

@@ -1,4 +1,5 @@
 import { messageOf, type StepDifference } from '@shoal/common';
+import { isInstalled } from '../../supervise/launch.js';
 import { preflight } from '../attempt/preflight.js';
 import { checkRequirements, type PackageFinding } from '../attempt/requirements.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -42,6 +43,7 @@ export async function dryRun(
       const found = withFinding(await differenceOf(() => checkStep(step, context)), finding);
       if (found !== undefined) differences.push({ service: service.name, step: step.id, ...found });
     }
+    differences.push(...missingProgram(context));
     const replaced = await replacedFiles(service, state, host);
     if (replaced !== undefined) {
       const difference = replacedWords(replaced);
@@ -55,6 +57,15 @@ export async function dryRun(
     if (refusal !== undefined && !isReported(refusal, differences)) differences.push(refusal);
   }
   return differences;
+}
+
+/** Without systemd, most blueprints expect their program on the host. It is a warning, because a step may provide it. */
+function missingProgram({ service: { name, process, steps }, supervisor }: StepContext): StepDifference[] {
+  const [program] = process.command ?? [];
+  const types = steps.map(({ type }) => type);
+  if (supervisor.kind !== 'process' || !types.includes('service') || types.includes('package')) return [];
+  if (program === undefined || program.includes('/') || isInstalled(program)) return [];
+  return [{ service: name, step: 'program', difference: `Warning: ${program} isn't installed on the host` }];
 }
 
 type Found = Pick<StepDifference, 'difference' | 'action' | 'problem'>;
