@@ -89,6 +89,7 @@ const nobody = { name: 'nobody' };
 /** A case for every operation, in the order in which they run. */
 export const cases: Readonly<Record<string, Case>> = {
   ...each('controller.list', plain),
+  'topology.get': plain,
   ...each('status.get operations.list whoami.get member.list service.list license.get controller.get', plain),
   ...each('gossip-key.list gossip-key.watch revision.list revision.get secret.list rollout.list', plain),
   'package.list': plain,

@@ -15,6 +15,7 @@ import { ClusterStatus } from './serve/status/cluster-status.js';
 import { listControllers, soleController } from './serve/status/controllers.js';
 import { hostConditions } from './serve/status/host-conditions.js';
 import { Services } from './serve/status/services.js';
+import { ClusterTopology } from './serve/topology/cluster-topology.js';
 
 /** What a leader serves on both ports. */
 export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'serve'> {
@@ -26,7 +27,10 @@ export interface LeaderApi extends Pick<OpenFeatures<unknown>, 'addRoutes' | 'se
 /** All parts of a leader. */
 export type LeaderModules = FeatureModules & Views;
 
-type Views = Pick<CoreOperationDeps, 'status' | 'services' | 'canary' | 'liveTraffic' | 'listControllers'>;
+type Views = Pick<
+  CoreOperationDeps,
+  'status' | 'services' | 'topology' | 'canary' | 'liveTraffic' | 'listControllers'
+>;
 
 /** Opens the features, and the operations and metrics on them. */
 export async function openFeatures(
@@ -67,10 +71,13 @@ function createViews(
     roster === undefined
       ? soleController(takeover.view(), config.name, startedAt)
       : listControllers({ roster, etcdHealth: () => etcdHealth?.() });
+  const topology = new ClusterTopology(parts);
   return {
+    topology,
     status: new ClusterStatus({
       ...parts,
       notices,
+      causes: (scope) => topology.causes(scope),
       failures: new ContainedFailures(parts.logger),
       listControllers: list,
       hosts: () => hostConditions(parts),

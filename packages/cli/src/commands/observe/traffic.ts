@@ -13,7 +13,8 @@ import { trafficPeriodText, trafficTable } from '../../terminal/output/traffic.j
 import { parseSince } from './logs.js';
 
 interface TrafficFlags {
-  readonly by: Exclude<TrafficGrouping, 'all'>;
+  readonly by: TrafficGrouping;
+  readonly entryOnly?: boolean;
   readonly service?: string;
   readonly node?: string;
   readonly site?: string;
@@ -22,7 +23,7 @@ interface TrafficFlags {
   readonly watch?: boolean;
 }
 
-const groupings: readonly TrafficFlags['by'][] = ['service', 'node', 'backend', 'route', 'client'];
+const groupings: readonly TrafficFlags['by'][] = ['service', 'node', 'backend', 'route', 'client', 'all'];
 /** Time between two views with `--watch`, ms, and the period that they show by default. */
 const watchMs = 1000;
 const watchedPeriod = '1m';
@@ -34,6 +35,7 @@ function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
   const since = flags.since ?? (watch === true ? watchedPeriod : undefined);
   return {
     by,
+    ...((flags.entryOnly || by === 'all') && { entryOnly: true }),
     ...(service === undefined ? {} : { service }),
     ...(node === undefined ? {} : { node }),
     ...(site === undefined ? {} : { site }),
@@ -45,7 +47,7 @@ function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
 /** An empty answer may be due to a misspelled service, which is an error. */
 async function ask(client: ControllerClient, flags: TrafficFlags): Promise<TrafficView> {
   const view = await client.call('traffic.query', inputOf(flags));
-  if (view.groups.length === 0 && flags.service !== undefined)
+  if (view.groups.every(({ total }) => total.requests === 0) && flags.service !== undefined)
     await client.call('service.get', { name: flags.service });
   return view;
 }
@@ -76,6 +78,7 @@ export function addTrafficCommand(program: Command): void {
     .command('traffic')
     .description('Show requests, status classes, errors and latency, from access logs')
     .addOption(new Option('--by <what>', 'Divide by this').choices(groupings).default('service'))
+    .option('--entry-only', 'Count each request once, where it enters (always with --by all)')
     .option('--service <name>', 'Show only this service')
     .option('--node <name>', 'Show only this node')
     .option('--site <name>', 'Show only nodes at this location')

@@ -52,6 +52,11 @@ function figureColumns<Row>(
   ];
 }
 
+const backendNames: readonly Column<TrafficGroup>[] = [
+  { heading: 'SERVICE', cell: ({ service = '-' }) => service },
+  { heading: 'NODE', cell: ({ node = '-' }) => node },
+];
+
 /** The answer of `shoal traffic`. `heading`: what the groups are. */
 export function trafficTable(groups: readonly TrafficGroup[], heading: string, paint: Palette): string {
   return formatTable(groups, [
@@ -63,6 +68,7 @@ export function trafficTable(groups: readonly TrafficGroup[], heading: string, p
       right: true,
     },
     ...figureColumns<TrafficGroup>(({ total }) => total, paint, 'AVERAGE/S'),
+    ...(groups.some(({ service }) => service !== undefined) ? backendNames : []),
   ]);
 }
 
@@ -152,6 +158,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
     { heading: 'STATE', cell: ({ state }) => paintState(state, paint) },
     { heading: 'CONNECTIONS', cell: ({ connections }) => String(connections ?? '-'), right: true },
     ...figureColumns<ServiceView['backends'][number]>(({ traffic }) => traffic, paint),
+    { heading: 'SERVICE', cell: ({ services = [] }) => services.join(', ') || '-' },
   ]);
   const offered = formatTable(reports, [
     { heading: 'REPORT', cell: (report) => report.name },

@@ -1,5 +1,6 @@
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { ReportView } from '../../model/blueprint/report-views.js';
+import type { TopologyView } from '../views/topology-views.js';
 import type {
   BalancerUsage,
   ServiceSummary,
@@ -29,9 +30,15 @@ export interface TrafficOperations {
       points?: Integer;
       /** Maximum number of groups; the others are added up as `other`. @minimum 1 @maximum 200 @default 20 */
       limit?: Integer;
+      /**
+       * Count each request once, where it enters: leave out the services behind a load balancer or gateway whose
+       * requests are counted. Default: a request counts in each service that it passes.
+       */
+      entryOnly?: boolean;
     };
     output: TrafficView;
   };
+  'topology.get': { input: NoInput; output: TopologyView };
   'service.list': { input: NoInput; output: { services: readonly ServiceSummary[] } };
   'service.get': { input: { name: Name }; output: ServiceView };
   /** Runs the report's command on the nodes, and responds when they are done. */

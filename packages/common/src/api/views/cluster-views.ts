@@ -119,6 +119,8 @@ export interface StatusView {
   /** `shoal demo` sends requests of its own to the cluster. Absent: it doesn't. */
   readonly demoTraffic?: boolean;
   readonly rollout: RolloutView | null;
+  /** The causes of failing nodes, services and releases, the most severe first; at most 50. Absent: none. */
+  readonly causes?: readonly Notice[];
   /** What needs attention, except for the license: see `license.warnings`. */
   readonly notices: readonly Notice[];
   /** The texts of `license.warnings` and `notices`. */

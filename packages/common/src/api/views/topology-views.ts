@@ -1,7 +1,7 @@
 import type { Notice } from '../../base/errors/notice.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { RolloutNodeStatus } from './rollout-views.js';
-import type { ServiceMember, TrafficFigures } from './traffic-views.js';
+import type { TrafficFigures } from './traffic-views.js';
 
 /**
  * `failing`: the cause of a fault is here. `affected`: it suffers from a fault elsewhere. `unknown`: nothing checks it,
@@ -12,7 +12,8 @@ export type TopologyHealth = 'healthy' | 'affected' | 'failing' | 'unknown';
 /** A service on one node. */
 export interface TopologyInstance {
   readonly node: string;
-  readonly state: ServiceMember['state'];
+  /** As in `ServiceMember`. */
+  readonly state: 'draining' | 'missing' | 'offline' | 'serving' | 'stopped' | 'unhealthy';
   readonly health: TopologyHealth;
   /** What is wrong, or why it isn't serving; may be empty. */
   readonly reason: string;
@@ -38,6 +39,8 @@ export interface TopologyVertex {
   readonly health: TopologyHealth;
   /** Absent: nothing measures it. */
   readonly traffic?: TrafficFigures;
+  /** Only for entries: ids of the vertices to which the load balancer sends their requests. */
+  readonly backends?: readonly string[];
   /** Number of all instances by `health`. */
   readonly counts: Readonly<Record<string, Integer>>;
   /** By node. Of more than 12, those with problems, the primary and those in a rollout are listed. */
@@ -72,6 +75,6 @@ export interface TopologyFault {
 export interface TopologyView {
   readonly vertices: readonly TopologyVertex[];
   readonly edges: readonly TopologyEdge[];
-  /** The most severe first. */
+  /** The most severe first; at most 50. */
   readonly faults: readonly TopologyFault[];
 }

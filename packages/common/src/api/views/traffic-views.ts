@@ -50,6 +50,10 @@ export type TrafficGrouping = 'all' | 'backend' | 'client' | 'node' | 'route' | 
 export interface TrafficGroup {
   /** Empty with `all`. `other`: everything that isn't listed by name. */
   readonly name: string;
+  /** The service at a backend's address. Absent: it is no backend, or none of the cluster. */
+  readonly service?: string;
+  /** The node at a backend's address. Absent like `service`. */
+  readonly node?: string;
   /** The whole period. */
   readonly total: TrafficFigures;
   /** Oldest first. Steps without requests are included. */

@@ -51,4 +51,6 @@ export interface Notice {
   /** The time that it is about, such as the expiry of a license; null if there is none. */
   readonly at: Timestamp | null;
   readonly actions: readonly NoticeAction[];
+  /** Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no. */
+  readonly isExplained?: boolean;
 }

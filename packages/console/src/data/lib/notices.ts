@@ -22,14 +22,14 @@ export interface NoticeParts extends TextParts {
 
 /** Separates the beginning of a problem, so that it can be shown in the user's time zone. */
 export function noticeParts({ text, parts, at }: Message): NoticeParts {
-  return parts === undefined || at == null
+  return parts === undefined
     ? { what: text, since: undefined, more: '' }
-    : { ...parts, since: at };
+    : { ...parts, since: at ?? undefined };
 }
 
 /** The text of a notice with its beginning in the user's time zone. */
 export function localText(notice: Message, now: number): string {
   const { what, since, more } = noticeParts(notice);
-  if (since === undefined) return what;
+  if (since === undefined) return notice.text;
   return `${what}, since ${hourAndMinute(since, now)}${more === '' ? '' : `. ${more}`}`;
 }

@@ -8,25 +8,30 @@ export interface Verdict {
   /** The most severe problem. undefined: all is well. */
   readonly first: Notice | undefined;
   readonly others: readonly Notice[];
+  /** Those of `others` that are the causes of further faults. */
+  readonly alsoCauses: readonly Notice[];
   /** How many of them are more than information. */
   readonly problems: number;
 }
 
 /**
- * Judges the cluster by its notices. If those show no problem, the services decide, because their table is newer.
+ * Judges the cluster by the causes of its faults, and the notices that they don't explain.
+ * If those show no problem, the services decide, because their table is newer.
  * Warnings about the license have their own banner.
  */
 export function verdictOf(
-  { notices, license }: Pick<StatusView, 'notices' | 'license'>,
+  { causes = [], notices: reported, license }: Pick<StatusView, 'causes' | 'notices' | 'license'>,
   services: readonly ServiceSummary[] = [],
 ): Verdict {
+  const notices = [...causes, ...reported.filter(({ isExplained }) => !isExplained)];
   const severe = license.warnings.filter(({ severity }) => severity === 'critical');
   const newer = notices.some(isProblem) ? [] : services.flatMap(serviceProblems);
   const all = sortNotices([...notices, ...severe, ...newer]);
   const problems = all.filter(isProblem).length;
-  if (problems === 0) return { tone: 'good', first: undefined, others: all, problems };
+  if (problems === 0) return { tone: 'good', first: undefined, others: all, alsoCauses: [], problems };
   const [first, ...others] = all;
-  return { tone: first?.severity === 'critical' ? 'bad' : 'warn', first, others, problems };
+  const alsoCauses = causes.filter((cause) => cause !== first);
+  return { tone: first?.severity === 'critical' ? 'bad' : 'warn', first, others, alsoCauses, problems };
 }
 
 /** What marks a service's row as a problem. */

@@ -69,14 +69,13 @@ interface BackendTableProps {
 
 /** Servers as load balancers see them. */
 export function BackendTable({ caption, backends, withBalancer = false }: BackendTableProps): JSX.Element {
-  const hasSeveral = new Set(backends.map(({ services }) => services.join())).size > 1;
   return (
     <Table
       caption={caption}
       columns={[
         state,
         address,
-        ...(withBalancer ? [balancer] : hasSeveral ? [service] : []),
+        withBalancer ? balancer : service,
         ...figures,
         ...(backends.some((group) => group.connections !== null) ? [connections] : []),
       ]}

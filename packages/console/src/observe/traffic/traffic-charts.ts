@@ -33,7 +33,9 @@ export function chartsOfGroups(view: TrafficView, colors: LineColors): readonly 
   const series = (points: (group: TrafficGroup) => StatSeries['points']) =>
     view.groups.flatMap((group) => {
       const color = colors.get(group.name);
-      return color === undefined ? [] : [{ label: visibleText(group.name), points: points(group), color }];
+      const label =
+        group.service === undefined ? visibleText(group.name) : `${group.service} on ${group.node}`;
+      return color === undefined ? [] : [{ label, points: points(group), color }];
     });
   return [
     { ...requests, series: series(({ points }) => requestRates(points, view)) },

@@ -26,6 +26,9 @@ const divisionNames: Readonly<Record<TrafficGrouping, string>> = {
   client: 'Clients',
 };
 
+/** In these, a request would count again in each service that it passes. */
+const acrossServices: readonly TrafficGrouping[] = ['all', 'route', 'client'];
+
 const periodChoices = periodKeys.map((value) => ({ value, label: periods[value].name }));
 
 interface TrafficPanelProps {
@@ -87,7 +90,7 @@ function useTraffic(
 ): Poll<Divided> {
   return usePoll(
     async (signal) => {
-      const filter = service === undefined ? {} : { service };
+      const filter = service === undefined ? { entryOnly: acrossServices.includes(by) } : { service };
       const view = await call('traffic.query', { by, since: Date.now() - ms, ...filter }, signal);
       return { by, view };
     },

@@ -128,7 +128,7 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
     {
       heading: headings[by],
       kind: 'name',
-      cell: ({ name }) => (
+      cell: ({ name, service, node }) => (
         <span class="traffic-name">
           {onOnly !== undefined && (
             <button
@@ -140,7 +140,14 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
               onClick={() => onOnly(only === name ? undefined : name)}
             />
           )}
-          <GroupName by={by} name={name} />
+          {service === undefined || node === undefined ? (
+            <GroupName by={by} name={name} />
+          ) : (
+            <span>
+              <Link to={servicePath(service)}>{service}</Link> on <Link to={nodePath(node)}>{node}</Link>{' '}
+              <span class="hint">{visibleText(name)}</span>
+            </span>
+          )}
         </span>
       ),
     },

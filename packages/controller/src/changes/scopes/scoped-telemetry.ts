@@ -1,12 +1,11 @@
 import { type EventKind, inScope } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
-import type { LogQuery, LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type { LogQuery, LogStorage, StatStorage } from '../../observe/telemetry/storage.js';
 import type { EventFilter, IndexedEvent } from '../../observe/timeline/event-index.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 
 type Logs = Pick<LogStorage, 'search' | 'histogram' | 'usage' | 'follow'>;
 type Stats = Pick<StatStorage, 'query' | 'latest'>;
-type Traffic = Pick<TrafficStorage, 'query'>;
 type Events = Pick<Timeline, 'list' | 'follow'>;
 
 /** The log lines in a scope. The storage filters, so that limits count only these. */
@@ -45,16 +44,6 @@ export function scopedStats(stats: Stats, scope: ResolvedScope): Stats {
           at,
           values: Object.fromEntries(Object.entries(values).filter(([metric]) => isShown(node, metric))),
         }));
-    },
-  };
-}
-
-/** The requests in a scope. The storage filters, so that sums and percentiles contain only these. */
-export function scopedTraffic(traffic: Traffic, scope: ResolvedScope): Traffic {
-  return {
-    query(query) {
-      scope.check(query);
-      return traffic.query(query, scope.scope);
     },
   };
 }

@@ -29,7 +29,7 @@ function noticeOf(state: RolloutState, words: Words, at = state.endedAt): Notice
 }
 
 /** The revision was rejected before any node was changed. */
-function isRejected(state: RolloutState): boolean {
+export function isRejected(state: RolloutState): boolean {
   return state.status === 'failed' && state.undone && !hasUndone(state);
 }
 

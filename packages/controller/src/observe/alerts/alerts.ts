@@ -25,6 +25,7 @@ import {
   silentLogs,
   trackLogs,
 } from './conditions/silent-logs.js';
+import { latencyLimit } from './conditions/slow-requests.js';
 import type { Message } from './delivery/next-message.js';
 import { Notifier } from './delivery/notifier.js';
 import type { AlertMessage, Receiver } from './delivery/receiver.js';
@@ -127,6 +128,23 @@ export class Alerts {
     await this.#trends.idle();
     await Promise.all(this.#notifiers.map((notifier) => notifier.stop()));
     await this.#file.idle();
+  }
+
+  /** Above these, too many requests fail. */
+  get limits(): Pick<AlertSettings, 'errorRate' | 'minRequests'> {
+    return this.#deps.settings;
+  }
+
+  /** The instances and backends that are behind the current alerts about latency. */
+  slowTraffic(): readonly RecentTraffic[] {
+    const { traffic, settings } = this.#deps;
+    return this.#alerts
+      .filter((alert) => alert.code === 'latency-high' && isCurrent(alert, this.#checkedAt))
+      .flatMap(({ subject, usual = 0 }) =>
+        traffic
+          .recent(latencyMs, subject.name)
+          .filter(({ figures }) => (figures.p95 ?? 0) > latencyLimit(usual, settings)),
+      );
   }
 
   /** Current alerts, critical ones first, and receivers that fail. `isShown`: which alerts; default: all. */

@@ -18,6 +18,8 @@ export function mergedTraffic(
       const site = siteOf(node);
       return site === undefined ? [] : [[node, site] as const];
     });
+  // Rates would be too low if they included time in which another controller got the requests.
+  const received = (ms: number) => Math.min(ms, Math.max(slotMs, now() - receivingSince));
   return {
     receivingSince,
     async query(query, within) {
@@ -40,8 +42,8 @@ export function mergedTraffic(
       );
       return { ...view, ...survey.gaps };
     },
-    // Rates would be too low if they included time in which another controller got the requests.
-    recent: (ms, service) => own.recent(Math.min(ms, Math.max(slotMs, now() - receivingSince)), service),
+    recent: (ms, service) => own.recent(received(ms), service),
+    recentSums: (ms, groupsOf) => own.recentSums(received(ms), groupsOf),
     recentErrors: (periodsMs) => own.recentErrors(periodsMs),
   };
 }

@@ -135,6 +135,9 @@ export interface RecentTraffic extends RecentCounts {
   readonly figures: TrafficFigures;
 }
 
+/** The groups in which these requests count. The arguments are those of `RecentCounts`. */
+export type GroupsOf = (node: string, service: string, backend: string | null) => readonly string[];
+
 /** Traffic of all nodes over time. `StatStorage` passes on what nodes send. */
 export interface TrafficStorage {
   /** Before this time, another controller may have received the requests. Default: 0. */
@@ -146,6 +149,8 @@ export interface TrafficStorage {
    * `service`: only this one; default: all.
    */
   recent(ms: number, service?: string): readonly RecentTraffic[];
+  /** The same, added up in groups, with their exact percentiles. */
+  recentSums(ms: number, groupsOf: GroupsOf): ReadonlyMap<string, TrafficFigures>;
   /**
    * The requests of services of which some have failed, in each of these periods up to now. Without latencies it
    * is cheap enough to be called all the time.

@@ -12,7 +12,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { RolloutDriver } from '../../fleet/rollout/driver.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Takeover } from '../../fleet/takeover/takeover.js';
-import type { LogStorage, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type { LogStorage, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Timeline } from '../../observe/timeline/timeline.js';
 import type { CanaryComparison } from '../../observe/watch/canary-traffic.js';
 import type { People } from '../../people/access/people.js';
@@ -24,6 +24,7 @@ import type { Revisions } from '../../records/manifests/revisions.js';
 import type { Secrets } from '../../records/vault/secrets.js';
 import type { ClusterStatus } from '../status/cluster-status.js';
 import type { Services } from '../status/services.js';
+import type { ClusterTopology } from '../topology/cluster-topology.js';
 
 /** What the rows in this folder work with. Those of features name their own parts. */
 export interface CoreOperationDeps {
@@ -53,7 +54,7 @@ export interface CoreOperationDeps {
   readonly canary?: Pick<CanaryComparison, 'of'>;
   readonly logs: Pick<LogStorage, 'search' | 'histogram' | 'usage' | 'follow'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
-  readonly traffic: Pick<TrafficStorage, 'query'>;
+  readonly topology: Pick<ClusterTopology, 'view' | 'traffic'>;
   readonly liveTraffic: Pick<LiveTraffic, 'watch'>;
   readonly services: Pick<Services, 'list' | 'get' | 'report' | 'logNotes'>;
   readonly events: Pick<EventBus, 'subscribe'>;

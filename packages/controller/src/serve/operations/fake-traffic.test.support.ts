@@ -44,11 +44,12 @@ export const traffic: TrafficView = {
 /** Parts with fixed traffic. */
 export function fakeTraffic(
   note: (what: string, input: unknown) => void,
-): Pick<AllOperationDeps, 'traffic' | 'liveTraffic' | 'services'> {
+): Pick<AllOperationDeps, 'topology' | 'liveTraffic' | 'services'> {
   const { nodes: _nodes, backends: _backends, ...summary } = service;
   return {
-    traffic: {
-      query: async (query) => {
+    topology: {
+      view: async () => ({ vertices: [], edges: [], faults: [] }),
+      traffic: async (query) => {
         note('traffic.query', query);
         return traffic;
       },

@@ -1,12 +1,7 @@
 import { type ClusterEvent, type RolloutView, ShoalError } from '@shoal/common';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
-import {
-  scopedLogs,
-  scopedStats,
-  scopedTimeline,
-  scopedTraffic,
-} from '../../changes/scopes/scoped-telemetry.js';
+import { scopedLogs, scopedStats, scopedTimeline } from '../../changes/scopes/scoped-telemetry.js';
 import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
@@ -68,7 +63,10 @@ function scopedContext<Deps extends CoreOperationDeps>(
       ...rolloutParts(parts, reach),
       logs: scopedLogs(parts.logs, reach),
       stats: scopedStats(parts.stats, reach),
-      traffic: scopedTraffic(parts.traffic, reach),
+      topology: {
+        view: () => parts.topology.view(reach),
+        traffic: (input) => parts.topology.traffic(input, reach),
+      },
       timeline: scopedTimeline(parts.timeline, reach),
       services: {
         list: () => parts.services.list(reach),

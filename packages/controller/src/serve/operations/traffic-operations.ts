@@ -1,6 +1,5 @@
 import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
-import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
 
@@ -8,7 +7,7 @@ import type { CoreOperationDeps } from './deps.js';
 async function query(input: OperationInput<'traffic.query'>, deps: CoreOperationDeps): Promise<TrafficView> {
   checkRange(input.since, input.until);
   deps.liveTraffic.watch(input);
-  const view = await withCurrentRates(input, (asked) => deps.traffic.query(asked));
+  const view = await deps.topology.traffic(input);
   const isEmpty = view.groups.every(({ total }) => total.requests === 0);
   if (isEmpty && input.node !== undefined) deps.nodes.view(input.node);
   return view;
@@ -22,6 +21,13 @@ export const trafficOperations: Rows<TrafficOperations, CoreOperationDeps> = {
     scope: 'filtered',
     http: { method: 'GET', path: '/traffic' },
     run: (input, { parts }) => query(input, parts),
+  },
+  'topology.get': {
+    summary: 'Show how requests flow through the cluster, and the causes of its faults',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/topology' },
+    run: (_input, { parts }) => parts.topology.view(),
   },
   'service.list': {
     summary: 'List the services with their traffic in the last minute',

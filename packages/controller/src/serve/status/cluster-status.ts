@@ -38,7 +38,15 @@ import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { scopedSources } from './scoped-sources.js';
 
+/** The causes of the present problems. */
+export interface Causes {
+  readonly notices: readonly Notice[];
+  /** Whether another notice only repeats one of them, or reports its effect. */
+  readonly explains: (notice: Notice) => boolean;
+}
+
 export interface StatusDeps {
+  readonly causes: (scope?: ResolvedScope) => Promise<Causes>;
   readonly cluster: { readonly id: string; readonly name: string };
   readonly startedAt: number;
   readonly config: { readonly dataDir: string };
@@ -85,6 +93,7 @@ export class ClusterStatus {
     const { active } = rollouts.head;
     const backups = 'the backups of services';
     const content = active === 0 ? undefined : await optional(backups, () => manifests.content(active));
+    const causes = await optional('the causes of problems', () => this.#deps.causes());
     const views = nodes.views();
     const data =
       (content && (await optional(backups, () => dataBackups(content, views, stats.latest(), now())))) ?? [];
@@ -116,7 +125,12 @@ export class ClusterStatus {
     // No node reports to a controller on standby, so all else that it knows is out of date.
     const found = own === undefined ? holds.notices() : [...own, ...(await this.#deps.notices(views, false))];
     const notices = [...listed.notices, ...found];
-    return { ...view, notices, warnings: [...licensed.warnings, ...notices].map(noticeText) };
+    const warnings = [...licensed.warnings, ...notices].map(noticeText);
+    if (own === undefined || !causes?.notices.length) return { ...view, notices, warnings };
+    const marked = notices.map((notice) =>
+      causes.explains(notice) ? { ...notice, isExplained: true } : notice,
+    );
+    return { ...view, causes: causes.notices, notices: marked, warnings };
   }
 
   /** Those that belong to no feature; undefined on standby. */
@@ -174,6 +188,7 @@ function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
     failures,
     now,
     ...sources,
+    causes: () => deps.causes(scope),
     nodes: { ...sources.nodes, copies },
     drains: { all: () => drained.filter(({ services }) => services.length > 0) },
     hosts: () => deps.hosts().filter(({ name }) => scope.touches(name)),
@@ -187,7 +202,7 @@ function isAmong(alerts: readonly Notice[], { code, subject }: Notice): boolean 
 }
 
 /** How often each word occurs. */
-function countWords(words: readonly string[]): Record<string, number> {
+export function countWords(words: readonly string[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const word of words) counts[word] = (counts[word] ?? 0) + 1;
   return counts;

@@ -18,6 +18,7 @@ const services: Readonly<Record<string, string>> = {
 /** Subjects with a single operation. */
 const clusterMethods: Readonly<Partial<Record<OperationName, string>>> = {
   'status.get': 'GetStatus',
+  'topology.get': 'GetTopology',
   'whoami.get': 'Whoami',
   'operations.list': 'ListOperations',
   'console.reset': 'ResetConsole',

@@ -6,7 +6,7 @@ import { sampleFacts } from '../sample-facts.js';
 import { backendName, behind } from './backend-nodes.js';
 
 /** Older samples don't show the present, ms. The clocks of nodes may differ by a minute. */
-const freshMs = 120_000;
+export const freshMs = 120_000;
 
 function isDrained({ drainAsked, draining }: NodeView, service: string): boolean {
   return [...drainAsked, ...draining].some((drained) => drained === '*' || drained === service);
@@ -81,7 +81,8 @@ export function backendsDown({
   });
 }
 
-function checkWords(statuses: readonly number[]): string {
+/** What a load balancer's health checks got, to append to a sentence. */
+export function checkWords(statuses: readonly number[]): string {
   if (statuses.length === 0) return '';
   const hint = statuses.includes(400) ? '. If the application refuses its Host header, set checkHost' : '';
   return `: the health check gets status ${statuses.join(' or ')}${hint}`;

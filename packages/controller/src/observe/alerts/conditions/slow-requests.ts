@@ -15,6 +15,11 @@ interface Slow {
   readonly isAll: boolean;
 }
 
+/** The p95 above which a service with this usual one is slow, in seconds. */
+export function latencyLimit(usual: number, { latencyFactor, latencyFloorMs }: Limits): number {
+  return Math.max(usual * latencyFactor, latencyFloorMs / 1000);
+}
+
 function slowAmong(
   rows: readonly RecentTraffic[],
   limit: number,
@@ -59,14 +64,14 @@ function judgeService(
  */
 export function slowRequests(
   { latencies, recentOf, nodes }: Pick<Facts, 'latencies' | 'recentOf' | 'nodes'>,
-  { latencyFactor, latencyFloorMs, minRequests }: Limits,
+  limits: Limits,
   usualOf: (service: string) => number | undefined,
 ): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   return latencies.flatMap(({ service, requests, p95, usual: measured }: ServiceLatency) => {
     const usual = usualOf(service) ?? measured;
-    if (usual === null || p95 === null || requests < minRequests) return [];
-    const limit = Math.max(usual * latencyFactor, latencyFloorMs / 1000);
+    if (usual === null || p95 === null || requests < limits.minRequests) return [];
+    const limit = latencyLimit(usual, limits);
     if (p95 <= limit) return [];
     return [judgeService({ service, p95, usual }, limit, recentOf(service), nodeAt)];
   });

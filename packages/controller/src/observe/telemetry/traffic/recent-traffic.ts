@@ -1,37 +1,82 @@
-import type { RecentTraffic } from '../storage.js';
+import { getOrAdd, type TrafficFigures } from '@shoal/common';
+import type { GroupsOf, RecentTraffic } from '../storage.js';
 import { type Counts, figuresOf } from './counts.js';
 import type { Selection } from './period-counts.js';
 import { type RecentSlots, slotMs } from './recent-slots.js';
 import { RequestSum } from './request-sum.js';
 
+interface Period {
+  readonly ms: number;
+  /** Default: all services. */
+  readonly service?: string | undefined;
+}
+
 /**
  * The latest requests of each service on each node, and of its backends.
  *
  * @param slots - with one table for each node
- * @param service - only this one; default: all
  * @param knownUntil - the time up to which a node's requests are known
  */
 export function recentTraffic(
   slots: RecentSlots,
-  { ms, service }: { readonly ms: number; readonly service: string | undefined },
+  period: Period,
   knownUntil: (node: string) => number,
 ): RecentTraffic[] {
-  const found: RecentTraffic[] = [];
   const sum = new RequestSum();
+  return Array.from(recentRows(slots, period, knownUntil), ({ node, service, backend, counts, seconds }) => {
+    sum.clear();
+    for (const one of counts) sum.add(one);
+    return { node, service, backend, figures: figuresOf(sum, seconds, sum.latencies) };
+  });
+}
+
+/** The same requests, added up in groups. */
+export function recentSums(
+  slots: RecentSlots,
+  ms: number,
+  knownUntil: (node: string) => number,
+  groupsOf: GroupsOf,
+): Map<string, TrafficFigures> {
+  const groups = new Map<string, Row[]>();
+  for (const row of recentRows(slots, { ms }, knownUntil))
+    for (const name of groupsOf(row.node, row.service, row.backend))
+      getOrAdd(groups, name, () => []).push(row);
+  const sum = new RequestSum();
+  const figures = new Map<string, TrafficFigures>();
+  for (const [name, rows] of groups) {
+    sum.clear();
+    // The period's length differs between nodes.
+    let perSecond = 0;
+    for (const { counts, seconds } of rows) {
+      for (const one of counts) {
+        sum.add(one);
+        perSecond += one.requests / seconds;
+      }
+    }
+    figures.set(name, figuresOf(sum, sum.requests / perSecond, sum.latencies));
+  }
+  return figures;
+}
+
+interface Row extends Omit<RecentTraffic, 'figures'> {
+  readonly counts: readonly Counts[];
+  readonly seconds: number;
+}
+
+function* recentRows(
+  slots: RecentSlots,
+  { ms, service }: Period,
+  knownUntil: (node: string) => number,
+): Iterable<Row> {
   for (const node of slots.tables) {
     const until = knownUntil(node);
     const since = Math.ceil((until - ms) / slotMs) * slotMs;
     const seconds = Math.max(1000, until - since) / 1000;
     for (const by of ['all', 'backend'] as const) {
-      for (const { service: of, name, counts } of groupsIn(slots, node, since, { by, service })) {
-        sum.clear();
-        for (const one of counts) sum.add(one);
-        const figures = figuresOf(sum, seconds, sum.latencies);
-        found.push({ node, service: of, backend: by === 'all' ? null : name, figures });
-      }
+      for (const { service: of, name, counts } of groupsIn(slots, node, since, { by, service }))
+        yield { node, service: of, backend: by === 'all' ? null : name, counts, seconds };
     }
   }
-  return found;
 }
 
 interface Group {

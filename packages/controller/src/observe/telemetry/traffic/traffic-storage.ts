@@ -1,14 +1,21 @@
 import { join } from 'node:path';
-import type { Logger, OperationInput, Scope, StatSample__Output, TrafficView } from '@shoal/common';
+import type {
+  Logger,
+  OperationInput,
+  Scope,
+  StatSample__Output,
+  TrafficFigures,
+  TrafficView,
+} from '@shoal/common';
 import type { Retention } from '../journal-set.js';
 import type { DiskIo } from '../segment-writer.js';
 import type { SequenceRanges } from '../sequence-ranges.js';
-import type { RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
+import type { GroupsOf, RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
 import { LastSamples } from './last-samples.js';
 import type { TakeCounts } from './period-counts.js';
 import { recentErrors } from './recent-errors.js';
 import { keptSlotsMs, slotMs } from './recent-slots.js';
-import { recentTraffic } from './recent-traffic.js';
+import { recentSums, recentTraffic } from './recent-traffic.js';
 import { ResentTraffic } from './resent-traffic.js';
 import type { Steps } from './steps.js';
 import { clusterTables, type Place } from './tables.js';
@@ -199,6 +206,11 @@ class FileTrafficStorage implements OpenTrafficStorage {
     for (const [old, { at }] of this.#recent) if (Math.abs(now - at) >= recentMs) this.#recent.delete(old);
     this.#recent.set(key, { at: now, traffic });
     return traffic;
+  }
+
+  recentSums(ms: number, groupsOf: GroupsOf): ReadonlyMap<string, TrafficFigures> {
+    const now = this.#options.now();
+    return recentSums(this.#nodes.slots, ms, (node) => this.#last.knownUntil(node, now), groupsOf);
   }
 
   recentErrors(periodsMs: readonly number[]): readonly (readonly RecentCounts[])[] {

@@ -74,6 +74,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: "`shoal demo` sends requests of its own to the cluster. Absent: it doesn't.",
       },
       rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
+      causes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Notice' },
+        description:
+          'The causes of failing nodes, services and releases, the most severe first; at most 50. Absent: none.',
+      },
       notices: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
@@ -396,6 +402,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The time that it is about, such as the expiry of a license; null if there is none.',
       },
       actions: { type: 'array', items: { $ref: '#/components/schemas/NoticeAction' } },
+      isExplained: {
+        type: 'boolean',
+        description:
+          'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
+      },
       message: {
         type: 'string',
         description: '`text` and `actions` as one text, without the last full stop.',
@@ -767,6 +778,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'The time that it is about, such as the expiry of a license; null if there is none.',
       },
       actions: { type: 'array', items: { $ref: '#/components/schemas/NoticeAction' } },
+      isExplained: {
+        type: 'boolean',
+        description:
+          'Only in `status.get`: it repeats one of the `causes`, or reports its effect. Absent: no.',
+      },
     },
     required: ['code', 'severity', 'subject', 'text', 'at', 'actions'],
     additionalProperties: false,
@@ -4321,6 +4337,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description: "Empty with `all`. `other`: everything that isn't listed by name.",
       },
+      service: {
+        type: 'string',
+        description: "The service at a backend's address. Absent: it is no backend, or none of the cluster.",
+      },
+      node: { type: 'string', description: "The node at a backend's address. Absent like `service`." },
       total: { $ref: '#/components/schemas/TrafficFigures', description: 'The whole period.' },
       points: {
         type: 'array',
@@ -4391,6 +4412,153 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       at: { type: 'integer', description: 'Start of the step.', format: 'epoch-ms', minimum: 0 },
     },
     required: ['requests', 'perSecond', 'errors', 'errorRate', 'refused', 'p50', 'p95', 'p99', 'at'],
+    additionalProperties: false,
+  },
+  Topology: {
+    description:
+      'How requests flow through the cluster, and where they fail. Traffic is that of the last minute.',
+    type: 'object',
+    properties: {
+      vertices: { type: 'array', items: { $ref: '#/components/schemas/TopologyVertex' } },
+      edges: { type: 'array', items: { $ref: '#/components/schemas/TopologyEdge' } },
+      faults: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/TopologyFault' },
+        description: 'The most severe first; at most 50.',
+      },
+    },
+    required: ['vertices', 'edges', 'faults'],
+    additionalProperties: false,
+  },
+  TopologyVertex: {
+    description: 'A host name, service or outside server on the map.',
+    type: 'object',
+    properties: {
+      id: { type: 'string', description: 'Unique and stable. That of a service is `service:NAME`.' },
+      kind: {
+        type: 'string',
+        enum: ['entry', 'balancer', 'service', 'database', 'external'],
+        description:
+          '`entry`: a host name or port that clients use. `external`: servers outside the cluster. The others are services of the spec; a gateway is a `balancer`, and any service that stores data for others is a `database`.',
+      },
+      name: {
+        type: 'string',
+        description: "`shop.example`, `TCP port 5432`, the service's name, or an address.",
+      },
+      detail: {
+        type: 'string',
+        description: 'A second line, such as the blueprint or further host names; may be empty.',
+      },
+      health: {
+        type: 'string',
+        enum: ['healthy', 'affected', 'failing', 'unknown'],
+        description:
+          "`failing`: the cause of a fault is here. `affected`: it suffers from a fault elsewhere. `unknown`: nothing checks it, or it doesn't run yet.",
+      },
+      traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'Absent: nothing measures it.' },
+      backends: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Only for entries: ids of the vertices to which the load balancer sends their requests.',
+      },
+      counts: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'Number of all instances by `health`.',
+      },
+      instances: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/TopologyInstance' },
+        description:
+          'By node. Of more than 12, those with problems, the primary and those in a rollout are listed.',
+      },
+      rollout: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'Number of all instances by `rollout`. Absent: none has one.',
+      },
+    },
+    required: ['id', 'kind', 'name', 'detail', 'health', 'counts', 'instances'],
+    additionalProperties: false,
+  },
+  TopologyInstance: {
+    description: 'A service on one node.',
+    type: 'object',
+    properties: {
+      node: { type: 'string' },
+      state: {
+        type: 'string',
+        enum: ['draining', 'missing', 'offline', 'serving', 'stopped', 'unhealthy'],
+        description: 'As in `ServiceMember`.',
+      },
+      health: {
+        type: 'string',
+        enum: ['healthy', 'affected', 'failing', 'unknown'],
+        description:
+          "`failing`: the cause of a fault is here. `affected`: it suffers from a fault elsewhere. `unknown`: nothing checks it, or it doesn't run yet.",
+      },
+      reason: { type: 'string', description: "What is wrong, or why it isn't serving; may be empty." },
+      primary: {
+        type: 'boolean',
+        description: "It takes the service's writes. Absent: it doesn't, or the service has no primary.",
+      },
+      rollout: {
+        type: 'string',
+        enum: ['pending', 'offered', 'succeeded', 'failed', 'offline', 'untouched', 'undoing', 'undone'],
+        description: 'Absent unless the newest rollout changes it, and is in progress or has failed.',
+      },
+    },
+    required: ['node', 'state', 'health', 'reason'],
+    additionalProperties: false,
+  },
+  TopologyEdge: {
+    description: '`from` sends requests to `to`, or needs it. Edges can form cycles.',
+    type: 'object',
+    properties: {
+      from: { type: 'string' },
+      to: { type: 'string' },
+      kind: {
+        type: 'string',
+        enum: ['http', 'tcp', 'auth', 'needs'],
+        description: '`auth`: it asks for a login or an approval. `needs`: the protocol is unknown.',
+      },
+      traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'Absent: nothing measures it.' },
+    },
+    required: ['from', 'to', 'kind'],
+    additionalProperties: false,
+  },
+  TopologyFault: {
+    description: 'The cause of one or more problems.',
+    type: 'object',
+    properties: {
+      notice: { $ref: '#/components/schemas/Notice', description: 'Names the cause.' },
+      vertices: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Ids of the vertices where the cause is. A lost node can have several, or none.',
+      },
+      affected: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'Ids of the vertices that suffer from it.',
+      },
+      logs: {
+        type: 'object',
+        properties: {
+          service: { type: 'string' },
+          node: { type: 'string' },
+          since: {
+            type: 'integer',
+            description: 'Milliseconds since the epoch.',
+            format: 'epoch-ms',
+            minimum: 0,
+          },
+        },
+        additionalProperties: false,
+        description: 'The filter of `log.search` for the logs of the cause.',
+      },
+    },
+    required: ['notice', 'vertices', 'affected', 'logs'],
     additionalProperties: false,
   },
   ServiceSummary: {
@@ -8754,10 +8922,24 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           maximum: 200,
           default: 20,
         },
+        entryOnly: {
+          type: 'boolean',
+          description:
+            'Count each request once, where it enters: leave out the services behind a load balancer or gateway whose requests are counted. Default: a request counts in each service that it passes.',
+        },
       },
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Traffic' },
+  },
+  'topology.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Topology' },
   },
   'service.list': {
     input: {

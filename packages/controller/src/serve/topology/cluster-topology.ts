@@ -1,0 +1,177 @@
+import {
+  createBlueprintSet,
+  type OperationInput,
+  type SpecContent,
+  scopeListHas,
+  type TopologyView,
+  type TrafficGroup,
+  type TrafficView,
+} from '@shoal/common';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
+import type { Alerts } from '../../observe/alerts/alerts.js';
+import type { RecentCounts, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
+import type { Membership } from '../../records/cluster/membership.js';
+import type { Causes } from '../status/cluster-status.js';
+import { scopedSources } from '../status/scoped-sources.js';
+import { diagnose } from './diagnose.js';
+import { entryServices } from './entry-services.js';
+import { explainedBy, faultsOf } from './faults.js';
+import { Graph } from './graph.js';
+import { instancesOf } from './instances.js';
+import { linkTraffic } from './link-traffic.js';
+import { Releases, type ReleasesDeps } from './releases.js';
+import type { Snapshot } from './snapshot.js';
+import { type Analysis, mostFaults, topologyView } from './topology-view.js';
+import { wiringOf } from './wiring.js';
+
+export interface ClusterTopologyDeps extends ReleasesDeps {
+  readonly nodes: Pick<Nodes, 'views' | 'places'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
+  readonly membership: Pick<Membership, 'member'>;
+  readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentSums'>;
+  readonly stats: Pick<StatStorage, 'query' | 'latest'>;
+  readonly alerts: Pick<Alerts, 'notices' | 'limits' | 'slowTraffic'>;
+  /** ms since the epoch. */
+  readonly now: () => number;
+}
+
+const minuteMs = 60_000;
+/** The shortest period with enough requests is judged, ms. */
+const errorPeriodsMs = [10_000, 20_000, 30_000, minuteMs];
+/** The limit of `traffic.query`. */
+const mostGroups = 200;
+const noContent: SpecContent = { spec: { services: {} }, blueprints: createBlueprintSet([]) };
+
+/** How requests flow through the cluster, and where they fail. */
+export class ClusterTopology {
+  readonly #deps: ClusterTopologyDeps;
+  readonly #releases: Releases;
+  /** When each service was last seen to fail its clients by its own fault. */
+  readonly #failedAt = new Map<string, number>();
+
+  constructor(deps: ClusterTopologyDeps) {
+    this.#deps = deps;
+    this.#releases = new Releases(deps);
+  }
+
+  /** The map. */
+  async view(scope?: ResolvedScope): Promise<TopologyView> {
+    const snapshot = await this.#snapshot(scope);
+    const traffic = linkTraffic(snapshot.graph, (groupsOf) =>
+      this.#deps.traffic.recentSums(minuteMs, (node, service, backend) =>
+        (scope?.has(node, service) ?? true) ? groupsOf(node, service, backend) : [],
+      ),
+    );
+    return topologyView(this.#analyze(snapshot, scope), traffic);
+  }
+
+  /** The map's faults alone, which need no latencies. */
+  async causes(scope?: ResolvedScope): Promise<Causes> {
+    const { snapshot, instances, faults: all } = this.#analyze(await this.#snapshot(scope), scope);
+    const faults = all.slice(0, mostFaults);
+    return {
+      notices: faults.map(({ notice }) => notice),
+      explains: explainedBy(faults, snapshot, instances),
+    };
+  }
+
+  /**
+   * Answers `traffic.query`, with `entryOnly` and the names of backends.
+   * @throws ShoalError `permission_denied` outside the scope
+   */
+  async traffic(
+    { entryOnly, ...input }: OperationInput<'traffic.query'>,
+    scope?: ResolvedScope,
+  ): Promise<TrafficView> {
+    scope?.check(input);
+    const within = entryOnly
+      ? { ...scope?.scope, services: await this.#entries(input, scope) }
+      : scope?.scope;
+    const view = await withCurrentRates(input, (query) => this.#deps.traffic.query(query, within));
+    if (input.by !== 'backend') return view;
+    const graph = new Graph(wiringOf(await this.#content()), this.#deps.nodes.views());
+    const groups = view.groups.map((group): TrafficGroup => {
+      const { vertex, node } =
+        graph.serverAt(group.name, graph.services.get(input.service ?? ''), input.node) ?? {};
+      return vertex && node && (scope?.has(node, vertex.name) ?? true)
+        ? { ...group, service: vertex.name, node }
+        : group;
+    });
+    return { ...view, groups };
+  }
+
+  async #entries(
+    input: OperationInput<'traffic.query'>,
+    scope: ResolvedScope | undefined,
+  ): Promise<string[]> {
+    const { traffic, nodes } = this.#deps;
+    const { groups } = await traffic.query(
+      { ...input, by: 'service', points: 6, limit: mostGroups },
+      scope?.scope,
+    );
+    const graph = new Graph(wiringOf(await this.#content()), nodes.views());
+    // Only the traffic shows where an adopted proxy sends its requests.
+    traffic.recentSums(minuteMs, (node, service, backend) => {
+      const sender = graph.services.get(service);
+      if (sender?.wiring.pools.length === 0 && backend !== null) graph.observe(sender, node, backend);
+      return [];
+    });
+    const busy = [
+      ...groups.map(({ name }) => name),
+      ...(groups.length > mostGroups ? graph.services.keys() : []),
+    ];
+    return entryServices(
+      graph,
+      busy.filter((name) => scopeListHas(scope?.scope.services, name)),
+    );
+  }
+
+  /** After a rollback, it is that of the revision that runs. */
+  async #content(): Promise<SpecContent> {
+    const { rollouts, manifests } = this.#deps;
+    const revision = (rollouts.newest?.undone && rollouts.head.active) || rollouts.head.latest;
+    return revision === 0 ? noContent : manifests.content(revision);
+  }
+
+  async #snapshot(scope: ResolvedScope | undefined): Promise<Snapshot> {
+    const { nodes, traffic, alerts, membership, now } = this.#deps;
+    const content = await this.#content();
+    const all = nodes.views();
+    const release = await this.#releases.newest(nodes.places(), scope);
+    const sources = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
+    const isShown = ({ node, service }: RecentCounts) => scope?.has(node, service) ?? true;
+    const views = scope === undefined ? all : sources.nodes.views();
+    const tags = new TruncatedTags(content.spec, content.blueprints, views);
+    const gossiped = new Map(views.map(({ name }) => [name, membership.member(name)?.tags]));
+    return {
+      now: now(),
+      graph: new Graph(wiringOf(content), all),
+      nodes: new Map(views.map((node) => [node.name, node])),
+      hasService: (service) => scopeListHas(scope?.scope.services, service),
+      hasAllNodes: scope?.scope.sites === undefined,
+      whyUnlisted: (service, node) => tags.reason(service, node, gossiped.get(node)),
+      samples: sources.stats.latest(),
+      errors: traffic.recentErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),
+      slow: alerts.slowTraffic().filter(isShown),
+      limits: alerts.limits,
+      alerts: sources.alerts.notices(),
+      release,
+      interruptedAt: (service) =>
+        Math.max(this.#failedAt.get(service) ?? 0, nodes.primaries.of(service)?.switchover?.at ?? 0),
+    };
+  }
+
+  #analyze(snapshot: Snapshot, scope: ResolvedScope | undefined): Analysis {
+    const instances = instancesOf(snapshot);
+    const diagnosis = diagnose(snapshot, instances);
+    for (const name of this.#failedAt.keys())
+      if (!snapshot.graph.services.has(name)) this.#failedAt.delete(name);
+    // Within a scope, a symptom can look like a cause.
+    for (const [{ name, wiring }, { own, service }] of scope === undefined ? diagnosis.findings : [])
+      if (wiring && service !== 'normal' && own.some(({ kind }) => kind !== 'alert'))
+        this.#failedAt.set(name, snapshot.now);
+    return { snapshot, instances, diagnosis, faults: faultsOf(snapshot, instances, diagnosis) };
+  }
+}

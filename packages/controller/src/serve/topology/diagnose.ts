@@ -1,0 +1,235 @@
+import { getOrAdd, type Notice, type TopologyEdge } from '@shoal/common';
+import type { Vertex } from './graph.js';
+import { type Instance, type Instances, isLost } from './instances.js';
+import type { Snapshot } from './snapshot.js';
+
+/** Where trouble begins. */
+export type Cause =
+  | { readonly kind: 'nodes'; readonly nodes: readonly string[] }
+  | { readonly kind: 'release' | 'stopped' | 'no-primary' | 'interrupted'; readonly vertex: Vertex }
+  | { readonly kind: 'instances'; readonly vertex: Vertex; readonly instances: readonly Instance[] }
+  | { readonly kind: 'alert'; readonly vertex: Vertex; readonly alert: Notice };
+
+/** What is wrong with a vertex, and why. */
+export interface Finding {
+  /** The causes that are here. */
+  readonly own: readonly Cause[];
+  /** The causes elsewhere that it suffers from. */
+  readonly inherited: readonly Cause[];
+  /** Its instances whose symptoms have no cause elsewhere. */
+  readonly unexplained: ReadonlySet<Instance>;
+  /** What its clients get. `degraded`: errors or slow answers. */
+  readonly service: 'normal' | 'degraded' | 'down';
+  /** Causes here or behind it that only count if a client has symptoms, such as a failover that has just ended. */
+  readonly suspects: readonly Cause[];
+}
+
+/** The findings of all vertices, and the lost nodes, which may run nothing. */
+export interface Diagnosis {
+  readonly findings: ReadonlyMap<Vertex, Finding>;
+  readonly lost: readonly Cause[];
+}
+
+/** Figures and alerts show errors for this long after their cause has ended, ms. */
+const aftermathMs = 60_000;
+/** More lost nodes are one cause. */
+const mostSingleNodes = 3;
+/** For each vertex, so that the work stays linear. */
+const mostInherited = 20;
+const trafficAlerts = ['change-bad', 'errors-high', 'client-errors-high', 'latency-high'];
+
+type Dependency = Finding & { readonly kind: TopologyEdge['kind'] };
+
+interface Subject {
+  readonly vertex: Vertex;
+  readonly instances: readonly Instance[];
+  readonly lost: readonly Cause[];
+  readonly alert: Notice | undefined;
+  readonly isUsed: boolean;
+}
+
+/** Follows symptoms along the edges, to the last vertex that has them. */
+export function diagnose(snapshot: Snapshot, all: Instances): Diagnosis {
+  const vertices = [...snapshot.graph.vertices.values()];
+  const lost = lostNodes(snapshot);
+  const used = new Set(vertices.flatMap(({ edges }) => [...edges.keys()]));
+  const alerts = new Map<string, Notice>();
+  for (const code of trafficAlerts)
+    for (const alert of snapshot.alerts.filter((one) => one.code === code))
+      getOrAdd(alerts, `service:${alert.subject.name}`, () => alert);
+  const subjects = dependenciesFirst(vertices).flatMap((vertex): Subject | [] => {
+    if (!all.has(vertex)) return [];
+    const instances = [...(all.get(vertex)?.values() ?? [])];
+    const gone = instances
+      .filter(({ symptom }) => symptom === 'lost')
+      .flatMap(({ node }) => lost.get(node) ?? []);
+    return {
+      vertex,
+      instances,
+      lost: [...new Set(gone)],
+      alert: alerts.get(vertex.id),
+      isUsed: used.has(vertex),
+    };
+  });
+  const findings = new Map<Vertex, Finding>();
+  // In a cycle, the first round judges one vertex before its dependency.
+  for (const subject of [...subjects, ...subjects])
+    findings.set(subject.vertex, judge(subject, dependenciesOf(subject.vertex, findings), snapshot));
+  for (const entry of vertices.filter(({ kind }) => kind === 'entry'))
+    if ([...entry.edges.keys()].some((balancer) => all.has(balancer)))
+      findings.set(entry, judgeEntry(entry, findings));
+  return { findings, lost: [...new Set(lost.values())] };
+}
+
+/** The same for a cause in both rounds. */
+export function keyOf(cause: Cause): string {
+  return `${cause.kind} ${cause.kind === 'nodes' ? cause.nodes[0] : cause.vertex.id}`;
+}
+
+function lostNodes({ nodes }: Snapshot): ReadonlyMap<string, Cause> {
+  const names = [...nodes.values()].filter(isLost).map(({ name }) => name);
+  const all: Cause = { kind: 'nodes', nodes: names };
+  return new Map(
+    names.map((name) => [name, names.length > mostSingleNodes ? all : { kind: 'nodes', nodes: [name] }]),
+  );
+}
+
+function dependenciesFirst(vertices: readonly Vertex[]): Vertex[] {
+  const seen = new Set<Vertex>();
+  const order: Vertex[] = [];
+  const visit = (vertex: Vertex): void => {
+    if (seen.has(vertex)) return;
+    seen.add(vertex);
+    for (const target of vertex.edges.keys()) visit(target);
+    order.push(vertex);
+  };
+  for (const vertex of vertices) visit(vertex);
+  return order;
+}
+
+/** Without the causes that have come around a cycle: nothing explains itself. */
+function dependenciesOf(vertex: Vertex, findings: ReadonlyMap<Vertex, Finding>): Dependency[] {
+  const isForeign = (cause: Cause) => cause.kind === 'nodes' || cause.vertex !== vertex;
+  return [...vertex.edges].flatMap(([target, kind]) => {
+    const found = findings.get(target);
+    return found ? { ...found, kind, inherited: found.inherited.filter(isForeign) } : [];
+  });
+}
+
+function distinct(causes: readonly Cause[]): Cause[] {
+  return [...new Map(causes.map((cause) => [keyOf(cause), cause])).values()].slice(0, mostInherited);
+}
+
+function causesIn(findings: readonly Finding[]): Cause[] {
+  return distinct(findings.flatMap(({ own, inherited }) => [...inherited, ...own]));
+}
+
+function failsCheck({ symptom }: Instance): boolean {
+  return symptom === 'unhealthy' || symptom === 'unreachable';
+}
+
+function answers(instance: Instance): boolean {
+  return (instance.state === 'serving' || instance.state === 'draining') && !failsCheck(instance);
+}
+
+function lacksPrimary({ vertex, instances }: Subject, { hasAllNodes }: Snapshot): boolean {
+  if (vertex.wiring?.blueprint?.health?.primary === undefined || !hasAllNodes) return false;
+  return !instances.some((one) => one.primary && answers(one));
+}
+
+function judge(subject: Subject, dependencies: readonly Dependency[], snapshot: Snapshot): Finding {
+  const { vertex, instances, lost, alert, isUsed } = subject;
+  const sick = instances.filter(({ symptom }) => symptom !== undefined && symptom !== 'lost');
+  const isDown = !instances.some(answers) || lacksPrimary(subject, snapshot);
+  const behind = distinct(dependencies.flatMap(({ suspects }) => suspects));
+  const here = suspectsAt(subject, snapshot);
+  const harmful = causesIn(dependencies.filter(({ service }) => service !== 'normal'));
+  const outages = causesIn(dependencies.filter(({ service }) => service === 'down'));
+  // A load balancer's requests also fail while it takes a backend out of its pool.
+  const pooled = causesIn(dependencies.filter(({ kind }) => kind !== 'needs'));
+  const forErrors = firstOf(harmful, pooled, behind);
+  const isShared = !instances.some(answers);
+  const isElecting = vertex.kind === 'database' && (isDown || here.length > 0);
+  const forChecks = firstOf(
+    isElecting ? lost : [],
+    isShared ? outages : [],
+    outages.length > 0 ? [] : behind.filter((one) => isShared || one.kind === 'interrupted'),
+  );
+  const explain = (one: Instance): readonly Cause[] => {
+    if (one.symptom === 'unhealthy' && vertex.kind === 'balancer') return [];
+    return failsCheck(one) ? forChecks : forErrors;
+  };
+  const unexplained = sick.filter((one) => explain(one).length === 0);
+  const own = [...lost, ...ownCauses(subject, unexplained, snapshot)];
+  if (isUsed && isDown && instances.some(({ state }) => state === 'stopped'))
+    own.push({ kind: 'stopped', vertex });
+  const inherited = [...new Set(sick.map(explain))].flat().concat(outages);
+  if (alert !== undefined && own.length + inherited.length === 0) {
+    inherited.push(...firstOf(forErrors, here));
+    if (inherited.length === 0) own.push({ kind: 'alert', vertex, alert });
+  }
+  const isDegraded = inherited.length > 0 || alert !== undefined || sick.some((one) => !failsCheck(one));
+  // A tunnel or TCP proxy is healthy while nothing answers behind it.
+  const isCutOff = dependencies.length > 0 && dependencies.every(({ service }) => service === 'down');
+  return {
+    own,
+    unexplained: new Set(unexplained),
+    inherited: distinct(inherited),
+    service: isDown || (isCutOff && outages.length > 0) ? 'down' : isDegraded ? 'degraded' : 'normal',
+    suspects: firstOf(behind, here),
+  };
+}
+
+function firstOf(...choices: readonly (readonly Cause[])[]): readonly Cause[] {
+  return choices.find(({ length }) => length > 0) ?? [];
+}
+
+function suspectsAt(subject: Subject, snapshot: Snapshot): readonly Cause[] {
+  const { vertex, lost } = subject;
+  if (lacksPrimary(subject, snapshot)) return firstOf(lost, [{ kind: 'no-primary', vertex }]);
+  if (snapshot.now - snapshot.interruptedAt(vertex.name) > aftermathMs) return [];
+  return firstOf(lost, [{ kind: 'interrupted', vertex }]);
+}
+
+/** A release is blamed if only the instances that it has changed have symptoms. */
+function ownCauses(
+  { vertex, alert }: Subject,
+  sick: readonly Instance[],
+  { release, now }: Snapshot,
+): Cause[] {
+  if (alert?.actions.some(({ code }) => code === 'revision-restore'))
+    return [{ kind: 'alert', vertex, alert }];
+  const hasFailed = release?.failure?.service === vertex.name;
+  const isRecent = release?.state === 'failed' || now - (release?.endedAt ?? now) <= aftermathMs;
+  const isChanged = (one: Instance) =>
+    !['pending', 'untouched', 'offline', undefined].includes(one.rollout) &&
+    !(release?.state === 'undone' && one.symptom === 'unhealthy');
+  const isBlamed = hasFailed || (release?.state === 'running' && sick.every(isChanged));
+  const others = isRecent && isBlamed ? sick.filter((one) => !isChanged(one)) : sick;
+  return [
+    ...(others.length > 0 ? [{ kind: 'instances', vertex, instances: others } as const] : []),
+    ...((hasFailed && isRecent) || others.length < sick.length ? [{ kind: 'release', vertex } as const] : []),
+  ];
+}
+
+/** A host name doesn't suffer from what is behind the other names of its load balancer. */
+function judgeEntry(
+  { edges, backends = new Set() }: Vertex,
+  findings: ReadonlyMap<Vertex, Finding>,
+): Finding {
+  const harmful = (vertices: Iterable<Vertex>) =>
+    [...vertices]
+      .flatMap((vertex) => findings.get(vertex) ?? [])
+      .filter(({ service }) => service !== 'normal');
+  const inherited = distinct([
+    ...harmful(edges.keys()).flatMap(({ own }) => own),
+    ...causesIn(harmful(backends)),
+  ]);
+  return {
+    own: [],
+    unexplained: new Set(),
+    inherited,
+    service: inherited.length > 0 ? 'degraded' : 'normal',
+    suspects: [],
+  };
+}

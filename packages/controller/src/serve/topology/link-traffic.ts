@@ -1,0 +1,98 @@
+import { getOrAdd, type TrafficFigures } from '@shoal/common';
+import type { GroupsOf } from '../../observe/telemetry/storage.js';
+import { noRequests } from '../status/service-backends.js';
+import { backendsOf, type Graph, type Vertex } from './graph.js';
+
+/** Undefined: nothing measures it. */
+export interface LinkTraffic {
+  ofVertex(vertex: Vertex): TrafficFigures | undefined;
+  ofEdge(from: Vertex, to: Vertex): TrafficFigures | undefined;
+}
+
+/** Agents name a limited number of backends. If more requests than this share have none, the sums are too low. */
+const mostUnnamed = 0.05;
+
+/** Divides the requests among vertices and edges. It adds the edges that only the traffic shows. */
+export function linkTraffic(
+  graph: Graph,
+  sum: (groupsOf: GroupsOf) => ReadonlyMap<string, TrafficFigures>,
+): LinkTraffic {
+  const entries = httpEntries(graph);
+  const naming = new Set<Vertex>();
+  const sums = sum((node, service, backend) => {
+    const sender = graph.services.get(service);
+    if (sender === undefined) return [];
+    if (backend === null) return [sender.id];
+    naming.add(sender);
+    const target = backend === 'other' ? onlyBackend(sender) : graph.observe(sender, node, backend).vertex;
+    if (target === undefined) return [`unnamed ${sender.id}`];
+    const edge = edgeKey(sender, target);
+    return [
+      edge,
+      `to ${target.id}`,
+      ...(entries
+        .get(edge)
+        ?.slice(0, 1)
+        .map(({ id }) => id) ?? []),
+    ];
+  });
+  const requests = (key: string) => sums.get(key)?.requests ?? 0;
+  const isComplete = ({ id }: Vertex) => requests(`unnamed ${id}`) <= requests(id) * mostUnnamed;
+  const incomplete = new Set([...naming].filter((sender) => !isComplete(sender)).flatMap(backendsOf));
+  const inner = new Set([...graph.services.values()].flatMap(backendsOf));
+  const own = (vertex: Vertex) => sums.get(vertex.id) ?? (logsRequests(vertex) ? noRequests : undefined);
+  const passedOn = (sender: Vertex, key: string) => {
+    if (!isComplete(sender)) return undefined;
+    return sums.get(key) ?? (naming.has(sender) || own(sender)?.requests === 0 ? noRequests : undefined);
+  };
+  /** Requests aren't counted by host name, so a name needs a load balancer or backends of its own. */
+  const ofEntry = (entry: Vertex) => {
+    const [[balancer, kind] = []] = entry.edges;
+    if (balancer === undefined || kind !== 'http') return undefined;
+    if (entries.get(balancer.id)?.length === 1 && !inner.has(balancer)) return own(balancer);
+    const backends = [...(entry.backends ?? [])].filter((target) => balancer.edges.get(target) === 'http');
+    const isAlone = backends.every(
+      (target) => target.wiring && entries.get(edgeKey(balancer, target))?.length === 1,
+    );
+    return isAlone && backends.length > 0 ? passedOn(balancer, entry.id) : undefined;
+  };
+  return {
+    ofVertex: (vertex) =>
+      vertex.kind === 'entry'
+        ? ofEntry(vertex)
+        : (own(vertex) ?? (incomplete.has(vertex) ? undefined : sums.get(`to ${vertex.id}`))),
+    ofEdge(from, to) {
+      if (from.kind === 'entry') return ofEntry(from);
+      // Logs have only a part of what is asked of a login proxy, and may name an outside server differently.
+      const isLogged = from.edges.get(to) === 'http' && (to.wiring || sums.has(edgeKey(from, to)));
+      return isLogged ? passedOn(from, edgeKey(from, to)) : undefined;
+    },
+  };
+}
+
+function edgeKey(from: Vertex, to: Vertex): string {
+  return `${from.id} ${to.id}`;
+}
+
+function onlyBackend(sender: Vertex): Vertex | undefined {
+  const [only, other] = backendsOf(sender);
+  return other === undefined ? only : undefined;
+}
+
+/** For other services, that can depend on their parameters. */
+function logsRequests({ wiring }: Vertex): boolean {
+  return wiring?.blueprint?.logs?.some(({ traffic, when }) => traffic && !when?.includes('params.')) ?? false;
+}
+
+/** By the id of their load balancer, and by each of its edges that they use. */
+function httpEntries({ vertices }: Graph): ReadonlyMap<string, readonly Vertex[]> {
+  const entries = new Map<string, Vertex[]>();
+  for (const entry of vertices.values()) {
+    const [[balancer, kind] = []] = entry.edges;
+    if (entry.backends === undefined || balancer === undefined || kind !== 'http') continue;
+    const backends = [...entry.backends].filter((target) => balancer.edges.get(target) === 'http');
+    for (const key of [balancer.id, ...backends.map((target) => edgeKey(balancer, target))])
+      getOrAdd(entries, key, () => []).push(entry);
+  }
+  return entries;
+}

@@ -1,0 +1,41 @@
+import type { FailureView, NodeView, Notice, RolloutNodeStatus } from '@shoal/common';
+import type { AlertSettings } from '../../observe/alerts/settings.js';
+import type { RecentCounts, StatStorage } from '../../observe/telemetry/storage.js';
+import type { Graph } from './graph.js';
+
+/** The newest rollout, while it is in progress or if it went wrong. */
+export interface Release {
+  readonly revision: number;
+  /** `failed`: nodes may still run it. */
+  readonly state: 'running' | 'undoing' | 'undone' | 'failed';
+  readonly startedAt: number;
+  readonly endedAt: number | null;
+  /** The services that it changes. */
+  readonly services: ReadonlySet<string>;
+  /** The nodes that it changes. */
+  readonly nodes: ReadonlyMap<string, RolloutNodeStatus>;
+  /** Without `node`, it went bad after its rollout. */
+  readonly failure: (Pick<FailureView, 'service' | 'message'> & { readonly node?: string }) | undefined;
+}
+
+/** What is known at one time. Except for `graph`, it is limited to the caller's scope. Times: ms since the epoch. */
+export interface Snapshot {
+  readonly now: number;
+  readonly graph: Graph;
+  readonly nodes: ReadonlyMap<string, NodeView>;
+  readonly hasService: (service: string) => boolean;
+  /** False: the scope has only some locations. */
+  readonly hasAllNodes: boolean;
+  /** See `TruncatedTags.reason`. */
+  readonly whyUnlisted: (service: string, node: string) => string | undefined;
+  readonly samples: ReturnType<StatStorage['latest']>;
+  /** The requests of services with errors in several periods, the shortest first. */
+  readonly errors: readonly (readonly RecentCounts[])[];
+  /** The instances and backends that are behind alerts about latency. */
+  readonly slow: readonly RecentCounts[];
+  readonly limits: Pick<AlertSettings, 'errorRate' | 'minRequests'>;
+  readonly alerts: readonly Notice[];
+  readonly release: Release | undefined;
+  /** When a service last failed its clients or changed its primary; 0: not known. */
+  readonly interruptedAt: (service: string) => number;
+}
