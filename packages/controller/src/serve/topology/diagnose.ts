@@ -168,7 +168,7 @@ function judge(subject: Subject, dependencies: readonly Dependency[], snapshot: 
     inherited.push(...firstOf(forErrors, here));
     if (inherited.length === 0) own.push({ kind: 'alert', vertex, alert });
   }
-  const isDegraded = inherited.length > 0 || alert !== undefined || sick.some((one) => !failsCheck(one));
+  const isDegraded = inherited.length > 0 || alert !== undefined || instances.some((one) => one.answersBadly);
   // A tunnel or TCP proxy is healthy while nothing answers behind it.
   const isCutOff = dependencies.length > 0 && dependencies.every(({ service }) => service === 'down');
   return {

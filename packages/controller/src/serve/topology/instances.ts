@@ -22,6 +22,8 @@ export interface Instance extends Pick<TopologyInstance, 'node' | 'state' | 'pri
   readonly isConfirmed: boolean;
   symptom: Symptom | undefined;
   reason: string;
+  /** Clients get errors or slow answers from it, whatever its symptom. */
+  answersBadly?: boolean;
   /** A service that sends requests to it and has measured them. */
   seenBy?: string;
 }
@@ -101,8 +103,9 @@ function finder(instances: Instances, { graph, nodes }: Snapshot): Finder {
 }
 
 function mark(instance: Instance | undefined, symptom: Symptom, reason: string): void {
-  if (instance !== undefined && instance.symptom === undefined && instance.state !== 'stopped')
-    Object.assign(instance, { symptom, reason });
+  if (instance === undefined || instance.state === 'stopped') return;
+  if (symptom !== 'unreachable') instance.answersBadly = true;
+  if (instance.symptom === undefined) Object.assign(instance, { symptom, reason });
 }
 
 function markUnreachable(find: Finder, { samples, now }: Snapshot): void {

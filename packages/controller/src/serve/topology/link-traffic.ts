@@ -9,7 +9,7 @@ export interface LinkTraffic {
   ofEdge(from: Vertex, to: Vertex): TrafficFigures | undefined;
 }
 
-/** Agents name a limited number of backends. If more requests than this share have none, the sums are too low. */
+/** Agents name a limited number of backends. If more requests than this share have none, sums may be too low. */
 const mostUnnamed = 0.05;
 
 /** Divides the requests among vertices and edges. It adds the edges that only the traffic shows. */
@@ -18,15 +18,18 @@ export function linkTraffic(
   sum: (groupsOf: GroupsOf) => ReadonlyMap<string, TrafficFigures>,
 ): LinkTraffic {
   const entries = httpEntries(graph);
-  const naming = new Set<Vertex>();
+  // The nodes of each service whose logs name backends, and the number of such names on each edge.
+  const naming = new Map<Vertex, Set<string>>();
+  const names = new Map<string, number>();
   const sums = sum((node, service, backend) => {
     const sender = graph.services.get(service);
     if (sender === undefined) return [];
     if (backend === null) return [sender.id];
-    naming.add(sender);
+    getOrAdd(naming, sender, () => new Set()).add(node);
     const target = backend === 'other' ? onlyBackend(sender) : graph.observe(sender, node, backend).vertex;
     if (target === undefined) return [`unnamed ${sender.id}`];
     const edge = edgeKey(sender, target);
+    names.set(edge, (names.get(edge) ?? 0) + 1);
     return [
       edge,
       `to ${target.id}`,
@@ -37,12 +40,20 @@ export function linkTraffic(
     ];
   });
   const requests = (key: string) => sums.get(key)?.requests ?? 0;
-  const isComplete = ({ id }: Vertex) => requests(`unnamed ${id}`) <= requests(id) * mostUnnamed;
-  const incomplete = new Set([...naming].filter((sender) => !isComplete(sender)).flatMap(backendsOf));
+  const isComplete = (sender: Vertex, target: Vertex) => {
+    if (requests(`unnamed ${sender.id}`) <= requests(sender.id) * mostUnnamed) return true;
+    const servers = target.wiring ? graph.nodesOf(target.wiring.spec).length : Number.POSITIVE_INFINITY;
+    return (names.get(edgeKey(sender, target)) ?? 0) >= servers * (naming.get(sender)?.size ?? 1);
+  };
+  const incomplete = new Set(
+    [...naming.keys()].flatMap((sender) =>
+      backendsOf(sender).filter((target) => !isComplete(sender, target)),
+    ),
+  );
   const inner = new Set([...graph.services.values()].flatMap(backendsOf));
   const own = (vertex: Vertex) => sums.get(vertex.id) ?? (logsRequests(vertex) ? noRequests : undefined);
-  const passedOn = (sender: Vertex, key: string) => {
-    if (!isComplete(sender)) return undefined;
+  const passedOn = (sender: Vertex, targets: readonly Vertex[], key: string) => {
+    if (!targets.every((target) => isComplete(sender, target))) return undefined;
     return sums.get(key) ?? (naming.has(sender) || own(sender)?.requests === 0 ? noRequests : undefined);
   };
   /** Requests aren't counted by host name, so a name needs a load balancer or backends of its own. */
@@ -54,7 +65,7 @@ export function linkTraffic(
     const isAlone = backends.every(
       (target) => target.wiring && entries.get(edgeKey(balancer, target))?.length === 1,
     );
-    return isAlone && backends.length > 0 ? passedOn(balancer, entry.id) : undefined;
+    return isAlone && backends.length > 0 ? passedOn(balancer, backends, entry.id) : undefined;
   };
   return {
     ofVertex: (vertex) =>
@@ -65,7 +76,7 @@ export function linkTraffic(
       if (from.kind === 'entry') return ofEntry(from);
       // Logs have only a part of what is asked of a login proxy, and may name an outside server differently.
       const isLogged = from.edges.get(to) === 'http' && (to.wiring || sums.has(edgeKey(from, to)));
-      return isLogged ? passedOn(from, edgeKey(from, to)) : undefined;
+      return isLogged ? passedOn(from, [to], edgeKey(from, to)) : undefined;
     },
   };
 }
@@ -74,9 +85,9 @@ function edgeKey(from: Vertex, to: Vertex): string {
   return `${from.id} ${to.id}`;
 }
 
-function onlyBackend(sender: Vertex): Vertex | undefined {
-  const [only, other] = backendsOf(sender);
-  return other === undefined ? only : undefined;
+function onlyBackend({ edges }: Vertex): Vertex | undefined {
+  const [only] = edges.keys();
+  return edges.size === 1 ? only : undefined;
 }
 
 /** For other services, that can depend on their parameters. */

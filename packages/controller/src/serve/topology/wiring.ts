@@ -160,7 +160,7 @@ function mentionedLinks(value: unknown, path: DocumentPath): Link[] {
     return Object.entries(value).flatMap(([key, inner]) => mentionedLinks(inner, [...path, key]));
   }
   if (typeof value !== 'string') return [];
-  if (path.at(-1) === 'service') return [linkTo(value, 'needs')];
+  if (path.at(-1) === 'service' || path.join() === 'keycloak') return [linkTo(value, 'needs')];
   const [, scheme = '', host, port = defaultPorts.get(scheme)] =
     /^(?:([a-z:+]+):\/\/(?:.*@)?)?([\w.-]+|\[[\da-f:]+\])(?::(\d+))?(?:[/?][^@]*)?$/.exec(value) ?? [];
   if (host === undefined || port === undefined) return [];
