@@ -7,7 +7,7 @@ import { backupLine, dataBackupLine } from '../../terminal/output/backup.js';
 import { commitLines } from '../../terminal/output/git.js';
 import { licenseLine } from '../../terminal/output/license.js';
 import { localStatusText } from '../../terminal/output/local-status.js';
-import { noticeLine } from '../../terminal/output/notice-line.js';
+import { causeLine, noticeLine } from '../../terminal/output/notice-line.js';
 import { lasting, type Palette, printable } from '../../terminal/output/text.js';
 import { localOption } from '../base/local-option.js';
 import { paintStatus } from '../fleet/node.js';
@@ -51,6 +51,7 @@ function statusText(s: StatusView, paint: Palette): string {
     const { watch } = s.rollout;
     if (watch?.status === 'watching' && watch.text !== '') lines.push(`            ${printable(watch.text)}`);
   }
+  for (const cause of s.causes ?? []) lines.push(causeLine(cause, paint));
   // Older controllers send only texts.
   const notices = s.notices === undefined ? undefined : [...s.license.warnings, ...s.notices];
   for (const notice of notices ?? []) lines.push(noticeLine(notice, paint));

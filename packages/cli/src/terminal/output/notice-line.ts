@@ -6,3 +6,9 @@ export function noticeLine(notice: Notice, paint: Palette): string {
   const word = notice.severity === 'critical' ? paint.bad('problem') : paint.warn('warning');
   return `${word}     ${printable(noticeText(notice))}`;
 }
+
+/** A notice after the word `cause`. */
+export function causeLine(notice: Notice, paint: Palette): string {
+  const word = notice.severity === 'critical' ? paint.bad('cause') : paint.warn('cause');
+  return `${word}       ${printable(noticeText(notice))}`;
+}

@@ -54,6 +54,13 @@ test('with little traffic, the instances are judged together', async (cluster, t
   t.same(await cluster.causes(), ['Service shop answers with errors on all its nodes']);
 });
 
+test('a service that runs nowhere is blamed once requests fail', async (cluster, t) => {
+  cluster.change('n2', { services: [] });
+  t.same(await cluster.causes(), []);
+  await cluster.log('lb', 'n1', 30, { failed: true });
+  t.same(await cluster.causes(), ['Service docs runs on no node']);
+});
+
 test('a slow backend is blamed', async (cluster, t) => {
   cluster.alerts = [alert('latency-high', 'lb')];
   cluster.slow = [null, '10.0.0.2:8081'].map((backend) => ({
@@ -119,10 +126,9 @@ test('planned work is no fault', async (cluster, t) => {
   rollOut(cluster, { status: 'running' }, { status: 'offered' });
   cluster.report('shop', 'n2', unhealthy);
   t.same(await cluster.causes(), []);
-  t.same(
-    (await cluster.topology.view()).vertices.map(({ rollout }) => rollout).filter(Boolean),
-    [{ offered: 1, pending: 1 }],
-  );
+  t.same((await cluster.topology.view()).vertices.map(({ rollout }) => rollout).filter(Boolean), [
+    { offered: 1, pending: 1 },
+  ]);
 });
 
 test('a bad release is named, also after it was undone', async (cluster, t) => {

@@ -6,7 +6,10 @@ import type { Snapshot } from './snapshot.js';
 /** Where trouble begins. */
 export type Cause =
   | { readonly kind: 'nodes'; readonly nodes: readonly string[] }
-  | { readonly kind: 'release' | 'stopped' | 'no-primary' | 'interrupted'; readonly vertex: Vertex }
+  | {
+      readonly kind: 'release' | 'stopped' | 'missing' | 'no-primary' | 'interrupted';
+      readonly vertex: Vertex;
+    }
   | { readonly kind: 'instances'; readonly vertex: Vertex; readonly instances: readonly Instance[] }
   | { readonly kind: 'alert'; readonly vertex: Vertex; readonly alert: Notice };
 
@@ -137,47 +140,64 @@ function lacksPrimary({ vertex, instances }: Subject, { hasAllNodes }: Snapshot)
   return !instances.some((one) => one.primary && answers(one));
 }
 
+function isUnavailable(subject: Subject, snapshot: Snapshot): boolean {
+  const { vertex, instances } = subject;
+  // Of outside servers, only those are known that a load balancer has complained about.
+  if (vertex.kind === 'external') return instances.filter(failsCheck).length >= (vertex.servers ?? 1);
+  return !instances.some(answers) || lacksPrimary(subject, snapshot);
+}
+
 function judge(subject: Subject, dependencies: readonly Dependency[], snapshot: Snapshot): Finding {
   const { vertex, instances, lost, alert, isUsed } = subject;
-  const sick = instances.filter(({ symptom }) => symptom !== undefined && symptom !== 'lost');
-  const isDown = !instances.some(answers) || lacksPrimary(subject, snapshot);
-  const behind = distinct(dependencies.flatMap(({ suspects }) => suspects));
+  const isDown = isUnavailable(subject, snapshot);
   const here = suspectsAt(subject, snapshot);
-  const harmful = causesIn(dependencies.filter(({ service }) => service !== 'normal'));
+  const behind = distinct(dependencies.flatMap(({ suspects }) => suspects));
   const outages = causesIn(dependencies.filter(({ service }) => service === 'down'));
-  // A load balancer's requests also fail while it takes a backend out of its pool.
-  const pooled = causesIn(dependencies.filter(({ kind }) => kind !== 'needs'));
-  const forErrors = firstOf(harmful, pooled, behind);
-  const isShared = !instances.some(answers);
-  const isElecting = vertex.kind === 'database' && (isDown || here.length > 0);
-  const forChecks = firstOf(
-    isElecting ? lost : [],
-    isShared ? outages : [],
-    outages.length > 0 ? [] : behind.filter((one) => isShared || one.kind === 'interrupted'),
+  const forErrors = firstOf(
+    causesIn(dependencies.filter(({ service }) => service !== 'normal')),
+    // A load balancer's requests also fail while it takes a backend out of its pool.
+    causesIn(dependencies.filter(({ kind }) => kind !== 'needs')),
+    behind,
   );
+  // Replicas are unhealthy until they have replaced a lost primary.
+  const isElecting = vertex.kind === 'database' && here.length > 0;
+  const forChecks = firstOf(isElecting ? lost : [], whyChecksFail(instances, outages, behind));
   const explain = (one: Instance): readonly Cause[] => {
-    if (one.symptom === 'unhealthy' && vertex.kind === 'balancer') return [];
+    if (one.symptom === 'unhealthy' && vertex.wiring?.pools.length) return [];
     return failsCheck(one) ? forChecks : forErrors;
   };
+
+  const sick = instances.filter(({ symptom }) => symptom !== undefined && symptom !== 'lost');
   const unexplained = sick.filter((one) => explain(one).length === 0);
   const own = [...lost, ...ownCauses(subject, unexplained, snapshot)];
   if (isUsed && isDown && instances.some(({ state }) => state === 'stopped'))
     own.push({ kind: 'stopped', vertex });
-  const inherited = [...new Set(sick.map(explain))].flat().concat(outages);
+  const inherited = [...new Set(sick.map(explain)), outages].flat();
   if (alert !== undefined && own.length + inherited.length === 0) {
     inherited.push(...firstOf(forErrors, here));
     if (inherited.length === 0) own.push({ kind: 'alert', vertex, alert });
   }
+
   const isDegraded = inherited.length > 0 || alert !== undefined || instances.some((one) => one.answersBadly);
   // A tunnel or TCP proxy is healthy while nothing answers behind it.
-  const isCutOff = dependencies.length > 0 && dependencies.every(({ service }) => service === 'down');
+  const isCutOff = outages.length > 0 && dependencies.every(({ service }) => service === 'down');
   return {
     own,
     unexplained: new Set(unexplained),
     inherited: distinct(inherited),
-    service: isDown || (isCutOff && outages.length > 0) ? 'down' : isDegraded ? 'degraded' : 'normal',
+    service: isDown || isCutOff ? 'down' : isDegraded ? 'degraded' : 'normal',
     suspects: firstOf(behind, here),
   };
+}
+
+/** An outage fails the checks of all instances or of none. Only afterwards do they recover one by one. */
+function whyChecksFail(
+  instances: readonly Instance[],
+  outages: readonly Cause[],
+  suspects: readonly Cause[],
+): readonly Cause[] {
+  if (!instances.some(answers)) return firstOf(outages, suspects);
+  return outages.length > 0 ? [] : suspects.filter(({ kind }) => kind === 'interrupted');
 }
 
 function firstOf(...choices: readonly (readonly Cause[])[]): readonly Cause[] {
@@ -185,7 +205,8 @@ function firstOf(...choices: readonly (readonly Cause[])[]): readonly Cause[] {
 }
 
 function suspectsAt(subject: Subject, snapshot: Snapshot): readonly Cause[] {
-  const { vertex, lost } = subject;
+  const { vertex, instances, lost } = subject;
+  if (instances.every(({ state }) => state === 'missing')) return [{ kind: 'missing', vertex }];
   if (lacksPrimary(subject, snapshot)) return firstOf(lost, [{ kind: 'no-primary', vertex }]);
   if (snapshot.now - snapshot.interruptedAt(vertex.name) > aftermathMs) return [];
   return firstOf(lost, [{ kind: 'interrupted', vertex }]);

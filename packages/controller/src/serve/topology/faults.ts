@@ -122,6 +122,13 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
       const more = `An operator has stopped it on ${listed(nodes, named)}`;
       return { ...about, code: 'service-stopped', what: `${title} is stopped`, more, actions: [start] };
     }
+    case 'missing':
+      return {
+        ...about,
+        code: 'service-missing',
+        what: `${title} runs on no node`,
+        more: all[0]?.reason ?? '',
+      };
     case 'no-primary':
       return { ...about, code: 'primary-missing', what: `${title} has no primary` };
     case 'interrupted':

@@ -15,6 +15,8 @@ export interface Vertex extends Pick<TopologyVertex, 'id' | 'kind' | 'name' | 'd
   readonly edges: Map<Vertex, TopologyEdge['kind']>;
   /** Only for services. */
   readonly wiring?: Wiring;
+  /** Only outside the cluster: how many servers the spec lists. */
+  readonly servers?: number;
   /** Only for entries: where the load balancer sends their requests. */
   readonly backends?: Set<Vertex>;
 }
@@ -166,6 +168,7 @@ export class Graph {
         kind: 'external',
         name: plainText(first),
         detail: listed(others, 2),
+        servers: others.length + 1,
         edges: new Map(),
       }),
     );
