@@ -125,9 +125,13 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
   }
 }
 
-/** The load balancer's line in the spec. */
+/** The load balancer's lines in the spec. */
 export function balancerSpec(port: number = balancerPort): string {
-  return `  balancer: { blueprint: ${balancerBlueprint}, nodes: [node-1], params: { service: web, listenPort: ${port} } }`;
+  return `  balancer:
+    blueprint: ${balancerBlueprint}
+    nodes: [node-1]
+    needs: [web]
+    params: { service: web, listenPort: ${port} }`;
 }
 
 const listenParams: Readonly<Record<DemoService, string>> = {

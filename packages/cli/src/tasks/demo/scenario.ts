@@ -69,7 +69,7 @@ async function readyBalancer(cluster: DemoCluster): Promise<DemoBalancer> {
       hint: `See \`${userCommand()} service show ${balancer.service}\`.`,
     });
   throw new ShoalError('demo-not-ready', "The spec lacks the demo's load balancer", {
-    hint: `Add this line under \`services\` in ${cluster.layout.spec}, and apply it:\n${balancerSpec()}`,
+    hint: `Add this under \`services\` in ${cluster.layout.spec}, and apply it:\n${balancerSpec()}`,
   });
 }
 
