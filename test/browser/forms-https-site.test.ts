@@ -57,7 +57,7 @@ async function addSite(
   await page.getByText('3 of 3 nodes checked, no problems found').waitFor();
   await look('review');
   await hands.press(page.getByRole('button', { name: 'Apply', exact: true }));
-  await page.getByText(`${name}-lb is ready at`).waitFor({ timeout: 240_000 });
+  await page.getByText('shop-lb is ready at').waitFor({ timeout: 240_000 });
   await look('ready');
   return page.getByRole('link', { name: /^https:/ }).allTextContents();
 }
@@ -103,9 +103,10 @@ test('the recipe HTTPS site on the demo', { skip: needs('chromium', 'nginx', 'ha
   await t.test('a site on the port of a load balancer joins it, and needs a host name', async (t) => {
     await page.goto(`${url}/catalog?recipe=https-site`);
     await page.getByLabel('Name', { exact: true }).fill('docs');
+    await page.getByLabel('Load balancer').selectOption('new');
     await page.getByLabel('HTTPS port').fill('8443');
     await button(page, 'Review…').click();
-    await page.getByText('shop-lb has this HTTPS port already').waitFor();
+    await page.getByText('Enter a host name to share shop-lb').waitFor();
     await checkLooks(t, page, 'recipe-joining');
     await page.locator('[aria-invalid="true"]:focus').fill('shop.example');
     await page.getByText('Host name "shop.example" is already used').waitFor();

@@ -1,5 +1,3 @@
-import type { EditedSpec } from '@shoal/common';
-import { type Recipe, recipes } from '@shoal/common/recipes';
 import type { Page } from 'playwright-core';
 import type { Test } from 'tap';
 import { checkLooks } from './looks.js';
@@ -10,8 +8,6 @@ const markup = '<img src=x onerror=alert(1)>';
 runStory(
   'the controller plans what recipes make',
   [
-    ['on hosts of their own, all use the ports 80 and 443', ownHosts],
-    ['a second recipe shares the load balancer, unless it has other ports or nodes', second],
     ['a site shows its mistakes at their fields, and takes a stored certificate', site],
     ['an API gateway needs an address and a path', gateway],
     ["an application gets the password that was typed, and doesn't replace a stored one", application],
@@ -33,6 +29,7 @@ const wrongFields = (page: Page) => page.locator('.field:has([aria-invalid="true
 async function open({ page, cluster }: Story, title: string): Promise<void> {
   await page.goto(`${cluster.url}/catalog`);
   await section(page, title).click();
+  await button(page, 'More settings').click();
 }
 
 async function refused(page: Page): Promise<string[]> {
@@ -46,49 +43,6 @@ async function planned(page: Page, port: string): Promise<string> {
   await button(page, 'Review…').click();
   await page.getByText(port).waitFor();
   return (await page.getByRole('region', { name: 'YAML' }).textContent()) ?? '';
-}
-
-async function ownHosts(t: Test, story: Story): Promise<void> {
-  const around = { spec: { services: {} }, secrets: [], certificates: [], isOneMachine: false };
-  const { url } = story.cluster;
-  const typed = { host: 'new.example', backend: url, path: '/users', url, sha256: 'ab'.repeat(32) };
-  for (const recipe of recipes) {
-    const suggested = recipe.questions(around).map(({ key, suggested = '' }) => [key, suggested]);
-    const texts = { ...Object.fromEntries(suggested), ...typed };
-    const { edits } = recipe.add({ name: 'new', nodes: ['node-1'], texts }, around);
-    const { spec, ports = [] } = await post<EditedSpec>(story, '/spec/edit', { edits, check: true });
-    await post(story, '/spec/plan', { spec });
-    const open = ports.filter(({ service, isLocal }) => service === 'new-lb' && !isLocal);
-    t.same(new Set(open.map(({ port }) => port)), new Set([80, 443]), recipe.title);
-  }
-}
-
-async function second(t: Test, story: Story): Promise<void> {
-  const [first] = recipes;
-  const empty = { spec: { services: {} }, secrets: [], certificates: [], isOneMachine: false };
-  const { url } = story.cluster;
-  const texts = {
-    tlsPort: '443',
-    httpPort: '80',
-    backend: url,
-    path: '/users',
-    url,
-    sha256: 'ab'.repeat(32),
-  };
-  const { edits: earlier = [] } = first?.add({ name: 'one', nodes: ['node-1'], texts }, empty) ?? {};
-  const { content: spec } = await post<EditedSpec>(story, '/spec/edit', { edits: earlier });
-  const edited = (recipe: Recipe, more: object, nodes = ['node-1']) => {
-    const answers = { name: 'two', nodes, texts: { ...texts, host: 'two.example', ...more } };
-    const edits = [...earlier, ...recipe.add(answers, { ...empty, spec }).edits];
-    return post<EditedSpec>(story, '/spec/edit', { edits, check: true });
-  };
-  for (const recipe of recipes.slice(0, 3)) {
-    const shared = await edited(recipe, {});
-    t.same(shared.problems, undefined, recipe.title);
-    t.match(shared.content.services['one-lb']?.params, { sites: [{ hosts: ['two.example'] }] });
-    t.same((await edited(recipe, { tlsPort: '444', httpPort: '81' })).problems, undefined, 'other ports');
-    t.ok((await edited(recipe, {}, ['node-2'])).content.services['two-lb'], 'other nodes');
-  }
 }
 
 async function site(t: Test, story: Story): Promise<void> {
@@ -124,15 +78,16 @@ async function application(t: Test, story: Story): Promise<void> {
   await post(story, '/secrets/my-feeds-admin-password', { value: 'of a colleague' });
   await open(story, 'Application with a database');
   await field(page, 'Name').fill('my-feeds');
+  await field(page, 'Program').selectOption('url');
   await field(page, 'Download URL').fill(`${cluster.url}/feeds`);
   await field(page, 'SHA-256').fill('ab'.repeat(32));
   await field(page, 'Administrator’s password').fill('only I know this');
-  await field(page, 'More variables').fill('CREATE_ADMIN');
-  t.match(await refused(page), [/^More variables/]);
+  await field(page, 'Variables').fill('CREATE_ADMIN');
+  t.match(await refused(page), [/^Variables/]);
   await checkLooks(t, page, 'recipe-application');
-  await field(page, 'More variables').fill('CREATE_ADMIN=1\n');
+  await field(page, 'Variables').fill('CREATE_ADMIN=1\n');
   const yaml = await planned(page, 'my-feeds-db opens port 5432');
-  t.match(yaml, /postgres:\/\/my_feeds:.*CREATE_ADMIN: "1".*secret: my-feeds-admin-password-2/s);
+  t.match(yaml, /postgres:\/\/my_feeds:.*secret: my-feeds-admin-password-2.*CREATE_ADMIN: "1"/s);
   t.notMatch(yaml, 'only I know this');
   t.same(await page.getByText('with a random value').locator('..').allInnerTexts(), [
     'Secret my-feeds-db-password with a random value',

@@ -16,6 +16,9 @@ const servicePort = 8080;
 export interface SmallCluster {
   readonly url: string;
   readonly firstRunUrl: string;
+  readonly grpc: string;
+  /** For `shoal --credentials`. */
+  readonly credentialsFile: string;
   /**
    * Starts an agent that joins with this token. Resolves when the agent runs, which may be before it has
    * joined. Default site: lisbon.
@@ -80,6 +83,8 @@ export async function startCluster(t: Test, options: ClusterOptions = {}): Promi
   return {
     url: `http://${http}`,
     firstRunUrl: controller.firstRunUrl ?? '',
+    grpc,
+    credentialsFile: controller.credentialsFile,
     async join(name, token, site = 'lisbon') {
       const address = `${network}.${agents.length + 1}`;
       const configFile = join(dir, `${name}.yaml`);

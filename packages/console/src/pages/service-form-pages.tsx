@@ -1,8 +1,8 @@
 import { recipes } from '@shoal/common/recipes';
 import type { JSX } from 'preact';
 import { Catalog } from '../changes/forms/catalog.js';
-import { RecipeForm } from '../changes/forms/recipe-form.js';
 import { ServiceForm } from '../changes/forms/service-form.js';
+import { RecipeForm } from '../changes/recipes/recipe-form.js';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
 import { sentence } from '../data/lib/format.js';
@@ -24,7 +24,7 @@ export function NewServicePage({ user }: PageProps): JSX.Element {
   if (recipe !== undefined)
     return (
       <Page key={`recipe ${id}`} title={recipe.title}>
-        {may(user.role, 'operator') ? <RecipeForm recipe={recipe} /> : <OnlyViewer />}
+        {may(user.role, 'operator') ? <RecipeForm key={recipe.id} recipe={recipe} /> : <OnlyViewer />}
       </Page>
     );
   const content = blueprint === '' ? <Catalog /> : <LoadedForm blueprint={blueprint} />;

@@ -6,11 +6,21 @@ interface FileFieldProps {
   readonly label: string;
   readonly accept?: string;
   readonly multiple?: boolean;
+  readonly hint?: string;
+  /** It replaces the hint. */
+  readonly error?: string | undefined;
   readonly onChange: (first: File | undefined, all: readonly File[]) => void;
 }
 
 /** A labeled input for one file, or several. */
-export function FileField({ label, accept, multiple = false, onChange }: FileFieldProps): JSX.Element {
+export function FileField({
+  label,
+  accept,
+  multiple = false,
+  hint,
+  error,
+  onChange,
+}: FileFieldProps): JSX.Element {
   const id = useId();
   const input = useRef<HTMLInputElement>(null);
   const show = (files: readonly File[] = []) => {
@@ -29,10 +39,15 @@ export function FileField({ label, accept, multiple = false, onChange }: FileFie
         accept={accept}
         multiple={multiple}
         ref={input}
+        aria-describedby={`${id}-hint`}
+        aria-invalid={error !== undefined}
         // Allows choosing the same file again after it was corrected.
         onClick={() => choose(undefined)}
         onChange={(event) => choose([...(event.currentTarget.files ?? [])])}
       />
+      <p id={`${id}-hint`} class={error === undefined ? 'hint' : 'hint error'} hidden={!(error ?? hint)}>
+        {error ?? hint}
+      </p>
     </div>
   );
 }

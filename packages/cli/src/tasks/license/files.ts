@@ -40,6 +40,13 @@ export async function readNamedFile(path: string): Promise<string> {
   }
 }
 
+/** The refusal to overwrite the file that the option `flag` names. */
+export function fileExists(path: string, flag: string): ShoalError {
+  return new ShoalError('file-exists', `${path} already exists and is never overwritten`, {
+    hint: `Choose another file: ${flag} FILE`,
+  });
+}
+
 /**
  * Creates a new file with exactly this mode, whatever the umask is. `flag`: the option that names it.
  *
@@ -48,11 +55,7 @@ export async function readNamedFile(path: string): Promise<string> {
  */
 export async function writeNewFile(path: string, text: string, mode: number, flag = '--out'): Promise<void> {
   const file = await open(path, 'wx', mode).catch((thrown: NodeJS.ErrnoException) => {
-    if (thrown.code === 'EEXIST') {
-      throw new ShoalError('file-exists', `${path} already exists and is never overwritten`, {
-        hint: `Choose another file: ${flag} FILE`,
-      });
-    }
+    if (thrown.code === 'EEXIST') throw fileExists(path, flag);
     throw new ShoalError('file-unwritable', `${path} can't be written: ${thrown.code}`);
   });
   try {

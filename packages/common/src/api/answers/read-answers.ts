@@ -60,7 +60,7 @@ export function readAnswers(questions: readonly Question[], { typed, secrecy, is
   for (const question of questions) {
     const { key, kind, when } = question;
     const applies = when?.(texts) ?? true;
-    if (!applies && !answered.includes(question)) continue;
+    if (!applies && (kind === 'upload' || !answered.includes(question))) continue;
     const given = kind === 'choice' ? typed[key] || impliedChoice(question, answered, texts) : typed[key];
     const { text, mistake } = readAnswer(question, given ?? defaultAnswer(question), secrecy);
     texts[key] = text;
@@ -76,12 +76,4 @@ export function readAnswers(questions: readonly Question[], { typed, secrecy, is
     if (text === '') missing.push(question);
   }
   return { asked, open, texts, mistakes, missing, notes: unexpandedNotes(asked, texts) };
-}
-
-/** The key of the answer that causes a problem at this path of the spec, or `nodes`. Undefined: none. */
-export function causeOf(path: string, asked: readonly Question[]): string | undefined {
-  return (
-    asked.find(({ at }) => at?.test(path))?.key ??
-    (/^\/services\/[^/]+\/nodes/.test(path) ? 'nodes' : undefined)
-  );
 }

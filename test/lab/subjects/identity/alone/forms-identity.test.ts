@@ -138,6 +138,7 @@ async function recipe(t: Test, { cluster, page }: Scene): Promise<void> {
   await hands.press(mainLink(page, 'Services'));
   await hands.press(section(page, 'Add a service'));
   await hands.press(section(page, 'Identity cluster'));
+  await hands.press(button(page, 'More settings'));
   await hands.press(field(page, 'Certificate'));
   await field(page, 'Certificate').selectOption('login');
   await fill(page, { 'Host name': 'id.example', 'Client secret for this console': clientSecret });

@@ -1,0 +1,73 @@
+import type { EditedSpec } from '@shoal/common';
+import { type Addition, type RecipeContext, shareOneMachine } from '@shoal/common/recipes';
+import { call } from '../../data/api/operations.js';
+
+/** What a recipe's form adds to. */
+export interface RecipeBase {
+  readonly base: EditedSpec;
+  /** Edits that come before the recipe's. */
+  readonly undo: Addition['edits'];
+  readonly around: RecipeContext;
+  /** Stored secrets whose names a recipe may take if no service uses them, because a revision keeps their values. */
+  readonly replaceable: readonly string[];
+}
+
+/** A revision from this form that has failed. */
+export interface Attempt {
+  readonly revision: number;
+  /** Of its main service. */
+  readonly name: string;
+  readonly undo: Addition['edits'];
+}
+
+/** If no revision has succeeded yet, the next one starts from the failed one, whose edits must be undone first. */
+export function attemptOf(
+  revision: number,
+  name: string,
+  { base, undo }: RecipeBase,
+  { edits }: Addition,
+): Attempt {
+  const before = base.content as unknown as Partial<Record<string, Record<string, unknown>>>;
+  const places = new Map([...undo, ...edits].map(({ path }) => [`${path.slice(0, 2)}`, path]));
+  return {
+    revision,
+    name,
+    undo: [...places.values()].map(([root = '', key = '']) => {
+      const value = before[root]?.[key];
+      return value === undefined
+        ? { op: 'remove', path: [root, key] }
+        : { op: 'set', path: [root, key], value };
+    }),
+  };
+}
+
+/** Asks the controller. */
+export async function loadBase(
+  attempt: Attempt | undefined,
+  isAdmin: boolean,
+  signal: AbortSignal,
+): Promise<RecipeBase> {
+  const [newest, { secrets }, { certificates }, { nodes }, sso] = await Promise.all([
+    call('spec.edit', { edits: [] }, signal),
+    call('secret.list', {}, signal),
+    call('certificate.list', {}, signal),
+    call('node.list', {}, signal),
+    isAdmin ? call('setting.get', { name: 'sso' }, signal) : undefined,
+  ]);
+  const { basedOn, content } = newest;
+  const undo =
+    attempt?.revision === basedOn && Object.hasOwn(content.services, attempt.name) ? attempt.undo : [];
+  const base = undo.length === 0 ? newest : await call('spec.edit', { edits: undo, basedOn }, signal);
+  const replaceable = secrets.flatMap(({ name, revisions, isShared }) =>
+    revisions.length > 0 && !isShared ? name : [],
+  );
+  const around = {
+    spec: base.content,
+    secrets: secrets.map(({ name }) => name).filter((name) => !replaceable.includes(name)),
+    certificates,
+    consoleUrl: sso?.consoleUrl,
+    isOneMachine: shareOneMachine(nodes),
+    nodes,
+  };
+  return { base, undo, around, replaceable };
+}
