@@ -110,13 +110,16 @@ t.test("a terminal takes several pasted answers, and doesn't show a password", a
 });
 
 t.test('with a controller', async (t) => {
-  const { credentialsFile } = await startCluster(t);
+  const { credentialsFile, ...cluster } = await startCluster(t);
+  const ask = async (...args: string[]) =>
+    (await shoal('.', '--credentials', credentialsFile, '--json', ...args)).stdout;
+  await cluster.join('a', JSON.parse(await ask('token', 'create')).token);
+  await until('the node', async () => (await ask('node', 'ls')).includes('lisbon'));
   const line = `application --credentials ${credentialsFile} --secret MOTTO --plain SITE_KEY`;
 
   await t.test('a terminal asks for what is missing, and again after a mistake', async (t) => {
     const cwd = t.testdir(files);
     const { code, output } = await converse(cwd, `${line} command=./run`, [
-      ['Nodes', 'a, b c\r'],
       ['Host name', 'two words\r'],
       ['Expected one host name', 'https://Bücher.example/\r'],
       ['Program [upload]', '\r'],
@@ -132,7 +135,7 @@ t.test('with a controller', async (t) => {
     t.match(output, 'Stored as secrets: app-secret-key, app-motto');
     t.notMatch(output + specText(cwd), 'hush');
     t.match(services(cwd)['app'], {
-      nodes: ['a', 'b', 'c'],
+      nodes: ['a'],
       params: { upload: /^app\.tar\.gz@/, healthPath: '/healthz', environment: { SITE_KEY: 'public' } },
     });
     t.match(await shoal(cwd, '--credentials', credentialsFile, 'plan', 'cluster.yaml'), { code: 0 });

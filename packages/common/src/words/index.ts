@@ -6,6 +6,7 @@
 export * from '../base/config/is-mapping.js';
 export * from '../base/maps.js';
 export * from '../base/text/listed.js';
+export * from '../base/text/typed-text.js';
 export { schemaAt } from '../model/blueprint/schema-places.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
@@ -28,5 +29,4 @@ export * from './rollout-words.js';
 export * from './service-metrics.js';
 export * from './status-classes.js';
 export * from './task-words.js';
-export * from './typed-text.js';
 export * from './upgrade-words.js';

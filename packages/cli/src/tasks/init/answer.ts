@@ -172,5 +172,5 @@ export async function answer(
     );
   for (const { message } of await problemsOf(run, answered))
     notes.push(`Correct this before you apply: ${message}`);
-  return { ...answered, notes };
+  return { ...answered, notes: [...new Set(notes)] };
 }

@@ -1,6 +1,6 @@
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { cleanHost, cleanText } from '../../base/text/typed-text.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
-import { cleanHost, cleanText } from '../../words/typed-text.js';
 import type { Question, QuestionKind, Variable } from '../question.js';
 import { parseEnvFile } from './env-file.js';
 import { isSecretVariable } from './secret-variable.js';
