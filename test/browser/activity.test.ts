@@ -48,14 +48,6 @@ test('the first page names the problem, its beginning and the last change', opti
   await region(page, 'Traffic').getByRole('button', { name: 'Backends' }).click();
   const failing = table(page, 'Traffic by backend').getByRole('row').filter({ hasText: '10.0.0.3:8080' });
   await failing.getByText('now 20%').waitFor();
-  t.match(
-    await table(page, /^Services/)
-      .getByRole('row')
-      .nth(1)
-      .textContent(),
-    /^problemshop/,
-    'problems first',
-  );
   await checkLooks(t, page, 'activity-problem');
   await goTo(page, 'Nodes');
   await checkLooks(t, page, 'nodes-problem');
@@ -82,13 +74,12 @@ const never = (): never => {
   throw new Error('not reached');
 };
 
-test('the headline agrees with the table of services, even if the status is older', options, async (t) => {
+test('the headline agrees with the list of services, even if the status is older', options, async (t) => {
   const services = madeUpCluster('backend')['service.list'];
   const { page } = await visit(t, {
     ...madeUpCluster('none'),
     ...(services && { 'service.list': services }),
   });
-  await table(page, /^Services/).waitFor();
-  t.match(await page.getByRole('heading', { level: 1 }).textContent(), /shop/);
+  await heading(page, /shop/).waitFor();
   await checkLooks(t, page, 'activity-older-status');
 });

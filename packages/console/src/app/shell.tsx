@@ -54,7 +54,7 @@ import { SettingsNavigation } from './settings-navigation.js';
 
 /** Each page, with its guide in `docs/`. */
 const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps>, guide: string])[] = [
-  ['', ActivityPage, 'guides/console.md'],
+  ['', ActivityPage, 'guides/map.md'],
   ['/services', ServicesPage, 'guides/applications.md'],
   ['/catalog', NewServicePage, 'guides/console.md#add-or-change-a-service'],
   ['/services/:name', ServicePage, 'guides/troubleshooting.md'],

@@ -9,9 +9,10 @@ import { useStore } from '../data/state/store.js';
 import { JoinHelp } from '../nodes/join-help.js';
 import { Checklist } from '../observe/activity/checklist.js';
 import { verdictOf } from '../observe/activity/verdict.js';
-import { VerdictDetails, VerdictTitle } from '../observe/activity/verdict-head.js';
+import { OtherNotices, VerdictDetails, VerdictTitle } from '../observe/activity/verdict-head.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
-import { ServiceTable } from '../observe/services/service-table.js';
+import { MapPanel } from '../observe/map/map-panel.js';
+import { useTopology } from '../observe/map/use-topology.js';
 import { useServices } from '../observe/services/use-services.js';
 import { TrafficPanel } from '../observe/traffic/traffic-panel.js';
 import { useDisconnected } from '../ui/connection-banner.js';
@@ -20,14 +21,14 @@ import { ErrorNotice } from '../ui/notice.js';
 import { Loading, Page } from '../ui/page.js';
 import { UnlessScoped } from '../ui/unless-scoped.js';
 
-const totalNote = 'A request that passes several services, such as a load balancer, counts once in each.';
-
-/** The first page: whether all is well, the traffic, and the services, problems first. */
+/** The first page: whether all is well, the map, and the traffic. */
 export function ActivityPage({ user }: PageProps): JSX.Element {
   const status = useStore(cluster, (state) => state.status);
   const loaded = useStore(cluster, (state) => state.loaded);
   const nodes = useStore(cluster, (state) => state.nodes.size);
-  const disconnected = useDisconnected();
+  const topology = useTopology();
+  // An error shows that the controller still answers.
+  const isUnknown = useDisconnected() || (topology.staleSince !== undefined && topology.error === undefined);
   const { data: services, error } = useServices();
   const verdict = useMemo(
     () => (status === null ? undefined : verdictOf(status, services)),
@@ -54,7 +55,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
   return (
     <Page
       title={verdict.problems === 0 ? 'Activity' : count(verdict.problems, 'problem')}
-      {...(disconnected
+      {...(isUnknown
         ? { heading: 'The current state is unknown' }
         : {
             heading: <VerdictTitle verdict={verdict} />,
@@ -64,6 +65,8 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
             },
           })}
     >
+      {!isEmpty && <MapPanel topology={topology} />}
+      {!isUnknown && <OtherNotices verdict={verdict} />}
       {checklist}
       {isEmpty ? (
         <UnlessScoped what="services">
@@ -76,18 +79,9 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
         <TrafficPanel
           divisions={['all', 'service', 'node', 'backend', 'route', 'client']}
           empty={<WithoutRequests services={services ?? []} />}
-          {...(services !== undefined && services.length > 1 ? { note: totalNote } : {})}
         />
       )}
       {error !== undefined && <ErrorNotice error={error} />}
-      {services !== undefined && !isEmpty && (
-        <section aria-labelledby="services">
-          <h2 id="services" class="table-title">
-            Services
-          </h2>
-          <ServiceTable services={services} />
-        </section>
-      )}
       <RecentEvents limit={8} />
     </Page>
   );
@@ -98,5 +92,7 @@ function WithoutRequests({ services }: { services: readonly ServiceSummary[] }):
   if (services.some(({ hasTraffic }) => hasTraffic)) {
     return <p>Requests appear here within two seconds. For earlier ones, choose a longer period.</p>;
   }
-  return <p>None of the services reports its requests. Open one of them below to see how to change that.</p>;
+  return (
+    <p>None of the services reports its requests. Open one of them on the map to see how to change that.</p>
+  );
 }

@@ -37,7 +37,7 @@ export function ServicesPage({ user }: PageProps): JSX.Element {
       {((services?.length ?? 0) > mostWithoutSearch || search !== '') && (
         <Field label="Find a service" value={search} onInput={setSearch} autocomplete="off" />
       )}
-      {found.length > 0 && <ServiceTable services={found} withNotices />}
+      {found.length > 0 && <ServiceTable services={found} />}
       {found.length === 0 && search !== '' && <p class="empty">No such services.</p>}
       <DataBackupLines />
     </Page>

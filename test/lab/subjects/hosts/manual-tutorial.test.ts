@@ -55,10 +55,7 @@ await t.test('the console looks as the pictures show it', { skip: needs('chromiu
   };
   await createAdministrator(t, tab, controller);
   await heading(tab, 'Everything is fine').waitFor();
-  await tab
-    .getByRole('row', { name: /balancer/ })
-    .first()
-    .waitFor();
+  await tab.locator('[data-vertex="service:balancer"]').waitFor();
   await tab.locator('canvas').first().waitFor();
   await picture('activity', 800);
   await goTo(tab, 'Revisions');

@@ -26,34 +26,53 @@ export function VerdictTitle({ verdict: { tone, first } }: { verdict: Verdict })
 
 const mostNotices = 4;
 
+/** Further causes are above the map, and all else is below it. */
+function placeNotices({ others, alsoCauses }: Verdict): Record<'above' | 'below', readonly Notice[]> {
+  const above = alsoCauses.slice(0, 2);
+  return { above, below: others.filter((notice) => !above.includes(notice)) };
+}
+
 interface VerdictDetailsProps {
   readonly verdict: Verdict;
   /** undefined: not known yet. */
   readonly services: readonly ServiceSummary[] | undefined;
 }
 
-/** What to do about the problem, other problems, and the last change. */
+/** What to do about the problem, and the last change. It is short, so that the map stays in view. */
 export function VerdictDetails({ verdict, services }: VerdictDetailsProps): JSX.Element {
-  const { first, others } = verdict;
-  const more = others.slice(mostNotices);
+  const { first } = verdict;
+  const { above, below } = placeNotices(verdict);
   return (
     <div class="verdict-details">
       {first === undefined ? <Size services={services} /> : <Beginning problem={first} />}
-      {first !== undefined && <FailedChange problem={first} />}
       <LastChange problem={first} />
       {first !== undefined && (
         <p class="verdict-actions">
           <NoticeText notice={{ text: '', actions: first.actions }} /> <NoticeOrigin notice={first} plain />
         </p>
       )}
-      <NoticeList notices={others.slice(0, mostNotices)} />
+      {below.length > 0 && <a href="#notices">{count(below.length, first ? 'other notice' : 'notice')}</a>}
+      <NoticeList notices={above} />
+    </div>
+  );
+}
+
+/** What the headline has no room for: the output of a failed change, and the other notices. */
+export function OtherNotices({ verdict }: { verdict: Verdict }): JSX.Element {
+  const { first } = verdict;
+  const { below } = placeNotices(verdict);
+  const more = below.slice(mostNotices);
+  return (
+    <section id="notices" class="panel" aria-label="Notices">
+      {first !== undefined && <FailedChange problem={first} />}
+      <NoticeList notices={below.slice(0, mostNotices)} />
       {more.length > 0 && (
         <details>
           <summary>{count(more.length, 'more notice')}</summary>
           <NoticeList notices={more} />
         </details>
       )}
-    </div>
+    </section>
   );
 }
 
@@ -71,6 +90,7 @@ function Size({ services }: Pick<VerdictDetailsProps, 'services'>): JSX.Element 
 function Beginning({ problem }: { problem: Notice }): JSX.Element | null {
   const now = useStore(clock);
   const { since, more } = noticeParts(problem);
+  if (since === undefined && more !== '') return <strong>{withFullStop(more)}</strong>;
   if (since === undefined) return problem.at === null ? null : <Time at={problem.at} />;
   return (
     <p>

@@ -23,41 +23,32 @@ const columns: readonly Column<ServiceSummary>[] = [
   },
   ...trafficColumns<ServiceSummary>(({ hasTraffic, traffic }) => (hasTraffic ? traffic : null)),
   { heading: 'Nodes', cell: ({ members }) => memberWords(members) },
+  {
+    heading: 'Problems',
+    kind: 'text',
+    class: ({ notices: all }) => (all.length === 0 ? 'cell-reason cell-none' : 'cell-reason'),
+    cell: ({ notices: all }) =>
+      all.length === 0 ? (
+        <span class="muted">none</span>
+      ) : (
+        <ul class="plain-list">
+          {all.map((notice) => (
+            <li key={`${notice.code}${notice.text}`}>
+              <NoticeText notice={notice} />
+            </li>
+          ))}
+        </ul>
+      ),
+  },
 ];
 
-const notices: Column<ServiceSummary> = {
-  heading: 'Problems',
-  kind: 'text',
-  class: ({ notices: all }) => (all.length === 0 ? 'cell-reason cell-none' : 'cell-reason'),
-  cell: ({ notices: all }) =>
-    all.length === 0 ? (
-      <span class="muted">none</span>
-    ) : (
-      <ul class="plain-list">
-        {all.map((notice) => (
-          <li key={`${notice.code}${notice.text}`}>
-            <NoticeText notice={notice} />
-          </li>
-        ))}
-      </ul>
-    ),
-};
-
-const withProblems: readonly Column<ServiceSummary>[] = [...columns, notices];
-
-interface ServiceTableProps {
-  readonly services: readonly ServiceSummary[];
-  /** Adds a column with the services' problems. */
-  readonly withNotices?: boolean;
-}
-
 /** Services with their traffic in the last minute, problems first. */
-export function ServiceTable({ services, withNotices = false }: ServiceTableProps): JSX.Element {
+export function ServiceTable({ services }: { services: readonly ServiceSummary[] }): JSX.Element {
   return (
     <>
       <LongTable
         caption="Services, with their traffic in the last minute"
-        columns={withNotices ? withProblems : columns}
+        columns={columns}
         rows={sortServices(services)}
         rowKey={({ name }) => name}
       />

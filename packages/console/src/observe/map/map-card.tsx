@@ -1,0 +1,111 @@
+import type { JSX } from 'preact';
+import { visibleText } from '../../data/lib/names.js';
+import { Icon } from '../../ui/icon.js';
+import { Link } from '../../ui/link.js';
+import { Badge } from '../../ui/status.js';
+import type { Card } from './grouping.js';
+import { InstanceCounts, InstanceList } from './instance-list.js';
+import type { Box, Size } from './layout.js';
+import { addCounts, groupName, healthLooks, kindLooks, rolloutLook, shortRate, total } from './looks.js';
+import { CauseLink, VertexName } from './vertex-parts.js';
+
+/** As in map.css, in pixels. */
+const heights = { head: 34, line: 18, cause: 74 };
+
+/** What a card shows below its name. */
+function contentOf({ first, members, fault }: Card, isCompact: boolean): { detail: string; lines: number } {
+  const instances = total(addCounts(members.map(({ counts }) => counts)));
+  if (members.length > 1) {
+    const names = members.slice(0, 12).map(({ name }) => name);
+    return { detail: names.join(', '), lines: Math.min(instances, 1) };
+  }
+  const hasPrimary = first.instances.some(({ primary }) => primary);
+  const least = 1 + Number(hasPrimary) + Number(fault !== undefined);
+  const areAllListed = first.instances.length === instances;
+  return {
+    detail: isCompact ? '' : first.detail,
+    lines: Math.min(instances, isCompact || !areAllListed ? least : 4),
+  };
+}
+
+/** The layout needs a card's size before the card is drawn. */
+export function cardSize(card: Card, isCompact: boolean): Size {
+  const { detail, lines } = contentOf(card, isCompact);
+  const cause = card.fault === undefined ? 0 : heights.cause;
+  return { width: 188, height: heights.head + (lines + Number(detail !== '')) * heights.line + cause };
+}
+
+interface MapCardProps {
+  readonly card: Card;
+  readonly box: Box;
+  /** Names only the primary and a failing instance. */
+  readonly isCompact: boolean;
+  readonly isChosen: boolean;
+  /** Where a click on a group leads. */
+  readonly groupPath: string;
+  /** Called with its id when the pointer or the focus enters it, and without when they leave. */
+  readonly onPoint: (id?: string) => void;
+}
+
+/** A host name, a service with its instances, or a group of them. */
+export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: MapCardProps): JSX.Element {
+  const { id, first, members, fault } = card;
+  const { detail, lines } = contentOf(card, isCompact);
+  const { health } = members.find((member) => member.health !== 'healthy') ?? first;
+  const { x, y, width, height } = box;
+  const isGroup = members.length > 1;
+  const rate = isGroup || first.kind === 'entry' ? 0 : (first.traffic?.perSecond ?? 0);
+  const rollout = rolloutLook(members);
+  const classes = ['map-card', first.kind, fault && 'cause', isGroup && 'stacked', isChosen && 'chosen'];
+  return (
+    <li
+      class={classes.filter(Boolean).join(' ')}
+      style={{
+        left: `${Math.round(x - width / 2)}px`,
+        top: `${Math.round(y - height / 2)}px`,
+        width: `${width}px`,
+        height: `${height}px`,
+      }}
+      data-vertex={isGroup ? undefined : id}
+      data-health={health}
+      data-severity={fault?.notice.severity}
+      onPointerEnter={() => onPoint(id)}
+      onPointerLeave={() => onPoint()}
+      onFocusIn={() => onPoint(id)}
+      onFocusOut={() => onPoint()}
+    >
+      <div class="map-name">
+        <Icon name={kindLooks[first.kind].icon} />
+        {isGroup ? (
+          <Link to={groupPath} class="map-text">
+            {groupName(first.kind, members.length)}
+          </Link>
+        ) : (
+          <span class="map-text" title={visibleText(`${first.name} ${first.detail}`)}>
+            <VertexName vertex={first} />
+          </span>
+        )}
+        {rate > 0 && (
+          <span class="map-rate" title="All its requests">
+            {shortRate(rate)}
+          </span>
+        )}
+      </div>
+      <div class="map-tags">
+        {rollout !== undefined && <Badge shown={rollout} />}
+        {(health === 'failing' || health === 'affected') && <Badge shown={healthLooks[health]} />}
+      </div>
+      {detail !== '' && (
+        <div class="map-text muted" title={visibleText(detail)}>
+          {visibleText(detail)}
+        </div>
+      )}
+      {isGroup ? (
+        <InstanceCounts counts={addCounts(members.map(({ counts }) => counts))} />
+      ) : (
+        <InstanceList vertex={first} lines={lines} />
+      )}
+      {fault !== undefined && <CauseLink fault={fault} />}
+    </li>
+  );
+}

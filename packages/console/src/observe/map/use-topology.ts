@@ -1,0 +1,31 @@
+import type { TopologyView } from '@shoal/common';
+import { useMemo } from 'preact/hooks';
+import { call } from '../../data/api/operations.js';
+import { type Poll, usePoll } from '../../data/lib/use-poll.js';
+import { clock } from '../../data/state/clock.js';
+import { useStore } from '../../data/state/store.js';
+import { useDisconnected } from '../../ui/connection-banner.js';
+import { servicesEveryMs } from '../services/use-services.js';
+import { lastKnown } from './last-known.js';
+
+/** A frozen controller keeps its connections open, so only the age of its last response shows it. */
+const staleAfterMs = 10_000;
+
+/** The map's data. */
+export interface LiveTopology extends Poll<TopologyView> {
+  /** When `data` was received, if it is outdated. */
+  readonly staleSince: number | undefined;
+}
+
+/** The cluster's topology, live. Outdated data calls nothing healthy. */
+export function useTopology(): LiveTopology {
+  const { data: last, error } = usePoll(
+    async (signal) => ({ view: await call('topology.get', {}, signal), at: Date.now() }),
+    servicesEveryMs,
+    [],
+  );
+  const now = useStore(clock);
+  const isStale = useDisconnected() || error !== undefined || now - (last?.at ?? now) > staleAfterMs;
+  const data = useMemo(() => last && (isStale ? lastKnown(last.view) : last.view), [last, isStale]);
+  return { data, error, staleSince: isStale ? last?.at : undefined };
+}

@@ -1,0 +1,22 @@
+import type { TopologyFault, TopologyVertex } from '@shoal/common';
+import type { JSX } from 'preact';
+import { visibleText } from '../../data/lib/names.js';
+import { noticeParts } from '../../data/lib/notices.js';
+import { logsPath, servicePath } from '../../data/state/router.js';
+import { Link } from '../../ui/link.js';
+
+/** The name of a vertex. That of a service leads to its page. */
+export function VertexName({ vertex: { kind, name } }: { vertex: TopologyVertex }): JSX.Element {
+  if (kind === 'entry' || kind === 'external') return <>{visibleText(name)}</>;
+  return <Link to={servicePath(name)}>{visibleText(name)}</Link>;
+}
+
+/** What is wrong. It leads to the logs of the cause. */
+export function CauseLink({ fault: { notice, logs } }: { fault: TopologyFault }): JSX.Element {
+  const text = visibleText(noticeParts(notice).what);
+  return (
+    <Link to={logsPath(logs.service ?? '', logs.node)} class="map-cause">
+      <span title={text}>{text}</span> <strong>Open the logs</strong>
+    </Link>
+  );
+}
