@@ -22,7 +22,7 @@ function looksRandom(word: string): boolean {
 
 /** Whether a text may hold a secret, by its looks. It errs on the side of yes. A checksum needs its `sha256`. */
 export function looksSecret(text: string): boolean {
-  const rest = text.replace(/sha256\W{1,3}[0-9a-f]{64}|\bxn--[a-z0-9-]+|\{ *secret: *[\w.-]+ *\}/gi, '');
+  const rest = text.replace(/@?sha256\W{1,3}[0-9a-f]{64}|\bxn--[a-z0-9-]+|\{ *secret: *[\w.-]+ *\}/gi, '');
   const assigned = rest.match(/--[\w-]+|\b\w{1,100}["']? ?[:=]/g) ?? [];
   return (
     secretForms.some((form) => form.test(rest)) ||

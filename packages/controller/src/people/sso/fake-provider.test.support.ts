@@ -18,6 +18,8 @@ export class FakeProvider {
   issuer = '';
   /** The claims of each subject. */
   readonly people: Map<string, Claims> = new Map();
+  /** The subject that its login page approves at once, for real browsers. */
+  loggedIn: string | undefined;
   /** The secret of each client. */
   readonly clients: Map<string, string> = new Map([['shoal', 'client-secret']]);
   state: 'up' | 'down' | 'silent' | 'overloaded' | 'huge' | 'html' = 'up';
@@ -70,6 +72,10 @@ export class FakeProvider {
     if (this.state === 'huge') return response.end(Buffer.alloc(2_000_000));
     if (this.state === 'html') return response.end('<h1>Maintenance</h1>');
     if (this.state === 'overloaded' || request.url === this.broken) return response.writeHead(503).end();
+    if (this.loggedIn !== undefined && request.url?.startsWith('/authorization?'))
+      return response
+        .writeHead(302, { location: this.approve(this.issuer + request.url, this.loggedIn) })
+        .end();
     const [, credential = ''] = (request.headers.authorization ?? '').split(' ');
     const [status, body] = await this.#answer(request.url, credential, await text(request).catch(() => ''));
     return response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
