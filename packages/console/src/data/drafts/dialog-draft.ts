@@ -1,5 +1,6 @@
 import { createContext } from 'preact';
 import { useContext, useLayoutEffect, useRef } from 'preact/hooks';
+import { location } from '../state/router.js';
 import { session } from '../state/session.js';
 import { createStore, type Store } from '../state/store.js';
 import { drafts, removeDraft, type SavedDraft, saveDraft } from './drafts.js';
@@ -31,6 +32,8 @@ export const openDialogs: Store<readonly string[]> = createStore<readonly string
 
 let lastButton = '';
 let isInterrupted = false;
+/** The user's last action was an input. A dialog can also disappear because its page failed to load again. */
+let isEditing = false;
 
 /** A dialog that disappears now was neither canceled nor completed. */
 function interrupt(): void {
@@ -47,8 +50,16 @@ function noteClick({ target }: Event): void {
 }
 
 session.subscribe(interrupt);
-window.addEventListener('popstate', interrupt, { capture: true });
+location.subscribe(() => location.get().isFromHistory && interrupt());
 window.addEventListener('click', noteClick, { capture: true });
+for (const type of ['click', 'submit', 'cancel'])
+  window.addEventListener(
+    type,
+    () => {
+      isEditing = false;
+    },
+    { capture: true },
+  );
 
 /** Records the fields of one open dialog, and fills them in again after an interruption. */
 export class DialogDraft {
@@ -78,7 +89,7 @@ export class DialogDraft {
   open(): () => void {
     openDialogs.update((keys) => [...keys, this.#key]);
     return () => {
-      if (!isInterrupted) this.remove();
+      if (!isInterrupted && !isEditing) this.remove();
       openDialogs.update((keys) => keys.filter((key) => key !== this.#key));
     };
   }
@@ -90,6 +101,7 @@ export class DialogDraft {
   }
 
   record(entry: Entry): void {
+    isEditing = true;
     const { before } = this.#entries.get(entry.label) ?? entry;
     if (entry.value === before) this.#entries.delete(entry.label);
     else this.#entries.set(entry.label, { ...entry, before });

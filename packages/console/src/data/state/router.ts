@@ -5,6 +5,8 @@ import { createStore, type Store } from './store.js';
 export interface Location {
   readonly path: string;
   readonly query: URLSearchParams;
+  /** It was reached with Back or Forward. */
+  readonly isFromHistory?: boolean;
 }
 
 const read = (): Location => ({
@@ -32,7 +34,7 @@ export function setParameter(name: string, value: string): void {
   location.set(read());
 }
 
-window.addEventListener('popstate', () => location.set(read()));
+window.addEventListener('popstate', () => location.set({ ...read(), isFromHistory: true }));
 
 /**
  * The decoded parameters of `path` if it matches `pattern`, for example `/nodes/:name`. Otherwise undefined.
