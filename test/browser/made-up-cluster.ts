@@ -73,6 +73,7 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
       ...{ name: 'alerts', settings: {}, fixed: {}, fixedKeys: [], defaults: {}, version: 0 },
       ...{ updatedAt: null, updatedBy: null, problem: null, consoleUrl: '' },
     }),
+    'route.list': () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),
     'rollout.list': () => ({ rollouts: [] }),
     'gossip-key.list': () => ({ encrypted: false, members: nodes.length + 1, keys: [], rotation: null }),
     'stat.query': () => ({ series: [] }),

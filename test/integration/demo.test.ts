@@ -191,6 +191,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     for (const path of `${lists} ${changes} ${measured} ${operated}`.split(' '))
       await api.request('GET', `${base}/${path}`);
     await api.request('GET', `${base}/nodes/node-1`);
+    await api.request('GET', `${base}/routes?service=web&traffic=true`);
     await api.request('GET', `${base}/members?node=node-2`);
     await api.request('POST', `${base}/api-tokens`, { name: 'ci', role: 'viewer' });
     await api.request('GET', `${base}/api-tokens`);

@@ -119,6 +119,7 @@ export { withCompiled } from './model/adapters/adapters.js';
 export * from './model/adoption/found-program.js';
 export * from './model/balancers/balancers.js';
 export * from './model/balancers/intended-changes.js';
+export * from './model/balancers/list-routes.js';
 export { readBalancerParams } from './model/balancers/read-params.js';
 export * from './model/balancers/rule-bypasses.js';
 export * from './model/balancers/test-route.js';

@@ -27,3 +27,5 @@ export async function loggedIn(
   const { secret } = await sessions.create(user, { kind: 'browser' });
   return { cookie: secret, certificate: await certificateOf(controller, user) };
 }
+
+export { FakeProvider } from './people/sso/fake-provider.test.support.js';

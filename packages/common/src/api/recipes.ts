@@ -10,6 +10,7 @@ import { type Recipe, words } from './recipe-parts.js';
 export { type Answers, chosenNodes, type Question } from './question.js';
 export {
   type Addition,
+  freeName,
   type Recipe,
   type RecipeContext,
   recipeNameMistake,

@@ -8,6 +8,7 @@ import { usePoll } from '../data/lib/use-poll.js';
 import { may } from '../data/state/roles.js';
 import { logsPath, servicePath } from '../data/state/router.js';
 import { type PageProps, useRights } from '../data/state/session.js';
+import { RoutesPanel } from '../edge/routes/routes-panel.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
 import { AboutService } from '../observe/services/about-service.js';
 import { ActionsPanel } from '../observe/services/actions-panel.js';
@@ -95,6 +96,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
     >
       <NoticeList notices={service.notices} />
       <AboutService service={service} last={last} />
+      <RoutesPanel key={name} service={name} />
       {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       <ServiceFlow service={service} front={front} behind={behind} />
       {hasTraffic ? (

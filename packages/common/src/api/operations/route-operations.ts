@@ -1,5 +1,5 @@
 import type { Integer } from '../../base/numbers.js';
-import type { TestedRoute } from '../../model/routing/route-views.js';
+import type { RouteList, TestedRoute } from '../../model/routing/route-views.js';
 import type { Name } from './inputs.js';
 
 /** `Name: value`. @maxLength 8192 */
@@ -7,6 +7,16 @@ type HeaderLine = string;
 
 /** The routes of load balancers. */
 export interface RouteOperations {
+  /** Reads the revision that runs or is being rolled out. */
+  'route.list': {
+    input: {
+      /** The load balancer. */
+      service: Name;
+      /** Also ask its nodes for their requests. */
+      traffic?: boolean;
+    };
+    output: RouteList;
+  };
   /** Reads the revision that runs or is being rolled out. It sends no request, and checks no credentials. */
   'route.test': {
     input: {

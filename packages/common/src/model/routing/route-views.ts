@@ -72,3 +72,72 @@ export interface IntendedChange {
   readonly changed: readonly string[];
   readonly removed: readonly string[];
 }
+
+/** A rule that is in force for a route. */
+export interface ListedRule {
+  /** Its key in the spec. */
+  readonly rule: string;
+  /** As in `TracedRule`. */
+  readonly text: string;
+  /** It comes from the virtual host alone. */
+  readonly isInherited: boolean;
+}
+
+/** A backend of a route. */
+export interface ListedBackend extends TracedBackend {
+  /** Absent: its servers are outside the cluster. */
+  readonly service?: string;
+}
+
+/** Requests in the last minute. */
+export interface RouteTraffic {
+  readonly perSecond: number;
+  /** Those that were answered with 5xx, or not at all. */
+  readonly errorsPerSecond: number;
+}
+
+/** A virtual host, a TCP port, or one of their routes. */
+export interface ListedRoute {
+  /** Empty: all names that nothing else matches. For HTTP, those are the parameters `service` and `paths`. */
+  readonly hosts: readonly string[];
+  readonly protocol: 'http' | 'https' | 'tcp';
+  readonly port: Integer;
+  /** Absent: it is the virtual host itself, which gets the requests that match none of its routes. */
+  readonly match?: {
+    readonly path: string;
+    readonly exact: boolean;
+    readonly headers: Readonly<Record<string, string>>;
+  };
+  /** The name of a stored certificate; empty for a file or a text. Absent: TLS doesn't end here. */
+  readonly certificate?: string;
+  /** Empty: it redirects, or answers 404. */
+  readonly backends: readonly ListedBackend[];
+  readonly redirect?: string;
+  readonly rewrite?: string;
+  readonly rules: readonly ListedRule[];
+  /** A virtual host includes its routes. Absent: unknown, as for TCP and for routes that require headers. */
+  readonly traffic?: RouteTraffic;
+}
+
+/** The routes of a load balancer, on those of its nodes that agree. */
+export interface RouteTable {
+  readonly nodes: readonly string[];
+  /** Each virtual host is followed by its routes, in the order in which they are matched. */
+  readonly routes: readonly ListedRoute[];
+  /** How many nodes have reported their traffic. At most 20 are asked. */
+  readonly measuredNodes?: Integer;
+  /** Requests that count for no route. A node tracks 200 paths, each from its first successful request. */
+  readonly unassigned?: RouteTraffic;
+}
+
+/** The result of `route.list`. */
+export interface RouteList {
+  /** Empty: the service is no load balancer, or has no nodes. */
+  readonly tables: readonly RouteTable[];
+  /** Whether the version of its blueprint has virtual hosts. */
+  readonly supportsHosts: boolean;
+  /** Whether it has passwords and logins. */
+  readonly supportsRules: boolean;
+  /** The main port of each service that has one, for new backends. */
+  readonly servicePorts: Readonly<Record<string, Integer>>;
+}

@@ -95,6 +95,7 @@ export interface Backend
 export interface TcpListener {
   readonly listenPort: number;
   readonly backend?: string;
+  readonly tls?: unknown;
   readonly proxyProtocol?: unknown;
   readonly routes?: readonly { readonly hosts?: readonly string[]; readonly backend?: string }[];
 }

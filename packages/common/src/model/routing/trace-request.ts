@@ -2,6 +2,7 @@ import { listed } from '../../base/text/listed.js';
 import type { RouteTrace, TracedBackend, TracedRule } from './route-views.js';
 import { type CompiledRoute, compileRoutes } from './routes.js';
 import {
+  type Backend,
   type BalancerParams,
   coversPath,
   hasAccessRule,
@@ -72,6 +73,12 @@ export function traceRequest(params: BalancerParams, request: TracedRequest): Ro
 /** Whether it has a certificate for names without one of their own. */
 export function hasSharedCertificate({ tlsCertificate, tlsCertificates = [] }: BalancerParams): boolean {
   return Boolean(tlsCertificate) || tlsCertificates.length > 0;
+}
+
+/** For people: a backend's service and port, or its servers. */
+export function serverWords({ service, port, servers = [] }: Backend = {}): string {
+  const addresses = servers.map(({ address }) => address);
+  return service ? `service ${service}, port ${port}` : listed(addresses, 3);
 }
 
 function isSameAuthority(one: string, other: string, isSecure: boolean): boolean {
@@ -157,11 +164,7 @@ function endOf({ backends = {} }: BalancerParams, route: CompiledRoute, request:
     return answer(redirectStatus, `the ${origin === 'spec' ? 'route' : 'virtual host'} redirects`, location);
   }
   if (shares.length === 0) return answer(404, 'no route matches');
-  const traced = shares.map(([name, percent]) => {
-    const { service, port, servers = [] } = backends[name] ?? {};
-    const addresses = servers.map(({ address }) => address);
-    return { name, percent, servers: service ? `service ${service}, port ${port}` : listed(addresses, 3) };
-  });
+  const traced = shares.map(([name, percent]) => ({ name, percent, servers: serverWords(backends[name]) }));
   const used = traced.filter(({ percent }) => percent > 0);
   return proxied(used, route.inForce, route, request);
 }

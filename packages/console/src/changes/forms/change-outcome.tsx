@@ -20,10 +20,12 @@ interface ChangeOutcomeProps {
   readonly host?: string | undefined;
   readonly revision: number;
   readonly onBack: () => void;
+  /** In a dialog on the service's page. */
+  readonly onClose?: () => void;
 }
 
 /** Follows the rollout of a form. It ends with the service's addresses, or with the way back to the form. */
-export function ChangeOutcome({ service, host, revision, onBack }: ChangeOutcomeProps): JSX.Element {
+export function ChangeOutcome({ service, host, revision, onBack, onClose }: ChangeOutcomeProps): JSX.Element {
   const live = useStore(cluster, (state) => state.rollouts.get(revision));
   const { data, error } = useQuery((signal) => call('rollout.get', { revision }, signal), [revision]);
   const rollout = live ?? data;
@@ -53,16 +55,25 @@ export function ChangeOutcome({ service, host, revision, onBack }: ChangeOutcome
       )}
       {rollout?.status === 'succeeded' && <Addresses service={service} host={host} />}
       <div class="actions">
-        {rollout?.status === 'succeeded' ? (
-          <Link to={servicePath(service)} class="button primary">
-            Show the service
-          </Link>
-        ) : (
-          hasEnded && (
-            <button type="button" class="button primary" onClick={onBack}>
-              Back to the form
-            </button>
-          )
+        {rollout?.status === 'succeeded'
+          ? onClose === undefined && (
+              <Link to={servicePath(service)} class="button primary">
+                Show the service
+              </Link>
+            )
+          : hasEnded && (
+              <button type="button" class="button primary" onClick={onBack}>
+                Back to the form
+              </button>
+            )}
+        {onClose !== undefined && (
+          <button
+            type="button"
+            class={rollout?.status === 'succeeded' ? 'button primary' : 'button'}
+            onClick={onClose}
+          >
+            Close
+          </button>
         )}
         <Link to={`/rollouts/${revision}`} class="button">
           Show the rollout

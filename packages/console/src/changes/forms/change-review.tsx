@@ -28,6 +28,10 @@ interface ChangeReviewProps {
   readonly edited: EditedSpec;
   /** Values that the user typed, by the names of new secrets. They are only stored with the revision. */
   readonly newSecrets?: Readonly<Record<string, string>>;
+  /** Sentences about access rules that get weaker, which the plan only knows as changed. They must be confirmed. */
+  readonly weakenedRules?: readonly string[];
+  /** As for `spec.apply`. */
+  readonly accept?: readonly string[] | undefined;
   /** The user can change it. */
   readonly reason: string;
   readonly onBack: () => void;
@@ -65,6 +69,8 @@ function BackButton({ onBack }: Pick<ChangeReviewProps, 'onBack'>): JSX.Element 
 function Planned({
   edited,
   newSecrets = {},
+  weakenedRules = [],
+  accept,
   plan,
   reason: suggested,
   onBack,
@@ -80,7 +86,7 @@ function Planned({
   const check = useNodeCheck(spec, plan, { newSecrets });
   useEffect(() => void check.run(), []);
   const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
-  const lostRules = lostRuleWords(plan.rollout.intended);
+  const lostRules = [...lostRuleWords(plan.rollout.intended), ...weakenedRules];
   const mustConfirm = removals.length + lostRules.length > 0 || problemsOf(check.nodes).length > 0;
   const isBlocked = busy || check.done < check.total || (mustConfirm && !confirmed);
   const upgrades = plan.blueprints.map(({ service, after }) => `${service} gets the blueprint ${after}.`);
@@ -91,7 +97,14 @@ function Planned({
     event.preventDefault();
     if (isBlocked) return;
     void run(async () => {
-      const { revision } = await call('spec.apply', { spec, reason, basedOn, confirmed, newSecrets });
+      const { revision } = await call('spec.apply', {
+        spec,
+        reason,
+        basedOn,
+        confirmed,
+        newSecrets,
+        ...(accept && { accept }),
+      });
       removeDraft(draftKey);
       onApplied(revision);
     });

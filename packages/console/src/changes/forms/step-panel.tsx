@@ -5,7 +5,7 @@ import { useEffect, useRef } from 'preact/hooks';
 export function StepPanel({ title, children }: { title: string; children: ComponentChildren }): JSX.Element {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    window.scrollTo(0, 0);
+    (heading.current?.closest('dialog') ?? window).scrollTo(0, 0);
     heading.current?.focus({ preventScroll: true });
   }, []);
   return (

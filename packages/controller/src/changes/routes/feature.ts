@@ -4,10 +4,17 @@ import type { Rows } from '../../records/feature/rows.js';
 import { Routes, type RoutesDeps } from './routes.js';
 
 export interface OperationDeps {
-  readonly routes: Pick<Routes, 'test'>;
+  readonly routes: Pick<Routes, 'list' | 'test'>;
 }
 
 const operations: Rows<RouteOperations, OperationDeps> = {
+  'route.list': {
+    summary: 'List the virtual hosts, routes and TCP ports of a load balancer',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/routes' },
+    run: (input, { parts, actor }) => parts.routes.list(input, actor),
+  },
   'route.test': {
     summary: 'Show the route, rules and backend for a request, without sending it',
     role: 'viewer',
@@ -34,6 +41,6 @@ export const routes = feature({
         ),
     };
   },
-  // `test` limits itself to the actor's scope.
+  // `list` and `test` limit themselves to the actor's scope.
   scoped: ({ routes }) => ({ routes }),
 });

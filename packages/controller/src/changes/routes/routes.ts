@@ -3,11 +3,14 @@ import {
   balancersOf,
   createNotice,
   listed,
+  listRoutes,
   maintenanceCommand,
   meantOrKnown,
   type Notice,
+  noRoutes,
   type OperationInput,
   type OperationOutput,
+  type RouteList,
   ruleBypasses,
   ShoalError,
   testRoute,
@@ -19,9 +22,13 @@ import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SpecChecker } from '../spec-checker.js';
+import { type CountedPaths, withTraffic } from './route-traffic.js';
+
+/** How many nodes of a table are asked for their traffic. */
+const mostAsked = 20;
 
 export interface RoutesDeps {
-  readonly nodes: Pick<Nodes, 'places' | 'view'>;
+  readonly nodes: Pick<Nodes, 'places' | 'view' | 'connection'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly scopes: Pick<Scopes, 'reach' | 'hiddenNames'>;
@@ -34,6 +41,36 @@ export class Routes {
 
   constructor(deps: RoutesDeps) {
     this.#deps = deps;
+  }
+
+  /**
+   * Only nodes in the caller's scope are considered.
+   * @throws ShoalError `permission_denied`
+   */
+  async list({ service, traffic }: OperationInput<'route.list'>, actor: Actor): Promise<RouteList> {
+    const { nodes, rollouts, scopes, manifests } = this.#deps;
+    const reach = scopes.reach(actor);
+    reach.check({ service });
+    const revision = wantedRevision(rollouts);
+    if (revision === 0) return noRoutes;
+    const places = nodes.places().filter(({ name }) => reach.has(name, service));
+    const list = listRoutes(await manifests.content(revision), service, places);
+    if (!traffic) return list;
+    const tables = list.tables.map(async (table) =>
+      withTraffic(table, await this.#lastMinute(service, table.nodes)),
+    );
+    return { ...list, tables: await Promise.all(tables) };
+  }
+
+  /** Agents count by host name and path for the gates of rollouts. Those that don't answer are left out. */
+  async #lastMinute(service: string, names: readonly string[]): Promise<CountedPaths[]> {
+    const periods = [{ backend: '', sinceMsAgo: 60_000, untilMsAgo: 0 }];
+    const asked = names
+      .flatMap((name) => this.#deps.nodes.connection(name) ?? [])
+      .filter((session) => session.can('givesEvidence'))
+      .slice(0, mostAsked)
+      .map((session) => session.ask.request('answers', { service, periods }).catch(() => undefined));
+    return (await Promise.all(asked)).flatMap((result) => result?.windows ?? []);
   }
 
   /**

@@ -430,7 +430,10 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
       remove: async ({ networks }) => ({ removed: networks, remaining: [] }),
     },
     pools: { usage: async () => [] },
-    routes: { test: async () => ({ revision: 1, balancers: [] }) },
+    routes: {
+      list: async () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),
+      test: async () => ({ revision: 1, balancers: [] }),
+    },
     authorities: { renew: async () => 2 },
     certificates: fakeCertificates,
     signingKeys: fakeSigningKeys,

@@ -50,6 +50,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'account.cli-login.approve': { code: 'BCDF-GHJK' },
   'account.cli-login.deny': { code: 'BCDF-GHJK' },
   'member.list': { node: 'web1' },
+  'route.list': { service: 'web' },
   'route.test': { url: 'http://shop.example/' },
   'ban.list': { network: '192.0.2.7' },
   'ban.add': { networks: ['192.0.2.7'] },

@@ -3049,6 +3049,135 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['service', 'balancer', 'node', 'state', 'reason'],
     additionalProperties: false,
   },
+  RouteList: {
+    description: 'The result of `route.list`.',
+    type: 'object',
+    properties: {
+      tables: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/RouteTable' },
+        description: 'Empty: the service is no load balancer, or has no nodes.',
+      },
+      supportsHosts: {
+        type: 'boolean',
+        description: 'Whether the version of its blueprint has virtual hosts.',
+      },
+      supportsRules: { type: 'boolean', description: 'Whether it has passwords and logins.' },
+      servicePorts: {
+        type: 'object',
+        additionalProperties: { type: 'integer' },
+        description: 'The main port of each service that has one, for new backends.',
+      },
+    },
+    required: ['tables', 'supportsHosts', 'supportsRules', 'servicePorts'],
+    additionalProperties: false,
+  },
+  RouteTable: {
+    description: 'The routes of a load balancer, on those of its nodes that agree.',
+    type: 'object',
+    properties: {
+      nodes: { type: 'array', items: { type: 'string' } },
+      routes: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ListedRoute' },
+        description: 'Each virtual host is followed by its routes, in the order in which they are matched.',
+      },
+      measuredNodes: {
+        type: 'integer',
+        description: 'How many nodes have reported their traffic. At most 20 are asked.',
+      },
+      unassigned: {
+        $ref: '#/components/schemas/RouteTraffic',
+        description:
+          'Requests that count for no route. A node tracks 200 paths, each from its first successful request.',
+      },
+    },
+    required: ['nodes', 'routes'],
+    additionalProperties: false,
+  },
+  ListedRoute: {
+    description: 'A virtual host, a TCP port, or one of their routes.',
+    type: 'object',
+    properties: {
+      hosts: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'Empty: all names that nothing else matches. For HTTP, those are the parameters `service` and `paths`.',
+      },
+      protocol: { type: 'string', enum: ['http', 'https', 'tcp'] },
+      port: { type: 'integer' },
+      match: {
+        type: 'object',
+        properties: {
+          path: { type: 'string' },
+          exact: { type: 'boolean' },
+          headers: { type: 'object', additionalProperties: { type: 'string' } },
+        },
+        required: ['path', 'exact', 'headers'],
+        additionalProperties: false,
+        description:
+          'Absent: it is the virtual host itself, which gets the requests that match none of its routes.',
+      },
+      certificate: {
+        type: 'string',
+        description:
+          "The name of a stored certificate; empty for a file or a text. Absent: TLS doesn't end here.",
+      },
+      backends: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ListedBackend' },
+        description: 'Empty: it redirects, or answers 404.',
+      },
+      redirect: { type: 'string' },
+      rewrite: { type: 'string' },
+      rules: { type: 'array', items: { $ref: '#/components/schemas/ListedRule' } },
+      traffic: {
+        $ref: '#/components/schemas/RouteTraffic',
+        description:
+          'A virtual host includes its routes. Absent: unknown, as for TCP and for routes that require headers.',
+      },
+    },
+    required: ['hosts', 'protocol', 'port', 'backends', 'rules'],
+    additionalProperties: false,
+  },
+  ListedBackend: {
+    description: 'A backend of a route.',
+    type: 'object',
+    properties: {
+      name: {
+        type: 'string',
+        description:
+          "Its name in `backends`, or the service's name for the parameters `service` and `paths`.",
+      },
+      percent: { type: 'integer', description: 'Its share of a split, or 100.' },
+      servers: { type: 'string', description: 'For people: its service and port, or its servers.' },
+      service: { type: 'string', description: 'Absent: its servers are outside the cluster.' },
+    },
+    required: ['name', 'percent', 'servers'],
+    additionalProperties: false,
+  },
+  ListedRule: {
+    description: 'A rule that is in force for a route.',
+    type: 'object',
+    properties: {
+      rule: { type: 'string', description: 'Its key in the spec.' },
+      text: { type: 'string', description: 'As in `TracedRule`.' },
+      isInherited: { type: 'boolean', description: 'It comes from the virtual host alone.' },
+    },
+    required: ['rule', 'text', 'isInherited'],
+    additionalProperties: false,
+  },
+  RouteTraffic: {
+    description: 'Requests in the last minute.',
+    type: 'object',
+    properties: {
+      perSecond: { type: 'number' },
+      errorsPerSecond: { type: 'number', description: 'Those that were answered with 5xx, or not at all.' },
+    },
+    required: ['perSecond', 'errorsPerSecond'],
+    additionalProperties: false,
+  },
   TestedRoute: {
     description: 'The result of `route.test` for one load balancer, on those of its nodes that agree.',
     type: 'object',
@@ -7465,6 +7594,19 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['balancers'],
       additionalProperties: false,
     },
+  },
+  'route.list': {
+    description: 'Reads the revision that runs or is being rolled out.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', minLength: 1, maxLength: 200, description: 'The load balancer.' },
+        traffic: { type: 'boolean', description: 'Also ask its nodes for their requests.' },
+      },
+      required: ['service'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/RouteList' },
   },
   'route.test': {
     description:
