@@ -173,7 +173,7 @@ async function hosts(t: Test, { page, cluster }: Story): Promise<void> {
     hosts: [{ name: 'web-1', host: 'not an address' }],
     proxy: { url: 'http://xn--bcher-kva.example:3128', user: 'ops', password: 'sesame' },
   });
-  await page.getByText(/^Host 1: address: expected/).waitFor();
+  t.match(await page.getByRole('alert').textContent(), /^Host 1: address: expected/);
   await button(page, 'Discard draft').click();
 }
 
