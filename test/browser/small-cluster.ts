@@ -45,6 +45,8 @@ export interface ClusterOptions {
   readonly trustedLicenseKeys?: TrustedLicenseKeys;
   /** Further keys of controller.yaml. */
   readonly settings?: ControllerSettings;
+  /** For all data. Default: the test's, whose path is too long for HAProxy's sockets. */
+  readonly directory?: string;
   /** The controller's clock. */
   readonly now?: () => number;
 }
@@ -53,7 +55,7 @@ export interface ClusterOptions {
 export async function startCluster(t: Test, options: ClusterOptions = {}): Promise<SmallCluster> {
   // Unless a teardown is registered first, tap deletes the directory while agents still write to it.
   t.teardown(() => undefined);
-  const dir = t.testdir({ controller: {} });
+  const dir = options.directory ?? t.testdir({ controller: {} });
   const agents: RunningAgent[] = [];
   let http = `${network}.4:0`;
   let grpc = `${network}.4:0`;
