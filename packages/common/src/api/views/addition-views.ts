@@ -84,7 +84,7 @@ export interface AdditionView extends AdditionSummary {
 }
 
 /** The HTTP proxy that new hosts use for packages and downloads. */
-export interface NewHostProxy {
+export type NewHostProxy = {
   /** Such as `http://proxy.example.com:3128`, without a login. */
   readonly url: string;
   /** @maxLength 1000 */
@@ -93,4 +93,4 @@ export interface NewHostProxy {
   readonly password?: string;
   /** Domains, addresses and networks that are reached directly. @maxItems 1000 */
   readonly except?: readonly string[];
-}
+};

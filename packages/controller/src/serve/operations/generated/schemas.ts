@@ -5268,28 +5268,6 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['id', 'user', 'kind', 'address', 'client', 'createdAt', 'usedAt', 'expiresAt', 'isCurrent'],
     additionalProperties: false,
   },
-  NewHostProxy: {
-    description: 'The HTTP proxy that new hosts use for packages and downloads.',
-    type: 'object',
-    properties: {
-      url: { type: 'string', description: 'Such as `http://proxy.example.com:3128`, without a login.' },
-      user: { type: 'string', maxLength: 1000 },
-      password: {
-        type: 'string',
-        description: 'It is stored encrypted until the addition ends.',
-        maxLength: 1000,
-        writeOnly: true,
-      },
-      except: {
-        type: 'array',
-        items: { type: 'string' },
-        description: 'Domains, addresses and networks that are reached directly.',
-        maxItems: 1000,
-      },
-    },
-    required: ['url'],
-    additionalProperties: false,
-  },
   Addition: {
     description: 'An addition with its hosts. No operation returns its private key.',
     type: 'object',
@@ -9752,7 +9730,28 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           minItems: 1,
           maxItems: 100,
         },
-        proxy: { $ref: '#/components/schemas/NewHostProxy' },
+        proxy: {
+          type: 'object',
+          properties: {
+            url: { type: 'string', description: 'Such as `http://proxy.example.com:3128`, without a login.' },
+            user: { type: 'string', maxLength: 1000 },
+            password: {
+              type: 'string',
+              description: 'It is stored encrypted until the addition ends.',
+              maxLength: 1000,
+              writeOnly: true,
+            },
+            except: {
+              type: 'array',
+              items: { type: 'string' },
+              description: 'Domains, addresses and networks that are reached directly.',
+              maxItems: 1000,
+            },
+          },
+          required: ['url'],
+          additionalProperties: false,
+          description: 'The HTTP proxy that new hosts use for packages and downloads.',
+        },
       },
       required: ['hosts'],
       additionalProperties: false,
