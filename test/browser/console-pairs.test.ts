@@ -48,8 +48,10 @@ const pair = (first: Recipe, second: Recipe): Part => [
     const { services }: Spec = parse(spec);
     const sites = ['one', 'two'].map((name) => ({ hosts: [`${name}.xn--bcher-kva.example`] }));
     t.match(services['one-lb']?.params, { listenPort: 80, tlsPort: 443, sites });
+    // Two Keycloaks on a node can't share one.
+    const areKeycloaks = first === second && first.id === 'identity-cluster';
     const databases = Object.values(services).filter(({ blueprint }) => blueprint === 'postgresql');
-    t.equal(databases.length, first.needsNames || second.needsNames ? 1 : 0);
+    t.equal(databases.length, areKeycloaks ? 2 : first.needsNames || second.needsNames ? 1 : 0);
     if (first.id !== 'application') return;
     await story.page.getByRole('button', { name: 'Back to the form' }).click();
     await story.page.getByRole('region', { name: 'YAML' }).waitFor();

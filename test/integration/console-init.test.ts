@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type { Spec } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
+import { createWork, serveHttps } from '@shoal/controller/testing/git';
 import t from 'tap';
 import { parse } from 'yaml';
 import { startCluster } from '../browser/small-cluster.js';
-import { shoal } from '../demo.js';
+import { shoal, temporaryDirectory } from '../demo.js';
 
 const command = fileURLToPath(new URL('../../../packages/cli/bin/shoal.js', import.meta.url));
 const files = {
@@ -147,5 +149,15 @@ t.test('with a controller', async (t) => {
     t.match(await init(cwd, again), { stderr: /app-secret-key.*--replace-secrets/s });
     const { stdout } = await init(cwd, again, '--replace-secrets', '--json');
     t.same(JSON.parse(stdout).secrets, ['app-secret-key', 'app-motto']);
+  });
+
+  await t.test('if the cluster follows Git, it advises a commit', { skip: needs('git') }, async (t) => {
+    const work = createWork(t);
+    work.commit('Start', { 'cluster.yaml': 'cluster: harbor\nservices: {}\n' });
+    const { url } = await serveHttps(t, work);
+    await ask('git', 'follow', url);
+    const { stdout } = await init(await temporaryDirectory(t), `--credentials ${credentialsFile}`);
+    t.match(stdout, 'follows Git');
+    t.notMatch(stdout, 'shoal apply');
   });
 });

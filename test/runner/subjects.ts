@@ -186,8 +186,13 @@ export const subjects: readonly Subject[] = [
     [integration('forms-commands.')],
   ),
   subject(
-    [common('api/recipe api/application-recipe. api/identity-recipe.')],
     [
+      common('api/recipe api/application-recipe. api/identity-recipe. api/question. api/answers/'),
+      cli('commands/changes/init. tasks/init/'),
+    ],
+    [
+      integration('console-init. manual-everyday-commands.'),
+      ['test/browser/console-pairs.', 'test/browser/console-recipe-form.'],
       ['test/browser/forms-https-site.', 'test/browser/forms-recipes.'],
       lab('identity/alone/forms-identity. console/console-recipes. console/console-gateways.'),
     ],

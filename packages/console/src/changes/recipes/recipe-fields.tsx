@@ -47,13 +47,13 @@ export function RecipeFields(props: RecipeFieldsProps): JSX.Element {
         error={errors.get('name')}
         autocomplete="off"
       />
+      {questions.filter(({ isAdvanced }) => !isAdvanced).map(field)}
       <NodePicker
         value={input.nodes}
         needsNames={recipe.needsNames === true}
         error={errors.get('nodes')}
         onChange={(nodes) => onChange({ nodes })}
       />
-      {questions.filter(({ isAdvanced }) => !isAdvanced).map(field)}
       {more.length > 0 && (
         <button
           type="button"

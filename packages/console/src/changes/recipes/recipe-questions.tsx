@@ -116,7 +116,7 @@ export function RecipeQuestions(props: RecipeQuestionsProps): JSX.Element {
   const form = useFocusOnMistake(preview.loading ? undefined : attempts);
   return (
     <div class="service-form">
-      <form ref={form} class="panel fields" aria-label="Settings" noValidate onSubmit={submit}>
+      <form ref={form} class="panel fields two-columns" aria-label="Settings" noValidate onSubmit={submit}>
         <PlanWarnings warnings={base.warnings} />
         <PausesGit />
         {recipe.prerequisite && (

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError } from '../../data/api/api-error.js';
 import { call } from '../../data/api/operations.js';
+import { useDraft } from '../../data/drafts/use-draft.js';
 import { base64 } from '../../data/lib/base64.js';
 import { fileSha256 } from '../../data/lib/file-sha256.js';
 import { formatBytes } from '../../data/lib/format.js';
@@ -53,35 +54,53 @@ interface UploadFieldProps {
 
 /** Uploads a file as soon as it is chosen, so that a draft only needs its checksum. */
 export function UploadField({ label, hint, error, service, value, onChange }: UploadFieldProps): JSX.Element {
-  const [content, setContent] = useState<File>();
+  // As a draft, an unfinished upload continues after a link, and a reload asks first.
+  const [content, setContent] = useDraft<File | null>('recipe upload', () => null, {
+    withoutSecrets: () => null,
+  });
   const [progress, setProgress] = useState({ verb: 'Read', done: 0 });
   const sending = useQuery(
     async (signal) => {
-      if (content === undefined) return;
+      if (content === null) return;
       const { name: file, size: bytes } = content;
-      onChange(undefined);
       if (bytes === 0) throw refusal(`${file} is empty`);
-      if (bytes > mostBytes) throw refusal(`${file} is larger than the limit of ${formatBytes(mostBytes)}`);
+      if (bytes > mostBytes) throw refusal(`${file} is larger than the limit of 1 GiB`);
       const report = (verb: string) => (done: number) => setProgress({ verb, done });
       const uploaded = { file, bytes, sha256: await fileSha256(content, report('Read'), signal) };
       await storeUpload(service, uploaded, { content, onProgress: report('Uploaded'), signal });
       onChange(uploaded);
-      setContent(undefined);
+      setContent(null);
     },
     [content],
   );
-  const isBusy = content !== undefined && sending.loading;
+  const [cancellations, setCancellations] = useState(0);
+  const cancel = () => {
+    setContent(null);
+    setCancellations(cancellations + 1);
+  };
+  const isBusy = content !== null && sending.loading;
+  if (value !== undefined)
+    return (
+      <div class="field">
+        <strong>{label}</strong>
+        <p role="status">
+          {value.file} ({formatBytes(value.bytes)}) is uploaded as{' '}
+          <code>{releaseName(service, value.file)}</code>.{' '}
+          <button type="button" class="button small" onClick={() => onChange(undefined)}>
+            Choose another
+          </button>
+        </p>
+        {error !== undefined && <p class="hint error">{error}</p>}
+      </div>
+    );
   return (
-    <div>
+    <div class="field">
       <FileField
+        key={cancellations}
         label={label}
-        hint={
-          value
-            ? `${value.file} (${formatBytes(value.bytes)}) is uploaded as ${releaseName(service, value.file)}.`
-            : hint
-        }
+        hint={hint}
         error={sending.error?.message ?? (isBusy && error ? 'Wait until the upload has ended' : error)}
-        onChange={setContent}
+        onChange={(file) => setContent(file ?? null)}
       />
       {isBusy && (
         <div class="actions">
@@ -89,7 +108,7 @@ export function UploadField({ label, hint, error, service, value, onChange }: Up
           <span class="muted">
             {progress.verb} {formatBytes(progress.done)} of {formatBytes(content.size)}
           </span>
-          <button type="button" class="button small" onClick={() => setContent(undefined)}>
+          <button type="button" class="button small" onClick={cancel}>
             Cancel upload
           </button>
         </div>
