@@ -7,7 +7,14 @@ import { findBalancer, freeBalancerPort, poolOf } from './balancer.js';
 import { DemoCluster } from './cluster.js';
 import { demoCommands } from './commands.js';
 import type { DemoLayout, DemoNode, DemoService } from './configuration.js';
-import { demoSpec, layoutOf, servicePort, writeConfigurations, writeSpec } from './configuration.js';
+import {
+  balancerBlueprint,
+  demoSpec,
+  layoutOf,
+  servicePort,
+  writeConfigurations,
+  writeSpec,
+} from './configuration.js';
 import { serveControl } from './control.js';
 import { unlessEnded } from './processes.js';
 import { DemoTraffic } from './traffic.js';
@@ -77,12 +84,13 @@ async function applySpec(context: CommandContext, cluster: DemoCluster, ownSpec:
   const spec = await writeSpec(layout, ownSpec);
   const { revision } = await client.call('status.get', {});
   if (revision.latest !== 0) return waitForServices(context, cluster);
+  const hasOwnBalancer = spec === ownSpec && spec.includes(balancerBlueprint);
   const applied = await client.call('spec.apply', {
     spec,
     file: layout.spec,
     reason: 'demo',
-    // There are no clients to protect yet.
-    ...(spec === ownSpec && { strategy: 'all-at-once' }),
+    // This makes up for the load balancer's time. There are no clients to protect yet.
+    ...(hasOwnBalancer && { strategy: 'all-at-once' }),
   });
   context.note('Rolling out the spec ...');
   await until(async () => {
@@ -97,12 +105,10 @@ async function applySpec(context: CommandContext, cluster: DemoCluster, ownSpec:
     return isRolloutEnded(rollout.status);
   }, 'the spec to be rolled out');
   for (const node of layout.nodes) await until(() => answers(node), `${node.name} to serve`);
-  if (spec !== ownSpec) return;
+  if (!hasOwnBalancer) return;
   await until(async () => {
     const balancer = await findBalancer(client);
-    return (
-      !balancer || (balancer.isServing && (await poolOf(balancer, layout)).length === layout.nodes.length)
-    );
+    return balancer?.isServing === true && (await poolOf(balancer, layout)).length === layout.nodes.length;
   }, 'the load balancer to use all nodes');
 }
 

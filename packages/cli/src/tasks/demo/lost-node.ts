@@ -1,5 +1,6 @@
 import { ShoalError } from '@shoal/common';
 import { poolOf } from './balancer.js';
+import { unlessEnded } from './processes.js';
 import type { ScenarioContext } from './scenario.js';
 
 /** Kills a backend's node, waits until the cluster has noticed, and starts it again. */
@@ -23,7 +24,8 @@ export async function lostNode(context: ScenarioContext): Promise<void> {
   await observe();
   afterwards(async () => {
     say(`Starting ${name} again`);
-    cluster.startAgent(node);
+    const agent = cluster.startAgent(node);
+    await unlessEnded([agent], agent.waitForField('msg', 'agent started'));
     await waitFor(`${name} to return`, async () => (await observe()) === 'ok');
   });
   say(`Killing the agent and the services of ${name}, as in a power failure`);
