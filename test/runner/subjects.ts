@@ -100,6 +100,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('converge/blueprint.'),
       integration('blueprint. bad-input. guards-specs. schemas. mixed-versions. demo. first-steps.'),
+      integration('console-demo.'),
     ],
   ),
   subject(
