@@ -88,6 +88,7 @@ export class Alerts {
   #notifiers: readonly Notifier[] = [];
   #alerts: readonly Alert[] = [];
   #checkedAt = 0;
+  #backendServices: ReadonlyMap<string, string> = new Map();
   #logs: { readonly at: number; readonly quiet: readonly QuietLog[] } = { at: 0, quiet: [] };
   #timer: ReturnType<typeof setInterval> | undefined;
   #checking: Promise<void> | undefined;
@@ -225,6 +226,7 @@ export class Alerts {
       traffic: traffic.recentErrors(periodsMs),
       ...this.#trends.at(now()),
       recentOf: (service) => traffic.recent(latencyMs, service),
+      backendServices: this.#backendServices,
       samples: stats.latest(),
     };
   }
@@ -236,6 +238,7 @@ export class Alerts {
     this.#logs = { ...this.#logs, at: now };
     const traffic = storage.recent(logRoundMs);
     const { backends = [], balancers = new Map() } = (await balancing?.(traffic)) ?? {};
+    this.#backendServices = new Map(backends.map(({ address, services }) => [address, services.join()]));
     const round = { now, samples, traffic, backends, balancers };
     this.#logs = { at: now, quiet: trackLogs(this.#logs.quiet, round, settings.minRequests) };
     return this.#logs.quiet;

@@ -24,5 +24,7 @@ export interface Facts {
   readonly routes?: ReadonlyMap<string, TrafficView>;
   /** The latest traffic of a service on each node, and of its backends. */
   readonly recentOf: (service: string) => readonly RecentTraffic[];
+  /** The services at the addresses of backends. Default: none is known. */
+  readonly backendServices?: ReadonlyMap<string, string>;
   readonly samples: ReturnType<StatStorage['latest']>;
 }

@@ -11,11 +11,17 @@ import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
-import type { RecentCounts, StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
+import type {
+  RecentCounts,
+  RecentTraffic,
+  StatStorage,
+  TrafficStorage,
+} from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
+import { noRequests } from '../status/service-backends.js';
 import { diagnose } from './diagnose.js';
 import { entryServices } from './entry-services.js';
 import { explainedBy, faultsOf } from './faults.js';
@@ -38,6 +44,7 @@ export interface ClusterTopologyDeps extends ReleasesDeps {
 }
 
 const minuteMs = 60_000;
+const latestMs = 20_000;
 /** The shortest period with enough requests is judged, ms. */
 const errorPeriodsMs = [10_000, 20_000, 30_000, minuteMs];
 /** The limit of `traffic.query`. */
@@ -154,6 +161,7 @@ export class ClusterTopology {
       whyUnlisted: (service, node) => tags.reason(service, node, gossiped.get(node)),
       samples: sources.stats.latest(),
       errors: traffic.recentErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),
+      latest: this.#latestCalls().filter(isShown),
       slow: alerts.slowTraffic().filter(isShown),
       limits: alerts.limits,
       alerts: sources.alerts.notices(),
@@ -161,6 +169,17 @@ export class ClusterTopology {
       interruptedAt: (service) =>
         Math.max(this.#failedAt.get(service) ?? 0, nodes.primaries.of(service)?.switchover?.at ?? 0),
     };
+  }
+
+  /** Unlike `recent`, it leaves out the latencies of all the services' own logs. */
+  #latestCalls(): RecentTraffic[] {
+    const rows: Omit<RecentTraffic, 'figures'>[] = [];
+    const sums = this.#deps.traffic.recentSums(latestMs, (node, service, backend) => {
+      if (backend === null) return [];
+      rows.push({ node, service, backend });
+      return [String(rows.length - 1)];
+    });
+    return rows.map((row, index) => ({ ...row, figures: sums.get(String(index)) ?? noRequests }));
   }
 
   #analyze(snapshot: Snapshot, scope: ResolvedScope | undefined): Analysis {

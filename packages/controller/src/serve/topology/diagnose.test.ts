@@ -61,6 +61,12 @@ test('a service that runs nowhere is blamed once requests fail', async (cluster,
   t.same(await cluster.causes(), ['Service docs runs on no node']);
 });
 
+test('a backend on which clients give up is blamed, although it passes its checks', async (cluster, t) => {
+  await cluster.log('lb', 'n1', 5, { backend: '10.0.0.2:8080', status: 404 });
+  await cluster.log('lb', 'n1', 5, { backend: '10.0.0.3:8080', status: 499, seconds: 5 });
+  t.same(await cluster.causes(), ["Service shop doesn't answer on n3"]);
+});
+
 test('a slow backend is blamed', async (cluster, t) => {
   cluster.alerts = [alert('latency-high', 'lb')];
   cluster.slow = [null, '10.0.0.2:8081'].map((backend) => ({

@@ -214,6 +214,7 @@ const predicates: readonly (readonly [Symptom, string])[] = [
   ['unhealthy', 'is unhealthy'],
   ['unreachable', "fails its load balancer's check"],
   ['errors', 'answers with errors'],
+  ['hanging', "doesn't answer"],
   ['slow', 'is slow'],
 ];
 

@@ -8,13 +8,13 @@ import {
 import { checkWords, freshMs } from '../../observe/alerts/conditions/servers-down.js';
 import { percent } from '../../observe/alerts/percent.js';
 import { sampleFacts } from '../../observe/alerts/sample-facts.js';
-import type { RecentCounts } from '../../observe/telemetry/storage.js';
+import type { RecentCounts, RecentTraffic } from '../../observe/telemetry/storage.js';
 import { memberState } from '../status/service-members.js';
 import type { Vertex } from './graph.js';
 import type { Snapshot } from './snapshot.js';
 
 /** `lost`: its node. `unhealthy`: by its own check. `unreachable`: by the check of a load balancer. */
-export type Symptom = 'lost' | 'unhealthy' | 'unreachable' | 'errors' | 'slow';
+export type Symptom = 'lost' | 'unhealthy' | 'unreachable' | 'errors' | 'hanging' | 'slow';
 
 /** A service on a node, or an outside server. Then `node` is its address. */
 export interface Instance extends Pick<TopologyInstance, 'node' | 'state' | 'primary' | 'rollout'> {
@@ -54,6 +54,12 @@ export function instancesOf(snapshot: Snapshot): Instances {
   const find = finder(instances, snapshot);
   markUnreachable(find, snapshot);
   markErrors(find, snapshot);
+  for (const row of snapshot.latest.filter(isHanging))
+    mark(
+      find(row)?.[1],
+      'hanging',
+      `The last ${row.figures.requests} requests from ${row.service} waited, and none succeeded`,
+    );
   for (const row of snapshot.slow) mark(find(row)?.[1], 'slow', 'It answers much more slowly than usual');
   return instances;
 }
@@ -106,6 +112,14 @@ function mark(instance: Instance | undefined, symptom: Symptom, reason: string):
   if (instance === undefined || instance.state === 'stopped') return;
   if (symptom !== 'unreachable') instance.answersBadly = true;
   if (instance.symptom === undefined) Object.assign(instance, { symptom, reason });
+}
+
+/**
+ * A frozen process passes checks that only connect. Clients that give up on it count as 4xx, not as errors. Older agents
+ * report no status classes.
+ */
+function isHanging({ figures: { requests, errors, statuses, p50 } }: RecentTraffic): boolean {
+  return requests >= 3 && errors + (statuses?.['4xx'] ?? 0) === requests && (p50 ?? 0) >= 0.9;
 }
 
 function markUnreachable(find: Finder, { samples, now }: Snapshot): void {

@@ -1,6 +1,6 @@
 import type { FailureView, NodeView, Notice, RolloutNodeStatus } from '@shoal/common';
 import type { AlertSettings } from '../../observe/alerts/settings.js';
-import type { RecentCounts, StatStorage } from '../../observe/telemetry/storage.js';
+import type { RecentCounts, RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Graph } from './graph.js';
 
 /** The newest rollout, while it is in progress or if it went wrong. */
@@ -31,6 +31,8 @@ export interface Snapshot {
   readonly samples: ReturnType<StatStorage['latest']>;
   /** The requests of services with errors in several periods, the shortest first. */
   readonly errors: readonly (readonly RecentCounts[])[];
+  /** The last seconds of the requests to backends. */
+  readonly latest: readonly RecentTraffic[];
   /** The instances and backends that are behind alerts about latency. */
   readonly slow: readonly RecentCounts[];
   readonly limits: Pick<AlertSettings, 'errorRate' | 'minRequests'>;

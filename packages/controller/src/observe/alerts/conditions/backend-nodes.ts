@@ -1,11 +1,14 @@
 import { plainText } from '@shoal/common';
 import type { NodeAt } from '../../../fleet/nodes/nodes-by-address.js';
 import type { MeasuredCondition } from '../alert-codes.js';
+import type { Facts } from '../facts.js';
 
-/** A server as people can find it: `10.0.0.2:80 (web2)`. */
-export function backendName(address: string, nodeAt: NodeAt): string {
+/** A server as people can find it: `10.0.0.2:80 (shop on web2)`. */
+export function backendName(address: string, nodeAt: NodeAt, services: Facts['backendServices']): string {
   const node = nodeAt(address);
-  return node === undefined ? plainText(address, 100) : `${plainText(address, 100)} (${node})`;
+  const service = services?.get(address);
+  const name = service === undefined ? node : `${service} on ${node}`;
+  return node === undefined ? plainText(address, 100) : `${plainText(address, 100)} (${name})`;
 }
 
 /**

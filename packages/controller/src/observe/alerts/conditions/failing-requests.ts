@@ -51,6 +51,7 @@ function judgeService(
   traffic: Facts['traffic'],
   limits: Limits,
   { isActive, nodeAt }: { readonly isActive: boolean; readonly nodeAt: NodeAt },
+  backendServices: Facts['backendServices'],
 ): MeasuredCondition[] {
   const nodes = countBy(traffic, ({ node, backend }) => (backend === null ? node : undefined));
   const all = addCounts(nodes.values());
@@ -72,7 +73,7 @@ function judgeService(
   });
   const everywhere = [...nodes.keys()].sort();
   if (explains(backend) && (!explains(node) || backend.errors >= node.errors)) {
-    const names = backend.names.map((address) => backendName(address, nodeAt));
+    const names = backend.names.map((address) => backendName(address, nodeAt, backendServices));
     const where = ` to ${names.length === 1 ? 'backend' : 'backends'} ${listed(names, 3)} fail`;
     return [{ ...condition(backend.count, where, everywhere), ...behind(backend.names, nodeAt) }];
   }
@@ -90,12 +91,14 @@ function judgeService(
  * cause that explains most of the errors is named. `isActive`: whether there is an alert about the service.
  */
 export function failingRequests(
-  { traffic, nodes }: Pick<Facts, 'traffic' | 'nodes'>,
+  { traffic, nodes, backendServices }: Pick<Facts, 'backendServices' | 'traffic' | 'nodes'>,
   limits: Limits,
   isActive: (service: string) => boolean,
 ): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   return [...byService(traffic)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([service, own]) => judgeService(service, own, limits, { isActive: isActive(service), nodeAt }));
+    .flatMap(([service, own]) =>
+      judgeService(service, own, limits, { isActive: isActive(service), nodeAt }, backendServices),
+    );
 }

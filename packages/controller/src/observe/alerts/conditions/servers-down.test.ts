@@ -33,16 +33,19 @@ t.test('nodes that are down or unhealthy are reported, unless they are drained',
 
 t.test('backends that a load balancer reports as down are named', async (t) => {
   const now = 10_000_000;
+  const backendServices = new Map([['10.0.0.2:80', 'shop']]);
   const texts = (values: Record<string, number>, web2: Partial<NodeView> = {}, at = now): string[] => {
     const nodes = [nodeNamed('lb1'), nodeNamed('web2', web2)];
-    return backendsDown({ samples: [{ node: 'lb1', at, values }], nodes, now }).map(({ text }) => text);
+    return backendsDown({ samples: [{ node: 'lb1', at, values }], nodes, now, backendServices }).map(
+      ({ text }) => text,
+    );
   };
   const down = { 'service.lb.server.10.0.0.2:80.up': 0, 'service.lb.server.10.0.0.3:80.up': 1 };
-  const one = ['Service lb: backend 10.0.0.2:80 (web2) is down'];
+  const one = ['Service lb: backend 10.0.0.2:80 (shop on web2) is down'];
   t.strictSame(texts(down), one);
   t.match(texts({ ...down, 'service.lb.server.10.0.0.2:80.check_status': 400 }), [/status 400.*checkHost/]);
   t.strictSame(texts({ ...down, 'service.lb.server.10.0.0.3:80.up': 0 }), [
-    'Service lb: backends 10.0.0.2:80 (web2), 10.0.0.3:80 are down',
+    'Service lb: backends 10.0.0.2:80 (shop on web2), 10.0.0.3:80 are down',
   ]);
   t.strictSame(texts({ ...down, 'service.lb.server.10.0.0.2:80.draining': 1 }), [], 'draining');
   t.strictSame(texts(down, { status: 'converging' }), [], 'a change is in progress there');

@@ -46,7 +46,8 @@ export function backendsDown({
   samples,
   nodes,
   now,
-}: Pick<Facts, 'samples' | 'nodes' | 'now'>): readonly MeasuredCondition[] {
+  backendServices,
+}: Pick<Facts, 'backendServices' | 'samples' | 'nodes' | 'now'>): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
   const stopping = new Set(nodes.filter(isStopping).map(({ name }) => name));
   const down = new Map<string, { readonly addresses: Set<string>; readonly balancers: Set<string> }>();
@@ -66,7 +67,7 @@ export function backendsDown({
   return [...down].map(([service, found]) => {
     const addresses = [...found.addresses].sort();
     const names = listed(
-      addresses.map((address) => backendName(address, nodeAt)),
+      addresses.map((address) => backendName(address, nodeAt, backendServices)),
       3,
     );
     const words = addresses.length === 1 ? `backend ${names} is` : `backends ${names} are`;

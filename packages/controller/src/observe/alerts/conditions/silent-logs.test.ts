@@ -34,7 +34,7 @@ const haproxy = (perSecond: number) => (seconds: number) => ({
   haproxy_frontend_http_requests_total: (perSecond + 30) * seconds,
 });
 const passed = (requests: number, errors = 0) => ({
-  backends: [{ node: 'web1', services: ['web'], traffic: figures(requests, errors) }],
+  backends: [{ node: 'web1', address: '10.0.0.1:80', services: ['web'], traffic: figures(requests, errors) }],
 });
 
 t.test('a service that counts requests which its log lacks is reported', async (t) => {

@@ -9,7 +9,7 @@ export const logRoundMs = 20_000;
 /** What the cluster's load balancers do with its other services. */
 export interface Balancing {
   /** Backends that have exactly one service. */
-  readonly backends: readonly Pick<Required<BackendView>, 'node' | 'services' | 'traffic'>[];
+  readonly backends: readonly Pick<Required<BackendView>, 'address' | 'node' | 'services' | 'traffic'>[];
   /** By service: on how many nodes a service runs that may check its health. */
   readonly balancers: ReadonlyMap<string, number>;
 }

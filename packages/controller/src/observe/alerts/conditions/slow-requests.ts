@@ -38,12 +38,13 @@ function judgeService(
   limit: number,
   rows: readonly RecentTraffic[],
   nodeAt: NodeAt,
+  backendServices: Facts['backendServices'],
 ): MeasuredCondition {
   const nodes = slowAmong(rows, limit, ({ node, backend }) => (backend === null ? node : undefined));
   const backends = slowAmong(rows, limit, ({ backend }) => backend ?? undefined);
   const isBackend = backends.names.length > 0 && !backends.isAll;
   const names = isBackend
-    ? backends.names.map((address) => backendName(address, nodeAt))
+    ? backends.names.map((address) => backendName(address, nodeAt, backendServices))
     : nodes.isAll
       ? []
       : nodes.names;
@@ -63,7 +64,12 @@ function judgeService(
  * service began, in seconds. It still applies, so that a long problem doesn't become usual.
  */
 export function slowRequests(
-  { latencies, recentOf, nodes }: Pick<Facts, 'latencies' | 'recentOf' | 'nodes'>,
+  {
+    latencies,
+    recentOf,
+    nodes,
+    backendServices,
+  }: Pick<Facts, 'backendServices' | 'latencies' | 'recentOf' | 'nodes'>,
   limits: Limits,
   usualOf: (service: string) => number | undefined,
 ): readonly MeasuredCondition[] {
@@ -73,6 +79,6 @@ export function slowRequests(
     if (usual === null || p95 === null || requests < limits.minRequests) return [];
     const limit = latencyLimit(usual, limits);
     if (p95 <= limit) return [];
-    return [judgeService({ service, p95, usual }, limit, recentOf(service), nodeAt)];
+    return [judgeService({ service, p95, usual }, limit, recentOf(service), nodeAt, backendServices)];
   });
 }

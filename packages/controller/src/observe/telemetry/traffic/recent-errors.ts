@@ -16,15 +16,18 @@ interface Place {
  */
 export function recentErrors(
   slots: RecentSlots,
-  services: Iterable<string>,
+  services: ReadonlySet<string>,
   periodsMs: readonly number[],
   knownUntil: (node: string) => number,
 ): readonly (readonly RecentCounts[])[] {
   const found = periodsMs.map((): RecentCounts[] => []);
-  const nodes = [...slots.tables];
-  for (const service of services) {
-    for (const node of nodes) {
-      const starts = periodsMs.map((ms) => Math.ceil((knownUntil(node) - ms) / slotMs) * slotMs);
+  for (const node of services.size === 0 ? [] : slots.tables) {
+    const starts = periodsMs.map((ms) => Math.ceil((knownUntil(node) - ms) / slotMs) * slotMs);
+    const own = new Set<string>();
+    slots.each(node, Math.min(...starts), Number.POSITIVE_INFINITY, { by: 'all' }, (_at, service) => {
+      if (services.has(service)) own.add(service);
+    });
+    for (const service of own) {
       for (const by of ['all', 'backend'] as const) addCounts(found, slots, { node, service, by }, starts);
     }
   }
