@@ -6,8 +6,10 @@ import type { LoggedRequest } from './request-of-line.js';
 import { routeOfPath } from './route-of-path.js';
 import type { SlotCounts } from './slot-counts.js';
 
-/** Most names of each kind for a service, besides `other`. */
+/** Most names of routes and of clients for a service, besides `other`. */
 const mostNames = 50;
+/** A load balancer has the instances of many services. The controller stores as many names. */
+const mostBackends = 200;
 
 /** The routes, backends and networks of clients that a service's requests are divided by. */
 export class RequestGroups {
@@ -18,7 +20,7 @@ export class RequestGroups {
   /** `shown`: how to show a name, without secrets. */
   constructor(shown: (name: string) => string) {
     this.#routes = new FrequentNames(mostNames, shown);
-    this.#backends = new FrequentNames(mostNames, shown);
+    this.#backends = new FrequentNames(mostBackends, shown);
     this.#clients = new FrequentNames(mostNames, shown);
   }
 
