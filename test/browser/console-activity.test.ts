@@ -130,6 +130,21 @@ test('the verdict begins with the most severe problem', async (t) => {
   t.same([above([], 0), above([notice('warning')], 0), above([], 0.2)], ['good', 'warn', 'warn']);
 });
 
+test('the verdict names causes, and leaves out what they explain', async (t) => {
+  const [database, node, certificate] = ['db', 'node', 'certificate'].map((text) => ({
+    severity: 'critical',
+    text,
+  }));
+  const notices = [{ severity: 'critical', text: 'errors', isExplained: true }, certificate];
+  t.same(logic.verdictOf({ causes: [database, node], notices, license: { warnings: [] } }), {
+    tone: 'bad',
+    first: database,
+    others: [node, certificate],
+    alsoCauses: [node],
+    problems: 3,
+  });
+});
+
 test('the beginning of a problem is shown in the time zone of the user', async (t) => {
   const at = Date.UTC(2026, 0, 2, 3, 4);
   const text = 'Node a is down, since 2026-01-02 03:04 UTC. Revision 2 was rolled out there 2 min before';

@@ -183,7 +183,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
     const lists =
       'status operations whoami account/cli-login tokens nodes members license gossip-keys drifts audit secrets bans images';
     const changes = 'revisions revision revision/diff rollout rollouts timeline';
-    const measured = 'logs logs/histogram logs/usage stats stats/latest traffic services services/web';
+    const measured =
+      'logs logs/histogram logs/usage stats stats/latest traffic topology services services/web';
     for (const path of ['users', 'sessions', 'account', 'additions', 'uploads'])
       await api.request('GET', `${base}/${path}`);
     const operated =

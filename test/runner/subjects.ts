@@ -199,6 +199,13 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
+    [
+      controller('serve/topology/'),
+      ['packages/console/src/observe/', 'test/lab/subjects/console/map-shop.py'],
+    ],
+    [lab('console/console-map.')],
+  ),
+  subject(
     [['packages/console/']],
     [
       ['test/browser/'],

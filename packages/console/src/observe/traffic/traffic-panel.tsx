@@ -38,12 +38,10 @@ interface TrafficPanelProps {
   readonly divisions: readonly [TrafficGrouping, ...TrafficGrouping[]];
   /** What to do if there were no requests. */
   readonly empty: ComponentChildren;
-  /** Explains the total. */
-  readonly note?: string;
 }
 
 /** Requests, errors and latency over time, divided as the user chooses, with marks for what happened. */
-export function TrafficPanel({ service, divisions, empty, note }: TrafficPanelProps): JSX.Element {
+export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): JSX.Element {
   const [by, setBy] = useChoice('by', divisions);
   const [period, setPeriod] = useChoice<PeriodKey>('period', periodKeys);
   const { data, error } = useTraffic(by, periods[period], service);
@@ -73,7 +71,9 @@ export function TrafficPanel({ service, divisions, empty, note }: TrafficPanelPr
         </div>
       )}
       {data !== undefined && hasRequests && <Traffic key={data.by} {...data} marks={marks} />}
-      {note !== undefined && hasRequests && by === 'all' && <p class="hint">{note}</p>}
+      {service === undefined && hasRequests && by === 'all' && (
+        <p class="hint">Each request counts once, where it enters.</p>
+      )}
     </Section>
   );
 }

@@ -172,7 +172,10 @@ function judge(subject: Subject, dependencies: readonly Dependency[], snapshot: 
   const own = [...lost, ...ownCauses(subject, unexplained, snapshot)];
   if (isUsed && isDown && instances.some(({ state }) => state === 'stopped'))
     own.push({ kind: 'stopped', vertex });
-  const inherited = [...new Set(sick.map(explain)), outages].flat();
+  const passedOn = causesIn(
+    dependencies.filter(({ kind, service }) => kind === 'http' && service === 'degraded'),
+  );
+  const inherited = [...new Set(sick.map(explain)), outages, passedOn].flat();
   if (alert !== undefined && own.length + inherited.length === 0) {
     inherited.push(...firstOf(forErrors, here));
     if (inherited.length === 0) own.push({ kind: 'alert', vertex, alert });
