@@ -49,16 +49,15 @@ t.teardown(async () => {
 });
 
 const passwordOf = (name: string) => `only for ${name} #1`;
-const miniflux = (name: string) => [
-  'healthPath=/healthcheck',
-  `environment=# From a laptop
+const envFile = (name: string) => `# From a laptop
 PORT=3000
 DATABASE_URL=postgres://localhost/development
 CREATE_ADMIN=1
 ADMIN_USERNAME=${name}
 ADMIN_PASSWORD="${passwordOf(name)}"
-`,
-];
+`;
+for (const name of ['feeds', 'news']) await controller.write(`/root/${name}.env`, envFile(name));
+const miniflux = (name: string) => ['healthPath=/healthcheck', `environment=/root/${name}.env`];
 /** For each node's load balancer, all users in the application's database. */
 const usersOf = (name: string) =>
   Promise.all(
@@ -80,11 +79,11 @@ const pids = () =>
     ),
   );
 // That path asks the database.
-const feedsLoad = {
+const feedsLoad = async () => ({
   targets: nodes.map(({ address }) => `https://${address}`),
   tls: { serverName: 'feeds.example', ca: (await cluster.shoal(['certificate', 'ca'])).stdout },
   mix: [{ host: 'feeds.example', path: '/healthcheck' }],
-};
+});
 const slow = { bail: true, timeout: 1_500_000 };
 let firstPids: number[] = [];
 
@@ -99,6 +98,16 @@ t.test('an uploaded application gets a database and a load balancer', slow, asyn
     ...miniflux('feeds'),
   );
   t.same(await usersOf('feeds'), ['feeds', 'feeds', 'feeds']);
+  // The next migration then runs on a replica's node, before the rollout reaches the primary.
+  await cluster.lab.waitFor(
+    () => cluster.shoal(['service', 'run', 'feeds-db', 'switchover'], { timeoutMs: 120_000 }),
+    {
+      what: 'a switchover',
+      timeoutMs: 180_000,
+      intervalMs: 3000,
+    },
+  );
+  t.same(await usersOf('feeds'), ['feeds', 'feeds', 'feeds']);
   firstPids = await pids();
 });
 
@@ -106,7 +115,9 @@ t.test('an image shares both, with data of its own', slow, async (t) => {
   await controller.copyIn(image.file, '/root/miniflux.tar');
   await cluster.shoal(['image', 'add', '/root/miniflux.tar'], { timeoutMs: 180_000 });
   const settings = [`image=${image.name}`, 'containerPort=8080', 'migration=-migrate', ...miniflux('news')];
-  await keepsServing(t, cluster, feedsLoad, () => applyRecipe(cluster, 'application', 'news', ...settings));
+  await keepsServing(t, cluster, await feedsLoad(), () =>
+    applyRecipe(cluster, 'application', 'news', ...settings),
+  );
   t.same(await usersOf('news'), ['news', 'news', 'news']);
 });
 
@@ -118,7 +129,7 @@ t.test('the identity cluster shares both too, and issues tokens', slow, async (t
     'version=26.7.3',
     `javaOptions=${javaOptions.join(' ')}`,
   ];
-  await keepsServing(t, cluster, feedsLoad, () =>
+  await keepsServing(t, cluster, await feedsLoad(), () =>
     applyRecipe(cluster, 'identity-cluster', 'id', ...settings),
   );
   const { stdout } = await cluster.shoal(['service', 'run', 'id', 'first-password']);

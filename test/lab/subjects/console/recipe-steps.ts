@@ -35,7 +35,8 @@ export async function askNode(
   url: string,
   ...options: string[]
 ): Promise<string> {
-  await controller.exec('[ -s /root/ca.pem ] || shoal certificate ca > /root/ca.pem');
+  if (url.startsWith('https:'))
+    await controller.exec('[ -s /root/ca.pem ] || shoal certificate ca > /root/ca.pem');
   const curl = ['curl', '-sSf', '--cacert', '/root/ca.pem', '--connect-to', `::${address}:`, ...options, url];
   return (await lab.waitFor(() => controller.exec(curl), { what: url, timeoutMs: 60_000, intervalMs: 1000 }))
     .stdout;
