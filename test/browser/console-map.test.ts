@@ -106,6 +106,11 @@ test('the map', { skip: needs('chromium') }, async (t) => {
     await page.setViewportSize({ width: 1280, height: 800 });
   });
 
+  await t.test('shows only its own paths on a service’s page', async (t) => {
+    await open(smallMap(), '/services/shop');
+    t.same(await names(), ['db', 'edge', 'shop', 'shop.example']);
+  });
+
   await t.test('shows long names and markup as text', async (t) => {
     const [markup, long] = ['<img src=x onerror=alert(1)>', 'w'.repeat(250)];
     await open(

@@ -1,6 +1,7 @@
 import type { LicenseView, NodeView, RevisionView, StatusView } from '@shoal/common';
 import type { Answers } from './fake-controller.js';
 import { eventsOf, noticesOf } from './made-up-events.js';
+import { topologyOf } from './made-up-map.js';
 import { nodesOf, type Trouble } from './made-up-nodes.js';
 import { groupsOf, servicesOf } from './made-up-services.js';
 import { trafficView } from './made-up-traffic.js';
@@ -50,6 +51,7 @@ export function madeUpCluster(trouble: Trouble): Answers {
   return {
     ...withNodes(nodes, trouble),
     'service.list': () => ({ services }),
+    'topology.get': () => topologyOf(trouble),
     'task.list': () => ({ tasks: [] }),
     'task.runs': () => ({ runs: [] }),
     'service.get': (input) => found(services.find(({ name }) => name === input.get('name'))),
@@ -86,6 +88,7 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
       truncated: false,
     }),
     'service.list': () => ({ services: [] }),
+    'topology.get': () => ({ vertices: [], edges: [], faults: [] }),
     'traffic.query': (input) => trafficView(input, {}),
     'event.list': () => ({ events: [], truncated: false }),
   };

@@ -30,7 +30,7 @@ test('a service has its nodes, backends, clients, routes and metrics', options, 
   t.equal(await region(page, 'Metrics').count(), 0, 'it reports none');
   t.equal(await region(page, 'Containers').count(), 0);
   await checkLooks(t, page, 'service');
-  await page.getByRole('list', { name: 'Way of the requests' }).getByRole('link', { name: 'edge' }).click();
+  await region(page, 'Map').getByRole('link', { name: 'edge', exact: true }).click();
   await table(page, 'Backends of edge').waitFor();
   await checkLooks(t, page, 'service-balancer');
   await goTo(page, 'Services');

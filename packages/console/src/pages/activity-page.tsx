@@ -29,7 +29,9 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
   const topology = useTopology();
   // An error shows that the controller still answers.
   const isUnknown = useDisconnected() || (topology.staleSince !== undefined && topology.error === undefined);
-  const { data: services, error } = useServices();
+  // The rest of the page follows the map: its requests would delay the map, and the map would push it down.
+  const hasMap = topology.data !== undefined || topology.error !== undefined;
+  const { data: services, error } = useServices(hasMap);
   const verdict = useMemo(
     () => (status === null ? undefined : verdictOf(status, services)),
     [status, services],
@@ -65,7 +67,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
             },
           })}
     >
-      {!isEmpty && <MapPanel topology={topology} />}
+      {topology.data?.vertices.length !== 0 && <MapPanel topology={topology} />}
       {!isUnknown && <OtherNotices verdict={verdict} />}
       {checklist}
       {isEmpty ? (
@@ -76,13 +78,15 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
           </p>
         </UnlessScoped>
       ) : (
-        <TrafficPanel
-          divisions={['all', 'service', 'node', 'backend', 'route', 'client']}
-          empty={<WithoutRequests services={services ?? []} />}
-        />
+        hasMap && (
+          <TrafficPanel
+            divisions={['all', 'service', 'node', 'backend', 'route', 'client']}
+            empty={<WithoutRequests services={services ?? []} />}
+          />
+        )
       )}
       {error !== undefined && <ErrorNotice error={error} />}
-      <RecentEvents limit={8} />
+      {hasMap && <RecentEvents limit={8} />}
     </Page>
   );
 }

@@ -10,6 +10,7 @@ import { logsPath, servicePath } from '../data/state/router.js';
 import { type PageProps, useRights } from '../data/state/session.js';
 import { RoutesPanel } from '../edge/routes/routes-panel.js';
 import { RecentEvents } from '../observe/events/recent-events.js';
+import { ServiceMap } from '../observe/map/map-panel.js';
 import { AboutService } from '../observe/services/about-service.js';
 import { ActionsPanel } from '../observe/services/actions-panel.js';
 import { BackendTable } from '../observe/services/backend-table.js';
@@ -22,7 +23,6 @@ import { NoAccessLog } from '../observe/services/no-access-log.js';
 import { RemoveButton } from '../observe/services/remove-button.js';
 import { ReportsPanel } from '../observe/services/reports-panel.js';
 import { ScaleButton } from '../observe/services/scale-button.js';
-import { ServiceFlow } from '../observe/services/service-flow.js';
 import { TasksPanel } from '../observe/services/tasks-panel.js';
 import { servicesEveryMs } from '../observe/services/use-services.js';
 import { TopGroups } from '../observe/traffic/top-groups.js';
@@ -98,7 +98,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       <AboutService service={service} last={last} />
       <RoutesPanel key={name} service={name} />
       {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
-      <ServiceFlow service={service} front={front} behind={behind} />
+      <ServiceMap service={name} />
       {hasTraffic ? (
         <TrafficPanel
           service={name}

@@ -58,7 +58,10 @@ export function MapPanel({ topology: { data, error, staleSince }, service }: Map
   );
   const content = () => {
     if (data === undefined || selection === undefined) return !error && <Loading what="the map" />;
-    if (selection.rows.length === 0) return <p class="empty">Nothing on the map matches.</p>;
+    if (selection.rows.length === 0)
+      return (
+        <p class="empty">{service ? 'This service isn’t on the map yet.' : 'Nothing on the map matches.'}</p>
+      );
     if (mode === 'table' || selection.needsTable) return <MapTable view={data} vertices={selection.rows} />;
     return (
       <MapGraph
