@@ -1,3 +1,4 @@
+import { isMapping } from '../../base/config/is-mapping.js';
 import { getOrAdd } from '../../base/maps.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { mainPort } from '../manifest/backend-ports.js';
@@ -113,7 +114,7 @@ function listenerOf(
 }
 
 function certificateName(tls: unknown): string {
-  return /^\{ certificate: (\S+) \}$/.exec(String(tls))?.[1] ?? '';
+  return isMapping(tls) ? String(tls['certificate'] ?? '') : '';
 }
 
 function backendView(name: string, backend: Backend = {}, percent = 100): ListedBackend {

@@ -64,7 +64,10 @@ const parameters = {
   backends: byName(mapping({ service: text, port: number, servers, hostHeader: text })),
   sites: list(mapping(site, 'hosts')),
   tcp: list(
-    mapping({ listenPort: number, backend: text, routes: list(mapping({ backend: text })) }, 'listenPort'),
+    mapping(
+      { listenPort: number, backend: text, routes: list(mapping({ hosts: texts, backend: text })) },
+      'listenPort',
+    ),
   ),
 } satisfies Record<keyof BalancerParams, JsonSchema>;
 

@@ -50,11 +50,9 @@ export class BalancerEditor {
   readonly newSecrets: Record<string, string> = {};
   /** Changes outside of its parameters. */
   readonly otherEdits: SpecEdit[] = [];
-  readonly name: string;
   readonly #layers: readonly { path: string[]; before: WrittenParams; params: WrittenParams }[];
 
   constructor(name: string, service: ServiceSpec) {
-    this.name = name;
     this.#layers = paramLayers(service).map(({ path, params }) => ({
       path: ['services', name, ...path.map(String)],
       before: params,

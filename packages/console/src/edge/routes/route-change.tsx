@@ -32,7 +32,7 @@ export type Edit = (editor: BalancerEditor) => string;
 
 /** What the fields of a form get. */
 export interface FormControls {
-  /** The mistakes at and below this key of the spec. Those that no field asks for appear below the form. */
+  /** The mistakes at this key of the spec, or in its list. Those that no field asks for appear below the form. */
   readonly errorAt: (key: string) => string | undefined;
   /** Reviews another change than the form's own. */
   readonly review: (edit: Edit) => void;
@@ -75,7 +75,7 @@ interface Prepared {
 
 async function prepare({ service, spec, basedOn }: BalancerContext, edit: Edit): Promise<Prepared> {
   const written = spec.services[service];
-  if (written === undefined) throw refusal(`${service} is no longer in the spec`);
+  if (written === undefined) throw refusal(`The service ${service} is no longer in the spec`);
   const editor = new BalancerEditor(service, written);
   const reason = edit(editor).slice(0, 200);
   const { newSecrets, warnings, weakenedRules } = editor;

@@ -28,7 +28,7 @@ function pick<T extends object>(from: T, keys: readonly string[]): Partial<T> {
 function copiedRules(editor: BalancerEditor, from: Rules, source: string, target: string): Rules {
   const rules = pick(from, [...ruleNames, 'clientCa']);
   const names = Object.keys(rules).join(', ');
-  if (names) editor.warnings.add(`${target} gets a copy of the rules of ${source}: ${names}`);
+  if (names) editor.warnings.add(`The rules of ${source} are copied to ${target}: ${names}`);
   return rules;
 }
 
@@ -45,6 +45,9 @@ export function addHost(
       ...site,
       hosts: site.hosts.filter((host) => typeof host === 'string'),
     }));
+    const taken = hosts.find((host) => siteFor(named, host)?.host.toLowerCase() === host);
+    if (taken)
+      throw refusal(`The name ${taken} is already used. Add a route to its virtual host instead`, 'hosts');
     // If the names had different rules, the plan reports those that are lost.
     const [wildcard] = hosts.flatMap((host) => siteFor(named, host) ?? []);
     const rules = wildcard && copiedRules(editor, wildcard.site, wildcard.host, hosts.join(', '));
@@ -165,7 +168,7 @@ export function convertToHost(
 ): void {
   const { params } = editor;
   const { service, paths = [] } = params;
-  if (!service) throw refusal(`${editor.name} doesn’t have the parameter service on all nodes`);
+  if (!service) throw refusal(`The load balancer doesn’t have the parameter service on all nodes`);
   const backendKeys = ['sticky', 'stickyCookie', 'checkPath', 'checkHost'];
   const moved = [...serviceKeys, ...backendKeys, 'serverName'];
   const overridden = moved.find((key) => editor.isOverridden(key));
@@ -190,7 +193,7 @@ export function convertToHost(
     { hosts, backend, ...(routes.length > 0 && { routes }) },
   ]);
   editor.warnings.add(
-    `${service} will only be served at ${hosts.join(', ')}. Other names and addresses will get a 404`,
+    `The service ${service} will only be served at ${hosts.join(', ')}. Other names and addresses will get a 404`,
   );
   if (sticky === 'cookie') editor.warnings.add('Clients with a sticky cookie may move to another node once');
 }

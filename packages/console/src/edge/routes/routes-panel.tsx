@@ -9,6 +9,7 @@ import { cluster } from '../../data/state/cluster.js';
 import { may } from '../../data/state/roles.js';
 import { useRights } from '../../data/state/session.js';
 import { useStore } from '../../data/state/store.js';
+import { GuideLink } from '../../ui/guide-link.js';
 import { Link } from '../../ui/link.js';
 import { ErrorNotice } from '../../ui/notice.js';
 import { RowButton } from '../../ui/row-button.js';
@@ -58,6 +59,7 @@ function Routes({ service, list }: { service: string; list: RouteList }): JSX.El
     <section class="routes" aria-labelledby="routes">
       <div class="routes-head">
         <h2 id="routes">Virtual hosts and routes</h2>
+        <GuideLink to="guides/routes.md">Help</GuideLink>
         {(search !== '' || tables.some(({ routes }) => routes.length > 5)) && (
           <input
             type="search"

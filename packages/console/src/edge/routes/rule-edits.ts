@@ -25,7 +25,8 @@ function setRule<Name extends RuleName>(
   name: Name,
   change: RuleChange<Name>,
 ): void {
-  const warn = ({ path = '/' }: SiteRoute, text: string) => editor.warnings.add(`${hosts[0]}${path} ${text}`);
+  const warn = ({ path = '/' }: SiteRoute, text: string) =>
+    editor.warnings.add(`The route ${hosts[0]}${path} ${text}`);
   const close = ({ public: isPublic, ...route }: SiteRoute): SiteRoute => {
     if (isPublic) warn(route, 'will no longer be public, so its virtual host’s access rules will apply too');
     return route;
@@ -110,7 +111,7 @@ export function removePassword(editor: BalancerEditor, { hosts, match }: RouteAd
       const [place, isLast] = [`${hosts[0]}${owner.path ?? ''}`, Object.keys(others).length === 0];
       // Without its last user, a route would be open to others.
       if (owner !== target && (isLast || !isSame(password, target.passwords?.[user]))) {
-        editor.warnings.add(`${user} keeps access to ${place}, which has its own passwords`);
+        editor.warnings.add(`The user ${user} keeps access to ${place}, which has its own passwords`);
         return owner;
       }
       if (isLast && match && site.passwords)

@@ -39,7 +39,8 @@ export function withTraffic(table: RouteTable, windows: readonly CountedPaths[])
   }
   const routes = table.routes.map((route) => {
     const traffic = sums.get(route);
-    return traffic ? { ...route, traffic } : route;
+    // Nodes don't track paths that only ever redirect, so 0 would be wrong.
+    return traffic && (route.redirect === undefined || traffic.perSecond > 0) ? { ...route, traffic } : route;
   });
   return { ...table, routes, measuredNodes: windows.length, unassigned };
 }
