@@ -187,10 +187,7 @@ export const subjects: readonly Subject[] = [
     [integration('forms-commands.')],
   ),
   subject(
-    [
-      common('api/recipe api/application-recipe. api/identity-recipe. api/question. api/answers/'),
-      cli('commands/changes/init. tasks/init/'),
-    ],
+    [common('api/recipes/ api/answers/'), cli('commands/changes/init. tasks/init/')],
     [
       integration('console-init. manual-everyday-commands.'),
       ['test/browser/console-pairs.', 'test/browser/console-recipe-form.'],
@@ -370,7 +367,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
-      common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipe'),
+      common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipes/'),
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],

@@ -112,6 +112,8 @@ t.test('another attempt uses the certificates of the first, also with another na
     const { content } = await add(empty, id, 'second', given, stored);
     t.strictSame(content.create?.certificates, create.certificates);
     if (id !== 'application') continue;
+    const afterRemoval = await add({ ...empty, create }, id, 'second', given, stored);
+    t.has(afterRemoval.params('second-db'), { hostname: 'second-db.internal' }, "not a removed service's");
     const { params } = await add(content, id, 'first', { database: 'new' }, stored);
     t.has(params('first-db'), { hostname: 'first-db-2.internal' }, 'a name in use is never given twice');
   }

@@ -92,3 +92,17 @@ t.test('removing those leaves the others running', slow, async (t) => {
   );
   t.equal(stdout, 'active\ninactive\nactive\ninactive\n');
 });
+
+t.test("an own unit outlives the package's, and a service can move between them", slow, async (t) => {
+  const pid = await node.mainPid('shoal-nginx-web');
+  const activeWith = async (ownUnit: boolean) => {
+    const web = { blueprint: 'nginx', nodes: 'all', params: { listenPort: 8080, ownUnit, body: 'first' } };
+    await cluster.apply(JSON.stringify({ cluster: 'shoal', services: { web } }), 'a test');
+    t.equal(await askNode(cluster, node, 'http://any.example:8080/'), 'first');
+    return (await node.exec('systemctl is-active nginx shoal-nginx-web', patiently)).stdout;
+  };
+  t.equal(await activeWith(true), 'inactive\nactive\n');
+  t.equal(await node.mainPid('shoal-nginx-web'), pid);
+  t.equal(await activeWith(false), 'active\ninactive\n');
+  t.equal(await activeWith(true), 'inactive\nactive\n');
+});

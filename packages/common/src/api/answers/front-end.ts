@@ -1,5 +1,5 @@
-import type { Answers, Question, Texts } from '../question.js';
-import type { Addition, Recipe, RecipeContext } from '../recipe-parts.js';
+import type { Answers, Question, Texts } from '../recipes/question.js';
+import type { Addition, Recipe, RecipeContext } from '../recipes/recipe.js';
 
 /** The recipe's questions. Those with nothing to choose from count as advanced. */
 export function questionsOf(

@@ -1,7 +1,7 @@
 import { meantOrKnown } from '../../base/config/nearest.js';
 import { cleanHost, cleanText } from '../../base/text/typed-text.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
-import type { Question, QuestionKind, Variable } from '../question.js';
+import type { Question, QuestionKind, Variable } from '../recipes/question.js';
 import { parseEnvFile } from './env-file.js';
 import { isSecretVariable } from './secret-variable.js';
 

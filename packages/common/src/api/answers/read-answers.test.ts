@@ -1,5 +1,5 @@
 import t from 'tap';
-import { chosenVariables, type Question, type QuestionKind } from '../question.js';
+import { chosenVariables, type Question, type QuestionKind } from '../recipes/question.js';
 import { readAnswers } from './read-answers.js';
 
 const question = (key: string, more: Partial<Question>): Question => ({ key, label: key, hint: '', ...more });

@@ -1,5 +1,5 @@
 import { listed } from '../../base/text/listed.js';
-import { chosenVariables, type Question, type Texts } from '../question.js';
+import { chosenVariables, type Question, type Texts } from '../recipes/question.js';
 import { readAnswer, type Secrecy } from './read-answer.js';
 
 /** What a user has entered. A question without a key in `typed` gets its default. */

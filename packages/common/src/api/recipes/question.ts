@@ -1,6 +1,6 @@
 /** What a recipe asks, and the answers that it gets. This module works in browsers. */
 
-import type { NodeSelector } from '../model/spec/spec.js';
+import type { NodeSelector } from '../../model/spec/spec.js';
 
 /** Answers by the keys of their questions. */
 export type Texts = Readonly<Record<string, string>>;

@@ -1,14 +1,14 @@
 /** The recipe "Identity cluster". This module works in browsers. */
 
-import { proxyPort } from '../model/references/proxy-port.js';
-import type { NodeSelector } from '../model/spec/spec.js';
+import { proxyPort } from '../../model/references/proxy-port.js';
+import type { NodeSelector } from '../../model/spec/spec.js';
+import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
+import { addDatabase, databaseQuestion, databaseServices, hostnameOf } from './database.js';
+import { type NamedService, neighbors, serviceChoices } from './neighbors.js';
+import { blueprintName } from './ports.js';
 import { chosenNodes, type Question } from './question.js';
-import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './recipe-balancer.js';
-import { addDatabase, databaseQuestion, databaseServices, hostnameOf } from './recipe-database.js';
-import { Draft } from './recipe-draft.js';
-import { type NamedService, neighbors, serviceChoices } from './recipe-neighbors.js';
-import { freeName, type Recipe, type RecipeContext, words } from './recipe-parts.js';
-import { blueprintName } from './recipe-ports.js';
+import { freeName, type Recipe, type RecipeContext, usedNames, words } from './recipe.js';
+import { RecipeBuilder } from './recipe-builder.js';
 
 const withDirectory: Question['when'] = ({ directory }) => Boolean(directory);
 const withDownload: Question['when'] = ({ download }) => Boolean(download);
@@ -178,32 +178,32 @@ function consoleClient(url: string, secret: object): object {
 }
 
 /** The parameter `realms`, and its signing keys. */
-function addRealm(draft: Draft, directory: object | undefined): object {
-  const { realm = '', clientSecret } = draft.texts;
-  const { consoleUrl, spec } = draft.around;
-  const used = JSON.stringify(spec.services);
-  const signingKey = freeName(draft.name, (name) => used.includes(`"signingKey":"${name}"`));
+function addRealm(builder: RecipeBuilder, directory: object | undefined): object {
+  const { realm = '', clientSecret } = builder.texts;
+  const { consoleUrl, spec } = builder.around;
+  const used = usedNames(builder.around, 'signingKey');
+  const signingKey = freeName(builder.name, (name) => used.has(name));
   if (!Object.hasOwn(spec.signingKeys ?? {}, signingKey))
-    draft.set(['signingKeys', signingKey], { rotateEvery: '30d', cacheTime: '5m' });
+    builder.set(['signingKeys', signingKey], { rotateEvery: '30d', cacheTime: '5m' });
   const definition = {
     bruteForceProtected: true,
     ...(consoleUrl &&
       clientSecret && {
-        clients: [consoleClient(consoleUrl, draft.secret('-console-secret', clientSecret))],
+        clients: [consoleClient(consoleUrl, builder.secret('-console-secret', clientSecret))],
       }),
   };
   return { [realm]: { signingKey: { signingKey }, ...(directory && { directory }), definition } };
 }
 
 /** With its database, directory and load balancer. */
-function addKeycloak(draft: Draft): void {
-  const { host, password, external, proxies, downloadFrom, version, javaOptions } = draft.texts;
-  const entrance = external ? undefined : chooseEntrance(draft);
-  const tlsPort = entrance?.tlsPort ?? (Number(draft.texts['tlsPort']) || 443);
-  const [port, checkPort] = [draft.port(8443), draft.port(9000)];
-  const db = addDatabase(draft, 'keycloak');
-  const directory = draft.texts['directory'] ? addDirectory(draft) : undefined;
-  const { hostname, certificate } = draft.identity('-internal', '');
+function addKeycloak(builder: RecipeBuilder): void {
+  const { host, password, external, proxies, downloadFrom, version, javaOptions } = builder.texts;
+  const entrance = external ? undefined : chooseEntrance(builder);
+  const tlsPort = entrance?.tlsPort ?? (Number(builder.texts['tlsPort']) || 443);
+  const [port, checkPort] = [builder.port(8443), builder.port(9000)];
+  const db = addDatabase(builder, 'keycloak');
+  const directory = builder.texts['directory'] ? addDirectory(builder) : undefined;
+  const { hostname, certificate } = builder.identity('-internal', '');
   const params = {
     publicUrl: `https://${host}${tlsPort === 443 ? '' : `:${tlsPort}`}`,
     internalName: hostname,
@@ -218,53 +218,61 @@ function addKeycloak(draft: Draft): void {
       name: db.name,
     },
     databasePassword: db.password,
-    adminPassword: draft.secret('-admin-password', password),
-    automationSecret: draft.secret('-automation-secret'),
+    adminPassword: builder.secret('-admin-password', password),
+    automationSecret: builder.secret('-automation-secret'),
     ...(downloadFrom && { downloadFrom }),
     ...(version && { version }),
     ...(javaOptions && { javaOptions: words(javaOptions) }),
-    realms: addRealm(draft, directory),
+    realms: addRealm(builder, directory),
   };
-  draft.service('', 'keycloak', params, directory && { needs: [directory.service] });
+  builder.service('', 'keycloak', params, directory && { needs: [directory.service] });
   if (entrance === undefined) {
-    draft.notes.push(
+    builder.notes.push(
       `Your load balancer must send HTTPS to port ${port} of the nodes, with sticky sessions, and check https://NODE:${checkPort}/health/ready.`,
     );
     return;
   }
-  const tls = { serverName: hostname, ca: 'cluster', clientCertificate: draft.identity('-lb').certificate };
-  expose(draft, entrance, { port, checkPort, checkPath: '/health/ready', sticky: 'cookie', tls });
+  const tls = { serverName: hostname, ca: 'cluster', clientCertificate: builder.identity('-lb').certificate };
+  expose(builder, entrance, { port, checkPort, checkPath: '/health/ready', sticky: 'cookie', tls });
 }
 
 /** Returns the realm's `directory`. */
-function addDirectory(draft: Draft): { service: string; suffix: string; password: object; tlsPort: number } {
-  const { suffix = '', directoryPassword, schema } = draft.texts;
-  const nodes = chosenNodes(draft, 'directoryNodes');
-  const [password, port] = [draft.secret('-ldap-reader'), draft.port(636, 1636, nodes)];
+function addDirectory(builder: RecipeBuilder): {
+  service: string;
+  suffix: string;
+  password: object;
+  tlsPort: number;
+} {
+  const { suffix = '', directoryPassword, schema } = builder.texts;
+  const nodes = chosenNodes(builder, 'directoryNodes');
+  const [password, port] = [builder.secret('-ldap-reader'), builder.port(636, 1636, nodes)];
   const params = {
-    ...draft.identity('-ldap'),
+    ...builder.identity('-ldap'),
     suffix,
     tlsPort: port,
-    adminPassword: draft.secret('-ldap-password', directoryPassword),
+    adminPassword: builder.secret('-ldap-password', directoryPassword),
     readerPassword: password,
     ...(schema && { schemas: { custom: schema } }),
   };
-  draft.service('-ldap', 'openldap', params, { nodes });
-  return { service: `${draft.name}-ldap`, suffix, password, tlsPort: port };
+  builder.service('-ldap', 'openldap', params, { nodes });
+  return { service: `${builder.name}-ldap`, suffix, password, tlsPort: port };
 }
 
-function addCacheAndFolders(draft: Draft): void {
-  if (draft.texts['cache'])
-    draft.service('-cache', 'redis', {
-      ...draft.identity('-cache'),
-      password: draft.secret('-cache-password'),
+function addCacheAndFolders(builder: RecipeBuilder): void {
+  if (builder.texts['cache'])
+    builder.service('-cache', 'redis', {
+      ...builder.identity('-cache'),
+      password: builder.secret('-cache-password'),
     });
-  const folders = words(draft.texts['folders']).map((path, index) => [
+  const folders = words(builder.texts['folders']).map((path, index) => [
     `folder-${index + 1}`,
     { path, shared: true },
   ]);
   if (folders.length > 0)
-    draft.service('-files', 'files', { ...draft.identity('-files'), folders: Object.fromEntries(folders) });
+    builder.service('-files', 'files', {
+      ...builder.identity('-files'),
+      folders: Object.fromEntries(folders),
+    });
 }
 
 /** What examples/identity-cluster has, and the other parts of Gluu's Cluster Manager on request. */
@@ -285,11 +293,11 @@ export const identityCluster: Recipe = {
     ...otherQuestions.map((question) => ({ ...question, isAdvanced: true })),
   ],
   add(answers, around) {
-    const draft = new Draft(answers, around);
-    addKeycloak(draft);
-    addCacheAndFolders(draft);
+    const builder = new RecipeBuilder(answers, around);
+    addKeycloak(builder);
+    addCacheAndFolders(builder);
     // A bare host installs Java and builds Keycloak, which can take longer than the default.
-    if (!around.spec.rollout?.nodeDeadline) draft.set(['rollout', 'nodeDeadline'], '20m');
-    return draft.addition;
+    if (!around.spec.rollout?.nodeDeadline) builder.set(['rollout', 'nodeDeadline'], '20m');
+    return builder.addition;
   },
 };

@@ -1,10 +1,10 @@
 /** Collects a recipe's changes to the spec. This module works in browsers. */
 
-import type { NodeSelector, ServiceSpec } from '../model/spec/spec.js';
+import type { NodeSelector, ServiceSpec } from '../../model/spec/spec.js';
+import { neighbors } from './neighbors.js';
+import { defaultPorts, freePort, takenPorts } from './ports.js';
 import type { Answers, Texts } from './question.js';
-import { neighbors } from './recipe-neighbors.js';
-import { type Addition, freeName, type RecipeContext, type SpecEdit } from './recipe-parts.js';
-import { defaultPorts, freePort, takenPorts } from './recipe-ports.js';
+import { type Addition, freeName, type RecipeContext, type SpecEdit, usedNames } from './recipe.js';
 
 /** The parameters by which the nodes of a service recognize each other. */
 export interface PeerIdentity {
@@ -16,7 +16,7 @@ export interface PeerIdentity {
  * Hands out free names and ports. Certificates and random secrets that no service uses, such as those of a failed
  * attempt, are used again.
  */
-export class Draft implements Answers {
+export class RecipeBuilder implements Answers {
   readonly name: string;
   readonly nodes: NodeSelector;
   readonly texts: Texts;
@@ -26,7 +26,7 @@ export class Draft implements Answers {
   balancer: string | undefined;
   readonly #edits: SpecEdit[] = [];
   readonly #passwords: Record<string, string> = {};
-  /** What this draft has handed out. */
+  /** What this builder has handed out. */
   readonly #ports: Set<number>;
   /** What services use, including the new ones. */
   readonly #secrets: Set<string>;
@@ -37,9 +37,8 @@ export class Draft implements Answers {
     this.nodes = nodes;
     this.texts = texts;
     this.around = around;
-    const services = JSON.stringify(around.spec.services);
-    this.#secrets = new Set(services.match(/(?<="secret":")[^"]+/g));
-    this.#certificates = new Set(services.match(/(?<="certificate":")[^"]+/g));
+    this.#secrets = usedNames(around, 'secret');
+    this.#certificates = usedNames(around, 'certificate');
     this.#ports = new Set([texts['tlsPort'], texts['httpPort']].map(Number));
   }
 
@@ -121,11 +120,13 @@ export class Draft implements Answers {
     const isTaken = (stem: string) =>
       known.some(({ hosts, isSpare }) => !isSpare && hosts.includes(`${stem}.internal`));
     const spares = known.flatMap(({ name, hosts }) => {
+      // The spec still lists that of a removed service, whose former nodes had keys for it.
+      if (this.around.spec.create?.certificates?.[name]) return [];
       const stem = name.slice(0, -suffix.length) + hostSuffix;
       return name.endsWith(suffix) && hosts.join() === `${stem}.internal` && !isTaken(stem) ? stem : [];
     });
     const own = freeName(this.name + hostSuffix, isTaken);
-    const hostname = `${spares.includes(own) ? own : (spares[0] ?? own)}.internal`;
+    const hostname = `${known.some(({ hosts }) => hosts.includes(`${own}.internal`)) ? own : (spares[0] ?? own)}.internal`;
     return { hostname, certificate: this.certificate(suffix, hostname) };
   }
 

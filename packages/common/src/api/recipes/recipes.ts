@@ -1,11 +1,11 @@
 /** Recipes turn a few answers into several services (`@shoal/common/recipes`). This module works in browsers. */
 
-import { application } from './application-recipe.js';
-import { identityCluster } from './identity-recipe.js';
-import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './recipe-balancer.js';
-import { Draft } from './recipe-draft.js';
-import { unitOwner } from './recipe-neighbors.js';
-import { type Recipe, words } from './recipe-parts.js';
+import { application } from './application.js';
+import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
+import { identityCluster } from './identity-cluster.js';
+import { unitOwner } from './neighbors.js';
+import { type Recipe, words } from './recipe.js';
+import { RecipeBuilder } from './recipe-builder.js';
 
 export { type Answers, chosenNodes, type Question } from './question.js';
 export {
@@ -16,7 +16,7 @@ export {
   recipeNameMistake,
   shareOneMachine,
   suggestedNodes,
-} from './recipe-parts.js';
+} from './recipe.js';
 
 const httpsSite: Recipe = {
   id: 'https-site',
@@ -37,17 +37,17 @@ const httpsSite: Recipe = {
   add(answers, around) {
     const { name, nodes, texts } = answers;
     const { root } = texts;
-    const draft = new Draft(answers, around);
-    const [entrance, port] = [chooseEntrance(draft), draft.port(8081)];
+    const builder = new RecipeBuilder(answers, around);
+    const [entrance, port] = [chooseEntrance(builder), builder.port(8081)];
     const addsNginx = entrance.shared === undefined && entrance.blueprint === 'nginx-lb';
-    draft.service('', 'nginx', {
+    builder.service('', 'nginx', {
       listenPort: port,
       listenOn: 'node',
       ...((addsNginx || unitOwner(around, nodes, 'nginx')) && { ownUnit: true }),
       ...(root ? { root } : { body: `${name} is running.` }),
     });
-    expose(draft, entrance, { port });
-    return draft.addition;
+    expose(builder, entrance, { port });
+    return builder.addition;
   },
 };
 
@@ -102,8 +102,8 @@ const apiGateway: Recipe = {
   ],
   add(answers, around) {
     const { backend = '', path = '', methods, headers } = answers.texts;
-    const draft = new Draft(answers, around);
-    const [entrance, port] = [chooseEntrance(draft), draft.port(8081)];
+    const builder = new RecipeBuilder(answers, around);
+    const [entrance, port] = [chooseEntrance(builder), builder.port(8081)];
     const endpoints = [...new Set(words(methods?.toUpperCase() || 'GET'))].map((method) => ({
       path,
       method,
@@ -113,15 +113,15 @@ const apiGateway: Recipe = {
       outputEncoding: 'no-op',
       backends: [{ urlPattern: path, encoding: 'no-op' }],
     }));
-    draft.service('', 'krakend', {
+    builder.service('', 'krakend', {
       listenPort: port,
       listenOn: 'node',
       ...(unitOwner(around, answers.nodes, 'krakend') && { ownUnit: true }),
       hosts: [backend.replace(/\/$/, '')],
       endpoints,
     });
-    expose(draft, entrance, { port });
-    return draft.addition;
+    expose(builder, entrance, { port });
+    return builder.addition;
   },
 };
 

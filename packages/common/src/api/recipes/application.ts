@@ -1,12 +1,12 @@
 /** The recipe "Application with a database". This module works in browsers. */
 
+import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
+import { addDatabase, databaseQuestion, databaseServices } from './database.js';
+import { serviceChoices } from './neighbors.js';
+import { toPort } from './ports.js';
 import { chosenVariables, type Question } from './question.js';
-import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './recipe-balancer.js';
-import { addDatabase, databaseQuestion, databaseServices } from './recipe-database.js';
-import { Draft } from './recipe-draft.js';
-import { serviceChoices } from './recipe-neighbors.js';
-import { type Recipe, words } from './recipe-parts.js';
-import { toPort } from './recipe-ports.js';
+import { type Recipe, words } from './recipe.js';
+import { RecipeBuilder } from './recipe-builder.js';
 
 const fromUrl: Question['when'] = ({ source }) => source === 'url';
 const fromImage: Question['when'] = ({ source }) => source === 'image';
@@ -154,33 +154,37 @@ interface Environment {
   readonly secret: Record<string, object>;
 }
 
-function databaseUrl(draft: Draft): object {
-  const { service, name, password } = addDatabase(draft);
+function databaseUrl(builder: RecipeBuilder): object {
+  const { service, name, password } = addDatabase(builder);
   return { url: [`postgres://${name}:`, password, '@', { address: service, via: 'proxy' }, `/${name}`] };
 }
 
 /** The recipe's own variables win, because a `.env` file usually describes a developer's machine. */
-function environmentOf(draft: Draft): Environment {
-  const { database, password } = draft.texts;
+function environmentOf(builder: RecipeBuilder): Environment {
+  const { database, password } = builder.texts;
   const { plain, secret }: Environment = { plain: {}, secret: {} };
-  if (database !== 'none') secret['DATABASE_URL'] = databaseUrl(draft);
-  if (password) secret['ADMIN_PASSWORD'] = draft.secret('-admin-password', password);
-  for (const { name, value, isSecret } of chosenVariables(draft, 'environment')) {
+  if (database !== 'none') secret['DATABASE_URL'] = databaseUrl(builder);
+  if (password) secret['ADMIN_PASSWORD'] = builder.secret('-admin-password', password);
+  for (const { name, value, isSecret } of chosenVariables(builder, 'environment')) {
     if (name === 'PORT' || Object.hasOwn(secret, name)) {
       const remedy = name === 'DATABASE_URL' ? ' To keep yours, choose "none" as the database.' : '';
-      draft.notes.push(`Your variable ${name} is left out, because the recipe sets it.${remedy}`);
+      builder.notes.push(`Your variable ${name} is left out, because the recipe sets it.${remedy}`);
     } else if (isSecret && value !== '') {
-      secret[name] = draft.secret(`-${name.toLowerCase().replaceAll('_', '-')}`, value);
+      secret[name] = builder.secret(`-${name.toLowerCase().replaceAll('_', '-')}`, value);
     } else plain[name] = value;
   }
   return { plain, secret };
 }
 
-function addContainer(draft: Draft, common: { port: number }, { plain, secret }: Environment): void {
-  const { image, containerPort, registryUser: username, registryPassword } = draft.texts;
-  draft.service('', 'container', {
+function addContainer(
+  builder: RecipeBuilder,
+  common: { port: number },
+  { plain, secret }: Environment,
+): void {
+  const { image, containerPort, registryUser: username, registryPassword } = builder.texts;
+  builder.service('', 'container', {
     image,
-    ...(username && { registry: { username, password: draft.secret('-registry', registryPassword) } }),
+    ...(username && { registry: { username, password: builder.secret('-registry', registryPassword) } }),
     ...common,
     ...(containerPort && { network: 'bridge', containerPort: toPort(containerPort) }),
     environment: { PORT: containerPort || `${common.port}`, ...plain },
@@ -188,9 +192,9 @@ function addContainer(draft: Draft, common: { port: number }, { plain, secret }:
   });
 }
 
-function addProgram(draft: Draft, common: object, { plain, secret }: Environment): void {
-  const { upload, url, sha256, packages, prepare } = draft.texts;
-  draft.service('', 'app', {
+function addProgram(builder: RecipeBuilder, common: object, { plain, secret }: Environment): void {
+  const { upload, url, sha256, packages, prepare } = builder.texts;
+  builder.service('', 'app', {
     ...(upload ? { upload } : { ...(url && { url }), ...(sha256 && { sha256 }) }),
     ...(packages && { packages: words(packages) }),
     ...(prepare && { prepare: commandWords(prepare) }),
@@ -219,20 +223,20 @@ export const application: Recipe = {
     ...advancedQuestions.map((question) => ({ ...question, isAdvanced: true })),
   ],
   add(answers, around) {
-    const draft = new Draft(answers, around);
+    const builder = new RecipeBuilder(answers, around);
     const { source, command, healthPath, migration } = answers.texts;
-    const [entrance, port] = [chooseEntrance(draft), draft.port(8081)];
+    const [entrance, port] = [chooseEntrance(builder), builder.port(8081)];
     const common = {
       ...(command && { command: commandWords(command) }),
       port,
       ...(healthPath && { healthPath }),
     };
-    (source === 'image' ? addContainer : addProgram)(draft, common, environmentOf(draft));
+    (source === 'image' ? addContainer : addProgram)(builder, common, environmentOf(builder));
     if (migration) {
       const migrate = { command: commandWords(migration), beforeRollout: true };
-      draft.set(['services', answers.name, 'tasks'], { migrate });
+      builder.set(['services', answers.name, 'tasks'], { migrate });
     }
-    expose(draft, entrance, { port, ...(healthPath && { checkPath: healthPath }) });
-    return draft.addition;
+    expose(builder, entrance, { port, ...(healthPath && { checkPath: healthPath }) });
+    return builder.addition;
   },
 };

@@ -1,10 +1,10 @@
 /** The existing services that a recipe can share, or must make room for. This module works in browsers. */
 
-import { paramLayers, runsOn } from '../model/manifest/resolve-params.js';
-import type { NodeSelector, ServiceSpec } from '../model/spec/spec.js';
+import { paramLayers, runsOn } from '../../model/manifest/resolve-params.js';
+import type { NodeSelector, ServiceSpec } from '../../model/spec/spec.js';
+import { blueprintName } from './ports.js';
 import type { Choice } from './question.js';
-import type { RecipeContext } from './recipe-parts.js';
-import { blueprintName } from './recipe-ports.js';
+import type { RecipeContext } from './recipe.js';
 
 /** A service of the spec. */
 export type NamedService = ServiceSpec & { readonly name: string };

@@ -1,6 +1,7 @@
 /** Finds ports that are free on a recipe's nodes. This module works in browsers. */
 
-import type { ServiceSpec } from '../model/spec/spec.js';
+import type { ServiceSpec } from '../../model/spec/spec.js';
+import { leavesOf } from './recipe.js';
 
 const balancer = { listenPort: 80, tlsPort: 443, adminPort: 9180 };
 
@@ -32,7 +33,9 @@ export function takenPorts(services: readonly ServiceSpec[]): Set<number> {
     ),
   );
   // A large number may be a port anywhere, such as in a command.
-  const mentioned = JSON.stringify(services).match(/\b\d{4,5}\b|(?<=(?:"p|listenP|tlsP)ort":"?)\d+/g) ?? [];
+  const mentioned = [...leavesOf(services)].flatMap(([key, text]) =>
+    ['port', 'listenPort', 'tlsPort'].includes(key) ? text : (text.match(/\b\d{4,5}\b/g) ?? []),
+  );
   return new Set([...defaults, ...mentioned.map(Number)]);
 }
 

@@ -1,6 +1,6 @@
 import t from 'tap';
-import { builtinBlueprintsDir, loadBlueprints } from '../index.js';
-import { defaultPorts, takenPorts } from './recipe-ports.js';
+import { builtinBlueprintsDir, loadBlueprints } from '../../index.js';
+import { defaultPorts, takenPorts } from './ports.js';
 
 t.test('the default ports are those of the blueprints', async (t) => {
   const blueprints = await loadBlueprints([builtinBlueprintsDir()]);

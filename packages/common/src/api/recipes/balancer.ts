@@ -1,10 +1,8 @@
 /** HTTPS for a recipe: a virtual host of an existing load balancer, or a new one. This module works in browsers. */
 
-import { runsOn } from '../model/manifest/resolve-params.js';
-import type { Backend, BalancerParams } from '../model/routing/sites.js';
-import type { NodeSelector } from '../model/spec/spec.js';
-import type { Question, Texts } from './question.js';
-import type { Draft } from './recipe-draft.js';
+import { runsOn } from '../../model/manifest/resolve-params.js';
+import type { Backend, BalancerParams } from '../../model/routing/sites.js';
+import type { NodeSelector } from '../../model/spec/spec.js';
 import {
   type NamedService,
   neighbors,
@@ -12,9 +10,11 @@ import {
   serviceChoices,
   shareable,
   unitOwner,
-} from './recipe-neighbors.js';
-import { freeName, type RecipeContext } from './recipe-parts.js';
-import { freePort, takenPorts, toPort } from './recipe-ports.js';
+} from './neighbors.js';
+import { freePort, takenPorts, toPort } from './ports.js';
+import type { Question, Texts } from './question.js';
+import { freeName, type RecipeContext } from './recipe.js';
+import type { RecipeBuilder } from './recipe-builder.js';
 
 /** The load balancer that a recipe uses. */
 export interface Entrance {
@@ -112,64 +112,68 @@ export function balancerQuestions(around: RecipeContext, nodes: NodeSelector): Q
   ];
 }
 
-/** Reserves the HTTPS port, so call it before the draft hands out others. */
-export function chooseEntrance(draft: Draft): Entrance {
-  const { around, nodes, texts } = draft;
+/** Reserves the HTTPS port, so call it before the builder hands out others. */
+export function chooseEntrance(builder: RecipeBuilder): Entrance {
+  const { around, nodes, texts } = builder;
   const shared = sharedBalancer(around, nodes, texts);
   if (shared === undefined) {
     const blueprint = unitOwner(around, nodes, 'haproxy') ? 'nginx-lb' : 'haproxy';
-    return { shared, blueprint, tlsPort: newPort(draft, 'tlsPort', 443, 8443) };
+    return { shared, blueprint, tlsPort: newPort(builder, 'tlsPort', 443, 8443) };
   }
   const others = neighbors(around, shared.nodes).filter(({ name }) => name !== shared.name);
   const ownPorts = { ...shared, params: { ...shared.params, tlsPort: 0 } };
   const tlsPort =
     httpsPortOf(shared) ??
     Number(shared.params?.['tlsPort'] ?? publicPort(around, [...others, ownPorts], 443, 8443));
-  draft.reserve(tlsPort);
+  builder.reserve(tlsPort);
   return { shared, blueprint: shared.blueprint, tlsPort };
 }
 
-function newPort(draft: Draft, key: string, usual: number, high: number): number | string {
-  const typed = draft.texts[key];
-  return typed ? toPort(typed) : draft.port(draft.around.isOneMachine ? high : usual, high);
+function newPort(builder: RecipeBuilder, key: string, usual: number, high: number): number | string {
+  const typed = builder.texts[key];
+  return typed ? toPort(typed) : builder.port(builder.around.isOneMachine ? high : usual, high);
 }
 
-/** Sends the host name's requests to the main service, which the draft must have already. */
-export function expose(draft: Draft, { shared, blueprint, tlsPort }: Entrance, target: Backend): void {
-  const { name, around } = draft;
-  const { host = '', certificate, balancer = newService } = draft.texts;
-  const tls = certificate ? { certificate } : draft.certificate('', host);
+/** Sends the host name's requests to the main service, which the builder must have already. */
+export function expose(
+  builder: RecipeBuilder,
+  { shared, blueprint, tlsPort }: Entrance,
+  target: Backend,
+): void {
+  const { name, around } = builder;
+  const { host = '', certificate, balancer = newService } = builder.texts;
+  const tls = certificate ? { certificate } : builder.certificate('', host);
   const { checkPath, checkPort: _, ...unchecked } = target;
   const backend = { service: name, ...(blueprint === 'haproxy' ? target : unchecked) };
-  restrictToBalancers(draft);
+  restrictToBalancers(builder);
   if (shared !== undefined) {
     const params = ['services', shared.name, 'params'];
     const { backends = {}, tlsPort: present = 443 } = (shared.params ?? {}) as BalancerParams;
     const key = freeName(name, (one) => Object.hasOwn(backends, one));
-    draft.set([...params, 'backends', key], backend);
-    draft.append([...params, 'sites'], { hosts: host ? [host] : [], tls, backend: key });
-    if (Number(present) !== tlsPort) draft.set([...params, 'tlsPort'], tlsPort);
-    draft.balancer = shared.name;
+    builder.set([...params, 'backends', key], backend);
+    builder.append([...params, 'sites'], { hosts: host ? [host] : [], tls, backend: key });
+    if (Number(present) !== tlsPort) builder.set([...params, 'tlsPort'], tlsPort);
+    builder.balancer = shared.name;
     return;
   }
   if (balancer && balancer !== newService)
-    draft.notes.push(
+    builder.notes.push(
       `Sharing ${balancer} needs a host name. Without one, ${name}-lb is added on port ${tlsPort}.`,
     );
-  draft.service('-lb', blueprint, {
+  builder.service('-lb', blueprint, {
     // With a name, nothing answers at the nodes' addresses. That would be a way around the site's access rules.
     ...(!host && { service: name, backendPort: target.port, ...('checkPath' in backend && { checkPath }) }),
-    listenPort: newPort(draft, 'httpPort', 80, 8880),
+    listenPort: newPort(builder, 'httpPort', 80, 8880),
     tlsPort,
     tlsCertificate: tls,
-    ...(around.isOneMachine && { listenOn: 'node', adminPort: draft.port(9181) }),
+    ...(around.isOneMachine && { listenOn: 'node', adminPort: builder.port(9181) }),
     ...(host && { backends: { [name]: backend }, sites: [{ hosts: [host], tls, backend: name }] }),
   });
 }
 
 /** Only if all nodes of the main service can enforce it. */
-function restrictToBalancers(draft: Draft): void {
-  const own = (draft.around.nodes ?? []).filter((node) => runsOn(draft, node));
+function restrictToBalancers(builder: RecipeBuilder): void {
+  const own = (builder.around.nodes ?? []).filter((node) => runsOn(builder, node));
   if (own.length > 0 && own.every(({ facts }) => facts['firewall'] !== undefined))
-    draft.set(['services', draft.name, 'reachableFrom'], 'balancers');
+    builder.set(['services', builder.name, 'reachableFrom'], 'balancers');
 }

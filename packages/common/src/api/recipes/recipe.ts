@@ -1,10 +1,10 @@
 /** What recipes consist of. This module works in browsers. */
 
-import type { CertificateView } from '../model/certificates/certificate-views.js';
-import type { Spec } from '../model/spec/spec.js';
-import type { ChangeOperations } from './operations/change-operations.js';
+import type { CertificateView } from '../../model/certificates/certificate-views.js';
+import type { Spec } from '../../model/spec/spec.js';
+import type { ChangeOperations } from '../operations/change-operations.js';
+import type { NodeView } from '../views/node-views.js';
 import type { Answers, Question } from './question.js';
-import type { NodeView } from './views/node-views.js';
 
 /** One change of the spec. */
 export type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
@@ -90,4 +90,18 @@ export function freeName(wanted: string, isTaken: (name: string) => boolean, sep
 /** What is between spaces and line ends. */
 export function words(text = ''): string[] {
   return text.match(/\S+/g) ?? [];
+}
+
+/** Each text or number within a value, with its key. */
+export function* leavesOf(value: unknown, key = ''): Generator<[key: string, text: string]> {
+  if (typeof value !== 'object' || value === null) yield [key, String(value)];
+  else for (const [inner, member] of Object.entries(value)) yield* leavesOf(member, inner);
+}
+
+/** The names in the services' references of this kind. */
+export function usedNames(
+  { spec }: RecipeContext,
+  kind: 'secret' | 'certificate' | 'signingKey',
+): Set<string> {
+  return new Set([...leavesOf(spec.services)].flatMap(([key, name]) => (key === kind ? name : [])));
 }

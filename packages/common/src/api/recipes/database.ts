@@ -1,9 +1,9 @@
 /** A recipe's database, in an existing PostgreSQL service or in a new one. This module works in browsers. */
 
+import { type NamedService, neighbors, shareable } from './neighbors.js';
 import type { Choice, Question } from './question.js';
-import type { Draft } from './recipe-draft.js';
-import { type NamedService, neighbors, shareable } from './recipe-neighbors.js';
-import { freeName, type RecipeContext } from './recipe-parts.js';
+import { freeName, type RecipeContext } from './recipe.js';
+import type { RecipeBuilder } from './recipe-builder.js';
 
 /** How a program reaches its database. */
 export interface Database {
@@ -38,20 +38,20 @@ export function databaseQuestion(choices: readonly Choice[]): Question {
 }
 
 /** Adds the database. `nameIfAlone`: its name in a new service. Default: the recipe's name. */
-export function addDatabase(draft: Draft, nameIfAlone?: string): Database {
+export function addDatabase(builder: RecipeBuilder, nameIfAlone?: string): Database {
   // PostgreSQL reserves these.
-  const wanted = draft.name
+  const wanted = builder.name
     .replaceAll('-', '_')
     .replace(/^(?=pg_|(postgres|template\d|public|none)$)/, 'app_');
-  const password = draft.secret('-db-password');
-  const shared = databaseServices(draft.around).find(({ name }) => name === draft.texts['database']);
+  const password = builder.secret('-db-password');
+  const shared = databaseServices(builder.around).find(({ name }) => name === builder.texts['database']);
   if (shared === undefined) {
-    const [name, identity] = [nameIfAlone ?? wanted, draft.identity('-db')];
-    draft.service('-db', 'postgresql', { ...identity, databases: { [name]: { password } } });
-    return { service: `${draft.name}-db`, hostname: identity.hostname, name, password };
+    const [name, identity] = [nameIfAlone ?? wanted, builder.identity('-db')];
+    builder.service('-db', 'postgresql', { ...identity, databases: { [name]: { password } } });
+    return { service: `${builder.name}-db`, hostname: identity.hostname, name, password };
   }
   const taken = Object.keys(shared.params?.['databases'] ?? {});
   const name = freeName(wanted, (one) => taken.includes(one), '_');
-  draft.set(['services', shared.name, 'params', 'databases', name], { password });
+  builder.set(['services', shared.name, 'params', 'databases', name], { password });
   return { service: shared.name, hostname: hostnameOf(shared), name, password };
 }
