@@ -10,7 +10,7 @@ export default defineConfig({
   plugins: [{ name: 'manual', writeBundle: ({ dir }) => renderManual(`${dir}/manual`) }],
   build: {
     // One script, which browsers cache until the next version.
-    chunkSizeWarningLimit: 600,
+    chunkSizeWarningLimit: 700,
     target: ['chrome123', 'firefox128', 'safari17.5'],
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },

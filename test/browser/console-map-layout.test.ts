@@ -62,6 +62,11 @@ test('a search finds nodes, and a group that is gone is ignored', async (t) => {
   );
 });
 
+test('an international host name is found as it is typed', async (t) => {
+  const view = smallMap().host('xn--bcher-kva.example', 'edge', 'shop', 1).view();
+  t.equal(logic.select(view, { search: 'Bücher.example ', groups: [] }).rows.length, 1);
+});
+
 test('cards never overlap, with cycles and without links', async (t) => {
   const unlinked = new MadeUpMap();
   for (const name of 'abcdefg') unlinked.service(name, 'service', 'app', ['n']);

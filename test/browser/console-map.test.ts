@@ -51,8 +51,18 @@ test('the map', { skip: needs('chromium') }, async (t) => {
     await service('shop').getByRole('link', { name: 'gw-9 in progress' }).waitFor();
     await service('shop').getByText('1 of 2 updated').waitFor();
     t.same(await boxes(), before);
-    t.equal(await page.evaluate('document.getAnimations().length'), 0, 'reduced motion');
     await checkLooks(t, page, 'map');
+  });
+
+  await t.test('moves only under the pointer, and never with reduced motion', async (t) => {
+    await open(smallMap());
+    const isMoving = () => page.evaluate('document.querySelector(".map-flow").getAnimations().length > 0');
+    await page.emulateMedia({ reducedMotion: 'no-preference' });
+    t.notOk(await isMoving());
+    await service('edge').hover();
+    t.ok(await isMoving());
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    t.notOk(await isMoving());
   });
 
   await t.test('marks the cause in the first screen, and leads to its logs', async (t) => {
@@ -140,6 +150,14 @@ test('the map', { skip: needs('chromium') }, async (t) => {
     resume();
     await heading(page, 'Everything is fine').waitFor();
     await service('shop').getByText('7 more healthy').waitFor();
+  });
+
+  await t.test('doesn’t say that all is well if the map fails', async (t) => {
+    const { 'topology.get': _, ...others } = madeUpCluster('none');
+    controller.answer(others);
+    await map.getByText('no answer for topology.get').waitFor();
+    await heading(page, 'The current state is unknown').waitFor();
+    t.equal(await map.locator('.tone-good').count(), 0);
   });
   t.same(problems, []);
 });

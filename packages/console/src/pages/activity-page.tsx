@@ -27,8 +27,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
   const loaded = useStore(cluster, (state) => state.loaded);
   const nodes = useStore(cluster, (state) => state.nodes.size);
   const topology = useTopology();
-  // An error shows that the controller still answers.
-  const isUnknown = useDisconnected() || (topology.staleSince !== undefined && topology.error === undefined);
+  const disconnected = useDisconnected();
   // The rest of the page follows the map: its requests would delay the map, and the map would push it down.
   const hasMap = topology.data !== undefined || topology.error !== undefined;
   const { data: services, error } = useServices(hasMap);
@@ -53,6 +52,9 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
       </Page>
     );
   }
+  // After an error, the controller still answers, so the problems that it reports are current.
+  const isUnknown =
+    disconnected || (topology.isStale && (topology.error === undefined || verdict.tone === 'good'));
   const isEmpty = services?.length === 0;
   return (
     <Page

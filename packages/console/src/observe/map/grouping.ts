@@ -28,7 +28,7 @@ type Members = readonly TopologyVertex[];
 
 /** So many cards of one kind fit on a screen. */
 const cardsPerKind = 7;
-const groupsPerKind = 5;
+const groupsPerKind = 6;
 /** Further causes of one kind share a card, which is marked as a cause too. */
 const singleCauses = 3;
 /** A few names out of a larger group would say nothing about it. */

@@ -25,7 +25,8 @@ interface MapPanelProps {
 }
 
 /** The live map, as a graph or a table. The address keeps the choice, the search and the open groups. */
-export function MapPanel({ topology: { data, error, staleSince }, service }: MapPanelProps): JSX.Element {
+export function MapPanel({ topology, service }: MapPanelProps): JSX.Element {
+  const { data, error, isStale, receivedAt } = topology;
   const { path, query } = useStore(location);
   const [mode, setMode] = useChoice('map', useStore(wideScreen) ? ['graph', 'table'] : ['table', 'graph']);
   const [search, setSearch] = useParameter('find');
@@ -74,11 +75,11 @@ export function MapPanel({ topology: { data, error, staleSince }, service }: Map
     );
   };
   return (
-    <Section title="Map" class={staleSince === undefined ? 'map' : 'map stale'} aside={controls}>
+    <Section title="Map" class={isStale ? 'map stale' : 'map'} aside={controls}>
       {error !== undefined && <ErrorNotice error={error} />}
-      {staleSince !== undefined && (
+      {isStale && data !== undefined && (
         <p role="status">
-          <strong>This map is outdated.</strong> It was received <Time at={staleSince} />.
+          <strong>This map is outdated.</strong> It was received <Time at={receivedAt} />.
         </p>
       )}
       {content()}

@@ -77,7 +77,7 @@ function columnsOf(
       cell: (vertex) => (
         <div class="user-text">
           <Icon name={kindLooks[vertex.kind].icon} /> <VertexName vertex={vertex} />
-          <div class="hint">{visibleText(vertex.detail)}</div>
+          <div class="hint map-detail">{visibleText(vertex.detail)}</div>
           {vertex.traffic !== undefined && vertex.kind !== 'entry' && (
             <div class="hint">
               <LinkFigures traffic={vertex.traffic} />

@@ -1,9 +1,9 @@
 import type { TopologyVertex, TopologyView } from '@shoal/common';
-import { groupBy } from '@shoal/common/words';
+import { cleanHost, groupBy } from '@shoal/common/words';
 
 /** The vertices with this text in their name, their details, or the node of a listed instance. */
 export function findVertices({ vertices }: TopologyView, text: string): readonly TopologyVertex[] {
-  const wanted = text.trim().toLowerCase();
+  const wanted = cleanHost(text).toLowerCase();
   const has = (name: string) => name.toLowerCase().includes(wanted);
   return vertices.filter(
     ({ name, detail, instances }) => has(name) || has(detail) || instances.some(({ node }) => has(node)),

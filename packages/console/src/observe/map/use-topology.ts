@@ -1,5 +1,5 @@
 import type { TopologyView } from '@shoal/common';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
 import { type Poll, usePoll } from '../../data/lib/use-poll.js';
 import { clock } from '../../data/state/clock.js';
@@ -13,8 +13,9 @@ const staleAfterMs = 10_000;
 
 /** The map's data. */
 export interface LiveTopology extends Poll<TopologyView> {
-  /** When `data` was received, if it is outdated. */
-  readonly staleSince: number | undefined;
+  /** `data` is outdated, or overdue. */
+  readonly isStale: boolean;
+  readonly receivedAt: number | undefined;
 }
 
 /** The cluster's topology, live. Outdated data calls nothing healthy. */
@@ -24,8 +25,9 @@ export function useTopology(): LiveTopology {
     servicesEveryMs,
     [],
   );
+  const [startedAt] = useState(Date.now);
   const now = useStore(clock);
-  const isStale = useDisconnected() || error !== undefined || now - (last?.at ?? now) > staleAfterMs;
+  const isStale = useDisconnected() || error !== undefined || now - (last?.at ?? startedAt) > staleAfterMs;
   const data = useMemo(() => last && (isStale ? lastKnown(last.view) : last.view), [last, isStale]);
-  return { data, error, staleSince: isStale ? last?.at : undefined };
+  return { data, error, isStale, receivedAt: last?.at };
 }

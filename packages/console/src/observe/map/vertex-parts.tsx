@@ -1,8 +1,9 @@
 import type { TopologyFault, TopologyVertex } from '@shoal/common';
+import { logViewPath } from '@shoal/common/log-search';
 import type { JSX } from 'preact';
 import { visibleText } from '../../data/lib/names.js';
 import { noticeParts } from '../../data/lib/notices.js';
-import { logsPath, servicePath } from '../../data/state/router.js';
+import { servicePath } from '../../data/state/router.js';
 import { Link } from '../../ui/link.js';
 
 /** The name of a vertex. That of a service leads to its page. */
@@ -14,8 +15,9 @@ export function VertexName({ vertex: { kind, name } }: { vertex: TopologyVertex 
 /** What is wrong. It leads to the logs of the cause. */
 export function CauseLink({ fault: { notice, logs } }: { fault: TopologyFault }): JSX.Element {
   const text = visibleText(noticeParts(notice).what);
+  const since = logs.since === undefined ? '' : new Date(logs.since).toISOString();
   return (
-    <Link to={logsPath(logs.service ?? '', logs.node)} class="map-cause">
+    <Link to={logViewPath({ ...logs, since })} class="map-cause">
       <span title={text}>{text}</span> <strong>Open the logs</strong>
     </Link>
   );

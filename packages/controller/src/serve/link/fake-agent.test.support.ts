@@ -115,6 +115,7 @@ export class FakeAgent {
   takesLogPolicies = true;
   /** Identifies the process. */
   instanceId = 'x';
+  gossipAddress = '127.20.9.9:9896';
   readonly offers: Manifest[] = [];
   readonly received: ControllerMessage__Output[] = [];
   readonly #link: InstanceType<Grpc['Link']>;
@@ -146,7 +147,7 @@ export class FakeAgent {
       instanceId: this.instanceId,
       facts: this.facts,
       site,
-      gossipAddress: '127.20.9.9:9896',
+      gossipAddress: this.gossipAddress,
       adopts: this.programs !== undefined,
       takesCertificates: this.takesCertificates,
       takesSigningKeys: this.takesSigningKeys,

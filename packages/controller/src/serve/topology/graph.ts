@@ -120,7 +120,7 @@ export class Graph {
       const id = `entry:${service.name}:${name}`;
       const entry = getOrAdd(this.vertices, id, (): Vertex => {
         const edges = new Map([[service, listener.kind]]);
-        return { id, kind: 'entry', name, detail: listed(aliases, 2), edges, backends: new Set() };
+        return { id, kind: 'entry', name, detail: aliases.join(', '), edges, backends: new Set() };
       });
       for (const target of listener.links.flatMap((link) => this.#resolve(service, link)))
         entry.backends?.add(target);
