@@ -79,7 +79,7 @@ async function retried(t: Test, story: Story): Promise<void> {
   await apply(page);
   for (const attempt of ['second', 'third']) {
     await button(page, 'Back to the form').click();
-    await page.getByText('secrets that only earlier revisions use').waitFor();
+    await page.getByText('the secrets of your failed attempt').waitFor();
     await field(page, 'Variables').fill(variables.replace('hush-one', attempt));
     await review(page);
     await apply(page);

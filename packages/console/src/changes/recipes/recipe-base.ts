@@ -8,7 +8,7 @@ export interface RecipeBase {
   /** Edits that come before the recipe's. */
   readonly undo: Addition['edits'];
   readonly around: RecipeContext;
-  /** Stored secrets whose names a recipe may take if no service uses them, because a revision keeps their values. */
+  /** The secrets of this form's failed attempts, which the next one uses again. */
   readonly replaceable: readonly string[];
 }
 
@@ -17,6 +17,8 @@ export interface Attempt {
   readonly revision: number;
   /** Of its main service. */
   readonly name: string;
+  /** Those that this form has stored so far. */
+  readonly secrets: readonly string[];
   readonly undo: Addition['edits'];
 }
 
@@ -24,14 +26,15 @@ export interface Attempt {
 export function attemptOf(
   revision: number,
   name: string,
-  { base, undo }: RecipeBase,
-  { edits }: Addition,
+  { base, undo, replaceable }: RecipeBase,
+  { edits, passwords }: Addition,
 ): Attempt {
   const before = base.content as unknown as Partial<Record<string, Record<string, unknown>>>;
   const places = new Map([...undo, ...edits].map(({ path }) => [`${path.slice(0, 2)}`, path]));
   return {
     revision,
     name,
+    secrets: [...replaceable, ...Object.keys(passwords)],
     undo: [...places.values()].map(([root = '', key = '']) => {
       const value = before[root]?.[key];
       return value === undefined
@@ -58,9 +61,7 @@ export async function loadBase(
   const undo =
     attempt?.revision === basedOn && Object.hasOwn(content.services, attempt.name) ? attempt.undo : [];
   const base = undo.length === 0 ? newest : await call('spec.edit', { edits: undo, basedOn }, signal);
-  const replaceable = secrets.flatMap(({ name, revisions, isShared }) =>
-    revisions.length > 0 && !isShared ? name : [],
-  );
+  const replaceable = attempt?.secrets ?? [];
   const around = {
     spec: base.content,
     secrets: secrets.map(({ name }) => name).filter((name) => !replaceable.includes(name)),

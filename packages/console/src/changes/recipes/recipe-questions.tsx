@@ -68,7 +68,7 @@ function notesOf({ notes, passwords }: Evaluated, replaceable: readonly string[]
   if (replaced.length === 0) return notes;
   return [
     ...notes,
-    `Review puts your values into secrets that only earlier revisions use: ${listed(replaced, 5)}.`,
+    `Review puts your values into the secrets of your failed attempt: ${listed(replaced, 5)}.`,
   ];
 }
 
