@@ -241,6 +241,13 @@ t.test('the first screen names the cause', { skip: needs('chromium'), timeout: 1
   });
 
   await step('a bad version', async (t) => {
+    // The gate compares with the time before, which must not have the errors of the earlier faults.
+    const isCalm = async () => (await topology(page)).edges.every(({ traffic }) => !traffic?.errors);
+    await cluster.lab.waitFor(isCalm, {
+      what: 'a minute without errors',
+      timeoutMs: 180_000,
+      intervalMs: 1000,
+    });
     const headline = /^Revision 2 of shop failed and was rolled back/;
     const reason = '<img src=x onerror=alert(1)>';
     await Promise.all([

@@ -72,7 +72,10 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
       )}
       {data !== undefined && hasRequests && <Traffic key={data.by} {...data} marks={marks} />}
       {service === undefined && hasRequests && by === 'all' && (
-        <p class="hint">Each request counts once, where it enters.</p>
+        <p class="hint">
+          Each request counts once, where it enters. Requests that bypass a service’s load balancer are only
+          under Services.
+        </p>
       )}
     </Section>
   );

@@ -29,6 +29,7 @@ import { Graph } from './graph.js';
 import { instancesOf } from './instances.js';
 import { linkTraffic } from './link-traffic.js';
 import { Releases, type ReleasesDeps } from './releases.js';
+import { SharedResults } from './shared-results.js';
 import type { Snapshot } from './snapshot.js';
 import { type Analysis, mostFaults, topologyView } from './topology-view.js';
 import { wiringOf } from './wiring.js';
@@ -55,16 +56,24 @@ const noContent: SpecContent = { spec: { services: {} }, blueprints: createBluep
 export class ClusterTopology {
   readonly #deps: ClusterTopologyDeps;
   readonly #releases: Releases;
+  readonly #views: SharedResults<TopologyView>;
+  readonly #causes: SharedResults<Causes>;
   /** When each service was last seen to fail its clients by its own fault. */
   readonly #failedAt = new Map<string, number>();
 
   constructor(deps: ClusterTopologyDeps) {
     this.#deps = deps;
     this.#releases = new Releases(deps);
+    this.#views = new SharedResults(deps.now);
+    this.#causes = new SharedResults(deps.now);
   }
 
   /** The map. */
-  async view(scope?: ResolvedScope): Promise<TopologyView> {
+  view(scope?: ResolvedScope): Promise<TopologyView> {
+    return this.#views.get(this.#keyOf(scope), () => this.#view(scope));
+  }
+
+  async #view(scope: ResolvedScope | undefined): Promise<TopologyView> {
     const snapshot = await this.#snapshot(scope);
     const traffic = linkTraffic(snapshot.graph, (groupsOf) =>
       this.#deps.traffic.recentSums(minuteMs, (node, service, backend) =>
@@ -75,7 +84,17 @@ export class ClusterTopology {
   }
 
   /** The map's faults alone, which need no latencies. */
-  async causes(scope?: ResolvedScope): Promise<Causes> {
+  causes(scope?: ResolvedScope): Promise<Causes> {
+    return this.#causes.get(this.#keyOf(scope), () => this.#findCauses(scope));
+  }
+
+  /** The start and the end of a rollout show at once. */
+  #keyOf(scope: ResolvedScope | undefined): string {
+    const { head, newest } = this.#deps.rollouts;
+    return JSON.stringify([scope?.scope, head.latest, newest?.status]);
+  }
+
+  async #findCauses(scope: ResolvedScope | undefined): Promise<Causes> {
     const { snapshot, instances, faults: all } = this.#analyze(await this.#snapshot(scope), scope);
     const faults = all.slice(0, mostFaults);
     return {

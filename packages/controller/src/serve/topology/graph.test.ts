@@ -45,6 +45,14 @@ t.test('edges have the figures of access logs, and none where nothing measures',
   );
 });
 
+t.test("a host name without a working backend doesn't look idle", async (t) => {
+  const cluster = await TestCluster.open(t, shop);
+  cluster.report('shop', 'n2 n3', { health: 'unhealthy' });
+  await cluster.log('lb', 'n1', 30, { failed: true });
+  await cluster.log('lb', 'n1', 5, { backend: '10.0.0.2:8081' });
+  t.same((await edgesOf(cluster)).slice(0, 2), ['docs.example > lb http 5', 'shop.example > lb http ?']);
+});
+
 t.test('splits, logins, TCP, gateways, tunnels and outside servers are on the map', async (t) => {
   const cluster = await TestCluster.open(
     t,

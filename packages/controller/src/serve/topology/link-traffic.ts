@@ -6,6 +6,8 @@ import { backendsOf, type Graph, type Vertex } from './graph.js';
 /** Undefined: nothing measures it. */
 export interface LinkTraffic {
   ofVertex(vertex: Vertex): TrafficFigures | undefined;
+  /** Whether an entry's figures may lack errors with which its load balancer answered by itself. */
+  mayLackErrors(entry: Vertex): boolean;
   ofEdge(from: Vertex, to: Vertex): TrafficFigures | undefined;
 }
 
@@ -33,6 +35,7 @@ export function linkTraffic(
     return [
       edge,
       `to ${target.id}`,
+      `from ${sender.id}`,
       ...(entries
         .get(edge)
         ?.slice(0, 1)
@@ -72,6 +75,11 @@ export function linkTraffic(
       vertex.kind === 'entry'
         ? ofEntry(vertex)
         : (own(vertex) ?? (incomplete.has(vertex) ? undefined : sums.get(`to ${vertex.id}`))),
+    mayLackErrors(entry) {
+      const [balancer] = entry.edges.keys();
+      if (entry.kind !== 'entry' || balancer === undefined || ofEntry(entry) === own(balancer)) return false;
+      return (own(balancer)?.errors ?? 0) > (sums.get(`from ${balancer.id}`)?.errors ?? 0);
+    },
     ofEdge(from, to) {
       if (from.kind === 'entry') return ofEntry(from);
       // Logs have only a part of what is asked of a login proxy, and may name an outside server differently.

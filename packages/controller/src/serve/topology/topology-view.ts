@@ -36,6 +36,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
       [...own.values()].some((one) => one.isConfirmed) ? vertex : [],
     ),
   );
+  const isMisleading = (vertex: Vertex) => affected.has(vertex.id) && traffic.mayLackErrors(vertex);
   const works = (vertex: Vertex): boolean => {
     if (vertex.kind === 'entry') return [...vertex.edges.keys(), ...(vertex.backends ?? [])].every(works);
     const { requests = 0, errors = 0 } = traffic.ofVertex(vertex) ?? {};
@@ -43,7 +44,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
   };
   const vertices = [...shown].map((vertex): TopologyVertex => {
     const { id, kind, name, detail } = vertex;
-    const figures = traffic.ofVertex(vertex);
+    const figures = isMisleading(vertex) ? undefined : traffic.ofVertex(vertex);
     const health = failing.has(id)
       ? 'failing'
       : affected.has(id)
@@ -67,7 +68,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
   });
   const edges = [...shown].flatMap((from) =>
     [...from.edges].flatMap(([to, kind]) => {
-      const figures = traffic.ofEdge(from, to);
+      const figures = isMisleading(from) ? undefined : traffic.ofEdge(from, to);
       return shown.has(to) ? { from: from.id, to: to.id, kind, ...(figures && { traffic: figures }) } : [];
     }),
   );
