@@ -321,7 +321,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/'),
+      blueprints(
+        'nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/ shared/systemd/own-unit',
+      ),
       ['bench/routing', 'packages/common/src/model/adapters/'],
     ],
     [
@@ -340,12 +342,15 @@ export const subjects: readonly Subject[] = [
     [lab('edge/routes-'), integration('api-rights.')],
   ),
   subject(
-    [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
+    [
+      blueprints('krakend shared/systemd/own-unit'),
+      ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs'],
+    ],
     [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
       integration('restart-gap.'),
       agent('converge/built-in/krakend'),
-      lab('safety/safety-krakend.'),
+      lab('safety/safety-krakend. console/console-gateways.'),
       ['test/interop/krakend.'],
     ],
   ),
