@@ -1,5 +1,5 @@
 import { meantOrKnown } from '../../base/config/nearest.js';
-import { cleanHost, cleanText } from '../../base/text/typed-text.js';
+import { bareHost, cleanHost, cleanText } from '../../base/text/typed-text.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
 import type { Question, QuestionKind, Variable } from '../recipes/question.js';
 import { parseEnvFile } from './env-file.js';
@@ -41,10 +41,7 @@ function port(typed: string): Answer {
 }
 
 function host(typed: string): Answer {
-  // It is often copied from a browser's address bar.
-  const text = cleanHost(typed)
-    .toLowerCase()
-    .replace(/^https?:\/\/|\.?\/?$/g, '');
+  const text = bareHost(typed);
   if (cleanText(typed) === '' || /^((\*\.)?[\w-]+(\.[\w-]+)*|[\da-f]*(:[\da-f]*){2,7})$/.test(text))
     return { text };
   return { text: '', mistake: `Expected one host name such as shop.example, found "${cleanText(typed)}"` };

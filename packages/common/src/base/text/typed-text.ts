@@ -28,6 +28,13 @@ export function cleanHost(text: string): string {
   );
 }
 
+/** One host name in lower-case ASCII, also if it was copied from a browser's address bar. */
+export function bareHost(text: string): string {
+  return cleanHost(text)
+    .toLowerCase()
+    .replace(/^https?:\/\/|\.?\/?$/g, '');
+}
+
 function toAscii(host: string): string {
   if (!/\P{ASCII}/u.test(host)) return host;
   try {

@@ -1,5 +1,5 @@
 import type { ListedRoute } from '@shoal/common';
-import { cleanHost } from '@shoal/common/words';
+import { bareHost, cleanHost } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { Field } from '../../ui/field.js';
@@ -41,8 +41,8 @@ export function readPath(text: string): string {
 /** Host names, also pasted as URLs. */
 export function useHosts(hint: string): FieldGroup<string[]> & { readonly names: readonly string[] } {
   const [text, setText] = useState('');
-  const words = text.toLowerCase().match(/[^\s,]+/g) ?? [];
-  const names = [...new Set(words.map((word) => word.replace(/^https?:\/\/|\.?\/?$/g, '')))];
+  const words = text.match(/[^\s,]+/g) ?? [];
+  const names = [...new Set(words.map(bareHost))];
   return {
     names,
     read: () => required(names, 'hosts'),
