@@ -203,6 +203,10 @@ export const subjects: readonly Subject[] = [
     [lab('console/console-map.')],
   ),
   subject(
+    [controller('changes/routes/'), common('api/routing. model/balancers/list-routes.')],
+    [['test/browser/console-route']],
+  ),
+  subject(
     [['packages/console/']],
     [
       ['test/browser/'],
