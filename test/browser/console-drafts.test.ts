@@ -29,6 +29,7 @@ runStory(
     ['a dialog names a setting that was changed meanwhile', changedSetting],
     ['the editor survives a reload without secrets', editor],
     ['the form for hosts keeps and sends its proxy', hosts],
+    ['a draft that breaks its page can be discarded', brokenDraft],
     ['drafts survive single sign-on, belong to their user, and go at logout', singleSignOn],
   ],
   async (story) => {
@@ -175,6 +176,15 @@ async function hosts(t: Test, { page, cluster }: Story): Promise<void> {
   });
   t.match(await page.getByRole('alert').textContent(), /^Host 1: address: expected/);
   await button(page, 'Discard draft').click();
+}
+
+async function brokenDraft(t: Test, { page, problems }: Story): Promise<void> {
+  t.same(problems, []);
+  await page.evaluate(`sessionStorage['shoal.drafts.1'] = '{"user":"admin","drafts":[["hosts",{}]]}'`);
+  await page.reload();
+  await button(page, 'Discard drafts and reload').click();
+  await heading(page, 'Add hosts').waitFor();
+  t.match(problems.splice(0), [/^script/]);
 }
 
 async function singleSignOn(t: Test, story: Story): Promise<void> {

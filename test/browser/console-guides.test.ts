@@ -85,6 +85,7 @@ async function currentStep(t: Test, story: Story): Promise<void> {
   await checkLooks(t, page, 'step-outcome');
   await page.goto(`${cluster.url}/nodes`);
   await page.getByText(step).waitFor();
+  await checkLooks(t, page, 'step-banner');
   await section(page, 'Rollout running').click();
   await steps.getByText(step).waitFor();
   await checkLooks(t, page, 'step-rollout');

@@ -7,9 +7,12 @@ const styles = ['../src/ui/styles/tokens.css', '../src/ui/styles/base.css', 'man
 
 const htmlName = (path: string) => path.replace(/\.md(?=#|$)/, '.html').replace('README.html', 'index.html');
 
+/** Only the manual for users is served. Links to other files of the repository become text. */
+const isServed = (path: string) => !/^(\.\.|internals)/.test(path);
+
 /** Writes the manual into `target` as plain pages, which need neither a login nor the console's script. */
 export function renderManual(target: string): void {
-  for (const path of readdirSync(docs, { recursive: true, encoding: 'utf8' })) {
+  for (const path of readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter(isServed)) {
     const file = join(target, htmlName(path));
     mkdirSync(dirname(file), { recursive: true });
     if (path.endsWith('.md')) writeFileSync(file, page(content(path)));
@@ -41,14 +44,14 @@ function content(path: string): string {
       link({ href, tokens }) {
         if (/^([a-z]+:|#)/.test(href)) return false;
         const text = this.parser.parseInline(tokens);
-        // The other files of the repository aren't served.
-        const isOutside = posix.join(dirname(path), href).startsWith('..');
-        return isOutside ? text : `<a href="${htmlName(href)}">${text}</a>`;
+        return isServed(posix.join(dirname(path), href)) ? `<a href="${htmlName(href)}">${text}</a>` : text;
       },
       html: ({ text }) => (text.startsWith('<!--') ? '' : text.replaceAll('<', '&lt;')),
     },
   });
-  const html = marked.parse(readFileSync(join(docs, path), 'utf8'), { async: false });
+  const html = marked.parse(readFileSync(join(docs, path), 'utf8').replace(/^## Internals\n[^#]*/m, ''), {
+    async: false,
+  });
   // What scrolls must be reachable by keyboard.
   return html.replaceAll(/<(pre|table)>/g, '<$1 tabindex="0">').replaceAll('<th></th>', '<td></td>');
 }

@@ -49,6 +49,7 @@ import { sectionOf, settings } from '../ui/navigation.js';
 import { RolloutBanner } from '../ui/rollout-banner.js';
 import { Warnings } from '../ui/warnings.js';
 import { DemoBanner } from './demo-banner.js';
+import { ErrorBoundary } from './error-boundary.js';
 import { Header, SectionPages } from './header.js';
 import { SettingsNavigation } from './settings-navigation.js';
 
@@ -122,7 +123,9 @@ export function Shell({ user }: { user: User }): JSX.Element {
       {(path !== '/' || isEmpty) && <Warnings />}
       <div class={isSettings ? 'with-sidebar' : undefined} key={path}>
         {isSettings && <SettingsNavigation user={user} path={path} />}
-        <Page user={user} params={matchPath(pattern, path) ?? {}} />
+        <ErrorBoundary>
+          <Page user={user} params={matchPath(pattern, path) ?? {}} />
+        </ErrorBoundary>
       </div>
     </>
   );

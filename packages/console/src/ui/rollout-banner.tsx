@@ -57,7 +57,7 @@ function RunningBanner({ rollout }: { rollout: RolloutView }): JSX.Element {
   const { data } = useQuery((signal) => call('rollout.get', { revision }, signal), []);
   const [step, ...others] = currentSteps(rollout, useRolloutEvents(rollout, data?.events));
   return (
-    <div class="banner tone-busy">
+    <div class="banner running-banner tone-busy">
       <Icon name="sync" class="turning" />
       <Link to={`/rollouts/${revision}`}>{status === 'undoing' ? 'Rollback' : 'Rollout'} running</Link>
       {/* Steps change too often to be read aloud. */}

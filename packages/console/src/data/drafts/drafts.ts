@@ -21,27 +21,26 @@ interface StoredDrafts {
 /** Raise the number when the shape of any draft changes: a tab outlives an upgrade. */
 const storageKey = 'shoal.drafts.1';
 
-function read(): StoredDrafts | null {
+function read(): [user: string | undefined, drafts: ReadonlyMap<string, SavedDraft>] {
   try {
-    return JSON.parse(sessionStorage.getItem(storageKey) ?? 'null');
+    const { user, drafts }: StoredDrafts = JSON.parse(sessionStorage.getItem(storageKey) ?? '');
+    return [
+      user,
+      new Map(
+        drafts.map(([key, stored, hasGaps]) => [key, { value: stored, stored, isPartial: false, hasGaps }]),
+      ),
+    ];
   } catch {
-    return null;
+    return [undefined, new Map()];
   }
 }
 
-const found = read();
-let owner = found?.user;
+const [firstOwner, found] = read();
+let owner = firstOwner;
 let hasWriteFailed = false;
 
 /** The drafts of this tab. They belong to the user who was last logged in. */
-export const drafts: Store<ReadonlyMap<string, SavedDraft>> = createStore<ReadonlyMap<string, SavedDraft>>(
-  new Map(
-    found?.drafts.map(([key, stored, hasGaps]) => [
-      key,
-      { value: stored, stored, isPartial: false, hasGaps },
-    ]),
-  ),
-);
+export const drafts: Store<ReadonlyMap<string, SavedDraft>> = createStore(found);
 
 function write(): void {
   const all = [...drafts.get()].map(([key, one]) => [key, one.stored, one.isPartial || one.hasGaps]);

@@ -1,5 +1,5 @@
 import type { LogView } from '@shoal/common/log-search';
-import { logSearchExamples } from '@shoal/common/words';
+import { cleanText, logSearchExamples } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { Icon } from '../../ui/icon.js';
@@ -19,7 +19,7 @@ export function SearchBox({ view, onChange }: { view: LogView; onChange: ChangeV
   const applied = isPattern ? view.grep : view.search;
   const [typed, setTyped] = useState(applied);
   useLayoutEffect(() => setTyped(applied), [applied]);
-  const apply = (text: string): void => onChange(isPattern ? { grep: text } : { search: text.trim() });
+  const apply = (text: string): void => onChange(isPattern ? { grep: text } : { search: cleanText(text) });
   const switchMode = (): void => {
     setWantsPattern(!isPattern);
     onChange(
