@@ -7,7 +7,8 @@ import { exampleLines } from './terminal/tree/example-lines.js';
 import { commandExamples } from './terminal/tree/examples.js';
 import { allCommands, commandPath } from './terminal/tree/walk.js';
 
-const commands = allCommands(createProgram()).filter((command) => command.name() !== 'complete');
+const hidden = ['complete', 'receive'];
+const commands = allCommands(createProgram()).filter((command) => !hidden.includes(command.name()));
 
 /** The command that these words call and its flags, without running it. */
 function parse(words: readonly string[]): { path: string; flags: Record<string, unknown> } {
