@@ -51,6 +51,16 @@ t.test('a new demo with Node alone, while the usual port of its load balancer is
     t.match((await shoal(cwd, 'status')).stdout, 'from the demo itself');
   });
 
+  await t.test('a large upload gets the answer of a backend that ignores it', async (t) => {
+    const response = await fetch(url, { method: 'POST', body: Buffer.alloc(5_000_000) });
+    t.equal(await response.text(), 'Hello from Shoal.\n');
+  });
+
+  await t.test('a second demo in the same directory leaves the first alone', async (t) => {
+    t.match(await shoal(cwd, 'demo', '--network', network), { code: 5, stderr: /is in use by process/ });
+    t.ok((await status()).demoTraffic);
+  });
+
   await t.test('a lost node leaves the pool and returns', async (t) => {
     const { output, printed } = attempt(t, cwd, 'lost-node');
     await printed('Waiting');

@@ -64,6 +64,8 @@ function forward(incoming, outgoing, [backend, ...others], attempts) {
   attempts.push(attempt);
   const headers = {
     ...without(hopByHop, incoming.headers),
+    // Otherwise a backend that answers early closes the connection while the body is still being sent.
+    connection: 'keep-alive',
     'x-forwarded-for': incoming.socket.remoteAddress ?? '',
     'x-forwarded-proto': 'http',
   };

@@ -125,12 +125,11 @@ export async function writeConfigurations(layout: DemoLayout, blueprints: readon
   }
 }
 
-/** The load balancer's lines in the spec. */
+/** The load balancer's lines in the spec. They come after those of web, so that it starts with a backend. */
 export function balancerSpec(port: number = balancerPort): string {
   return `  balancer:
     blueprint: ${balancerBlueprint}
     nodes: [node-1]
-    needs: [web]
     params: { service: web, listenPort: ${port} }`;
 }
 
@@ -143,14 +142,14 @@ const listenParams: Readonly<Record<DemoService, string>> = {
 export function demoSpec(service: DemoService, port: number | undefined): string {
   return `# The demo's spec. Edit it, then run \`shoal plan\` and \`shoal apply\`.
 cluster: demo
-services:${port === undefined ? '' : `\n${balancerSpec(port)}`}
+services:
   web:
     blueprint: ${service}
     nodes: all
     params:
       ${listenParams[service]}
       body: "Hello from Shoal.\\n"
-`;
+${port === undefined ? '' : `${balancerSpec(port)}\n`}`;
 }
 
 /** Writes this spec unless the demo has one, and returns the text of its file. */
