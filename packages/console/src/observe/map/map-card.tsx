@@ -1,5 +1,7 @@
+import type { TopologyFault } from '@shoal/common';
 import type { JSX } from 'preact';
 import { visibleText } from '../../data/lib/names.js';
+import { noticeParts } from '../../data/lib/notices.js';
 import { Icon } from '../../ui/icon.js';
 import { Link } from '../../ui/link.js';
 import { Badge } from '../../ui/status.js';
@@ -10,7 +12,9 @@ import { addCounts, groupName, healthLooks, kindLooks, rolloutLook, shortRate, t
 import { CauseLink, VertexName } from './vertex-parts.js';
 
 /** As in map.css, in pixels. */
-const heights = { head: 34, line: 18, cause: 74 };
+const heights = { head: 34, line: 18, cause: 26, causeLine: 16 };
+/** About as many fit on a line. */
+const lettersPerLine = 20;
 
 /** What a card shows below its name. */
 function contentOf({ first, members, fault }: Card, isCompact: boolean): { detail: string; lines: number } {
@@ -28,10 +32,16 @@ function contentOf({ first, members, fault }: Card, isCompact: boolean): { detai
   };
 }
 
+/** A figure in the text counts the same whatever its value, so that it can't move the map. */
+function causeLines({ notice }: TopologyFault): number {
+  const { length } = noticeParts(notice).what.replace(/\d[\d.]*/g, '00');
+  return Math.min(3, Math.ceil(length / lettersPerLine));
+}
+
 /** The layout needs a card's size before the card is drawn. */
 export function cardSize(card: Card, isCompact: boolean): Size {
   const { detail, lines } = contentOf(card, isCompact);
-  const cause = card.fault === undefined ? 0 : heights.cause;
+  const cause = card.fault === undefined ? 0 : heights.cause + causeLines(card.fault) * heights.causeLine;
   return { width: 188, height: heights.head + (lines + Number(detail !== '')) * heights.line + cause };
 }
 
@@ -77,7 +87,7 @@ export function MapCard({ card, box, isCompact, isChosen, groupPath, onPoint }: 
       <div class="map-name">
         <Icon name={kindLooks[first.kind].icon} />
         {isGroup ? (
-          <Link to={groupPath} class="map-text">
+          <Link to={groupPath} class="map-text" keepScroll>
             {groupName(first.kind, members.length)}
           </Link>
         ) : (

@@ -10,6 +10,7 @@ import { useRoom } from './use-room.js';
 
 /** Smaller text is hard to read, so a larger map scrolls. */
 const leastScale = 0.75;
+const mostScale = 1.15;
 /** With more cards of one kind, there is no room to name healthy instances. */
 const mostDetailed = 4;
 
@@ -110,6 +111,6 @@ function shapeOf({ cards, links }: GroupedMap, isCompact: boolean): Shape {
 
 /** In steps, so that a few pixels more or less change nothing. */
 function scaleToFit(content: Size, room: Size): number {
-  const exact = Math.min(1, room.width / content.width, room.height / content.height);
+  const exact = Math.min(mostScale, room.width / content.width, room.height / content.height);
   return Math.max(leastScale, Math.floor(exact * 20) / 20);
 }
