@@ -5,6 +5,8 @@ export interface Click {
   readonly name: string;
   readonly on: (page: Page) => Locator;
   readonly shows: string;
+  /** The target for the content, ms. Default: 100. */
+  readonly aim?: number;
 }
 
 /** Milliseconds from a click to the next picture, and to the first one with what it brings. */
@@ -44,7 +46,8 @@ export const tour: readonly Click[] = [
   { name: '', ...services },
   { name: '', ...catalog },
   { name: 'a recipe with a node picker', on: link('Application with a database'), shows: '.node-choices' },
-  { name: 'Activity', on: section('Activity'), shows: 'main a[href^="/services/web-"]' },
+  // The console keeps no map between pages, so this includes the request, the grouping and the layout.
+  { name: 'the map', on: section('Activity'), shows: '.map-canvas:has(.database) .map-label b', aim: 200 },
 ];
 
 /** Runs in the page. A message that is posted in a frame's callback arrives after that frame is painted. */

@@ -8,7 +8,8 @@ import { ControllerProcess } from '../propagation/shoal.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { type Measurement, median } from '../shared/report.js';
 import { type Delays, measureClick, tour } from './console-clicks.js';
-import { fillCluster, size } from './console-cluster.js';
+import { fillCluster } from './console-cluster.js';
+import { size } from './console-spec.js';
 
 const { launchBrowser, openPage } = (await import(
   new URL('../../../test/dist/browser/browser.js', import.meta.url).pathname
@@ -32,10 +33,13 @@ export async function consoleClicks({ trials = 5, progress }: BenchOptions): Pro
     const measured = new Map(tour.map((click) => [click, [] as Delays[]]));
     for (let trial = 1; trial <= trials; trial += 1) {
       progress(`Tour ${trial} of ${trials}`);
-      // The console then knows no more than after a login.
+      // The console then knows no more than after a login, and has no drafts.
+      await page.evaluate('sessionStorage.clear()');
       await page.reload();
-      await page.locator('#services').waitFor();
+      await page.locator('.map-canvas').waitFor();
       for (const [click, delays] of measured) {
+        // Scrolling adds rows to a long table, which can move its columns.
+        await click.on(page).scrollIntoViewIfNeeded();
         await pause(lookMs);
         delays.push(await measureClick(page, click));
       }
@@ -43,11 +47,11 @@ export async function consoleClicks({ trials = 5, progress }: BenchOptions): Pro
     const figures = (['answer', 'content'] as const).flatMap((kind) =>
       [...measured]
         .filter(([{ name }]) => name !== '')
-        .map(([{ name }, delays]) => ({
+        .map(([{ name, aim = 100 }, delays]) => ({
           name: `${name}: ${kind}`,
           value: Math.round(median(delays.map((one) => one[kind]))),
           unit: 'ms',
-          aim: 100,
+          aim: kind === 'content' ? aim : 100,
         })),
     );
     return {
