@@ -246,7 +246,19 @@ for (const release of releases) {
     const known = [...now.demanded].filter((line) =>
       before.accepted.has(line.split(' ').slice(0, 2).join(' ')),
     );
-    t.same(missing(known, before.demanded), [], 'it requires no additional input');
+    // A new object may require its own fields, as long as it isn't required itself.
+    const isInNewObject = (line: string): boolean => {
+      const parent = line.slice(0, line.lastIndexOf('.'));
+      return / \.\w+$/.test(parent) && ![...before.accepted].some((one) => one.startsWith(parent));
+    };
+    t.same(
+      missing(
+        known.filter((line) => !isInNewObject(line)),
+        before.demanded,
+      ),
+      [],
+      'it requires no additional input',
+    );
   });
 }
 
