@@ -117,7 +117,7 @@ export const cases: Readonly<Record<string, Case>> = {
 
   ...each('node.drain node.undrain', { aim: ({ node, service }) => ({ name: node, service }) }),
   'drift.repair': byBoth,
-  'route.list': { aim: ({ service }) => ({ service, traffic: true }) },
+  'route.list': { aim: ({ service }) => ({ service, traffic: true }), names: 'service' },
   'route.test': {
     aim: ({ node, service }) => ({ url: 'http://shop.example/', node, service }),
     fails: /^route-balancer-missing$/,
