@@ -26,6 +26,8 @@ t.test('init writes a spec without a controller, and never overwrites a file', a
   const application = `application url=https://shop.example/shop sha256=${'a'.repeat(64)} -o app.yaml --cluster own`;
   t.match(await init(application), { code: 2, stderr: '--nodes' });
   t.match(await init(`${application} --nodes a,b,c`), { code: 0, stdout: 'app-db' });
+  await init(`${application} --nodes a -o own.yaml environment=DATABASE_URL=postgres://db.example/shop`);
+  t.match(await readFile(join(cwd, 'own.yaml'), 'utf8'), 'postgres://db.example/shop');
 });
 
 t.test('a change is reported briefly, and can be undone', async (t) => {

@@ -155,6 +155,8 @@ export async function answer(
     ...(nodes && { nodes: nodes.join() }),
   };
   const inline = isInline(given['environment'] ?? '') ? chosenVariables(read(run, typed), 'environment') : [];
+  // Unlike a line of a .env file, an argument is meant for this cluster.
+  if (inline.some((one) => one.name === 'DATABASE_URL')) typed = { database: 'none', ...typed };
   const exposed = inline.flatMap((one) =>
     one.isSecret && ![...secret, ...plain].includes(one.name) ? one.name : [],
   );
