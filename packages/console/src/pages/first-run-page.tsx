@@ -6,6 +6,7 @@ import { location, navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
 import { useNewPassword } from '../people/users/new-password.js';
 import { Field } from '../ui/field.js';
+import { GuideLink } from '../ui/guide-link.js';
 import { Mark } from '../ui/icon.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 
@@ -37,6 +38,7 @@ export function FirstRunPage(): JSX.Element {
       ) : (
         <AdminForm token={token} />
       )}
+      <GuideLink to="guides/people.md">Guide</GuideLink>
     </main>
   );
 }

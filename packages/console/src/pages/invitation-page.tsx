@@ -8,6 +8,7 @@ import { location, navigate } from '../data/state/router.js';
 import { refreshSession } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { useNewPassword } from '../people/users/new-password.js';
+import { GuideLink } from '../ui/guide-link.js';
 import { Mark } from '../ui/icon.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice, Notice } from '../ui/notice.js';
@@ -26,6 +27,7 @@ export function InvitationPage(): JSX.Element {
         <Mark /> Set your password
       </h1>
       <Invitation key={token} token={token} />
+      <GuideLink to="guides/people.md">Guide</GuideLink>
     </main>
   );
 }

@@ -62,7 +62,12 @@ export function ActionDialog({ service, action, onClose }: ActionProps): JSX.Ele
         type === 'file' ? (
           <FileField key={name} label={description} onChange={setFile} />
         ) : type === 'flag' ? (
-          <Checkbox key={name} checked={values[name] === 'true'} onChange={(isOn) => set(name, String(isOn))}>
+          <Checkbox
+            key={name}
+            draftName={name}
+            checked={values[name] === 'true'}
+            onChange={(isOn) => set(name, String(isOn))}
+          >
             {description}
           </Checkbox>
         ) : (
