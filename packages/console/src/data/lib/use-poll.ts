@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { ApiError } from '../api/api-error.js';
 import { repeatWhileVisible } from './repeat.js';
 
@@ -22,7 +22,8 @@ export function usePoll<T>(
   dependencies: readonly unknown[],
 ): Poll<T> {
   const [state, setState] = useState<Poll<T>>({ data: undefined, error: undefined });
-  useEffect(() => {
+  // The controller works on the first request while the browser paints the empty page.
+  useLayoutEffect(() => {
     const abort = new AbortController();
     const work = async () => {
       try {
