@@ -29,8 +29,8 @@ const expected: readonly RegExp[] = [
   // The newest sample may be only in memory, and is then lost at any restart.
   /^stat\.latest/,
   // What depends on the time of the request.
-  /^(status|license)\.get\..*(warnings|notices)/,
-  /^(service\..*\.traffic|.*sessions\.\d+\.(usedAt|expires))/,
+  /^(status|license)\.get\..*(warnings|notices|causes)/,
+  /^((service|topology)\..*\.traffic|.*sessions\.\d+\.(usedAt|expires))/,
 ];
 
 /** The cluster under test, with a session from before the first move. */
@@ -52,6 +52,7 @@ class Journey {
       'node.get': { name: 'node-2' },
       'node.balancers': { name: 'node-2' },
       'node.check-removal': { name: 'node-2' },
+      'route.list': { service: 'web' },
       'service.get': { name: 'web' },
       'service.report': { name: 'web' },
       'blueprint.get': { name: 'note' },
