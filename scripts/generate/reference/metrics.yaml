@@ -73,6 +73,7 @@
     The controller adds up the requests in all services' access logs. See them with `shoal traffic`, `shoal service show` and
     in the console, by service, node, backend, route or network of clients.
 
+    - A request is in the log of each service that it passes. [Totals](topology.md#totals) count it once.
     - Percentiles are those of all requests together, not means of the nodes' percentiles, and accurate to 2 %.
     - Latencies that are shorter than the log can show are `< 1 ms`, and 0 in the API.
     - The newest step may not have ended. Its requests per second are those of the part that is known.
@@ -117,7 +118,7 @@
     | duration | 500 | | a day |
     | backend duration | 500 | backend: 100 | an hour |
 
-    - Each agent names its 50 busiest backends per service. The rest is `_other` too.
+    - Each agent names its 200 busiest backends per service. The rest is `_other` too.
     - The series of a removed or renamed node end at once.
     - Counters start at 0 when the controller starts. Use `rate` or `increase`, then `sum`, which also adds up several controllers.
     - Requests count when they reach the controller. After an outage they appear as a peak; `shoal traffic` shows their real times.

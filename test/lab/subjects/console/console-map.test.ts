@@ -230,11 +230,16 @@ t.test('the first screen names the cause', { skip: needs('chromium'), timeout: 1
   });
 
   await step('a node without power', async (t) => {
+    // The page loads 200 lines, and the earlier faults can have logged more.
+    await cluster.lab.fetch(`http://${n3.address}:8080/log`);
+    const hasArrived = async () =>
+      (await cluster.shoal(['logs', '--node', 'n3'])).stdout.includes('the last line');
+    await cluster.lab.waitFor(hasArrived, { what: 'the last line', timeoutMs: 60_000, intervalMs: 1000 });
     await n3.powerCut();
     await showsCause(t, scene, 'node', {
       headline: /^Node n3 is (down|unreachable)/,
       service: 'shop',
-      logs: ['node=n3', /the shop is open/],
+      logs: ['node=n3', /the last line/],
     });
     await n3.boot();
     await recovers(scene);

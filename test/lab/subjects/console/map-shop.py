@@ -12,6 +12,8 @@ TABLE = "pg_database" if os.environ["VERSION"] == "1" else '"<b>orders</b>"'
 class Shop(BaseHTTPRequestHandler):
     def do_GET(self):
         status = 200
+        if self.path == "/log":
+            print("the last line", flush=True)
         if self.path == "/orders":
             try:
                 with closing(psycopg2.connect(os.environ["DATABASE"], connect_timeout=2)) as connection:
