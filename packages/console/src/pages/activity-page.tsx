@@ -1,4 +1,5 @@
 import type { ServiceSummary } from '@shoal/common';
+import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count } from '../data/lib/format.js';
@@ -70,6 +71,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
           })}
     >
       {topology.data?.vertices.length !== 0 && <MapPanel topology={topology} />}
+      {services?.[0]?.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       {!isUnknown && <OtherNotices verdict={verdict} />}
       {checklist}
       {isEmpty ? (
