@@ -157,7 +157,9 @@ async function showsTraffic(t: Test, scene: Scene): Promise<void> {
   const { cluster, page } = scene;
   const busy = async () => {
     const view = await topology(page);
-    return view.edges.every(({ traffic }) => (traffic?.requests ?? 50) >= 50) ? view : undefined;
+    return view.edges.every(({ kind, traffic }) => kind !== 'http' || (traffic?.requests ?? 0) >= 50)
+      ? view
+      : undefined;
   };
   const { edges, vertices } = await cluster.lab.waitFor(busy, {
     what: 'requests',

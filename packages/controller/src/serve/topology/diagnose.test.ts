@@ -54,6 +54,12 @@ test('with little traffic, the instances are judged together', async (cluster, t
   t.same(await cluster.causes(), ['Service shop answers with errors on all its nodes']);
 });
 
+test("a backend with too few requests for a judgment is blamed for its load balancer's errors", async (cluster, t) => {
+  await cluster.log('lb', 'n1', 30, { backend: '10.0.0.2:8081' });
+  await shopFails(cluster, [2], 5);
+  t.same(await cluster.causes(), ['Service shop answers with errors on n2']);
+});
+
 test('a service that runs nowhere is blamed once requests fail', async (cluster, t) => {
   cluster.change('n2', { services: [] });
   t.same(await cluster.causes(), []);

@@ -1,4 +1,4 @@
-import { getOrAdd, type NodeView, plainText, type TopologyInstance } from '@shoal/common';
+import { getOrAdd, groupBy, type NodeView, plainText, type TopologyInstance } from '@shoal/common';
 import {
   addCounts,
   countBy,
@@ -54,6 +54,7 @@ export function instancesOf(snapshot: Snapshot): Instances {
   const find = finder(instances, snapshot);
   markUnreachable(find, snapshot);
   markErrors(find, snapshot);
+  markWorstBackends(find, snapshot);
   for (const row of snapshot.latest.filter(isHanging))
     mark(
       find(row)?.[1],
@@ -154,6 +155,34 @@ function markErrors(find: Finder, { errors, limits }: Snapshot): void {
     for (const [key, [vertex, instance]] of found)
       getOrAdd(vertices, vertex, () => new Map()).set(instance, counts.get(key) ?? []);
     for (const own of vertices.values()) markFailing(own, limits);
+  }
+}
+
+/**
+ * A backend has fewer requests than its load balancer, so it is judged over a longer period, which dilutes new errors.
+ * Until it crosses the limit itself, the backend with most of a failing load balancer's errors is marked.
+ */
+function markWorstBackends(find: Finder, { errors, limits }: Snapshot): void {
+  const senderOf = ({ node, service }: RecentCounts): string => `${node} ${service}`;
+  const calls = errors.map((rows) =>
+    groupBy(
+      rows.filter(({ backend }) => backend !== null),
+      senderOf,
+    ),
+  );
+  for (const [sender, counts] of countBy(errors, (row) =>
+    row.backend === null ? senderOf(row) : undefined,
+  )) {
+    const count = failingCount(counts, limits);
+    const worst =
+      count &&
+      calls[counts.indexOf(count)]?.get(sender)?.find(({ figures }) => figures.errors > count.errors / 2);
+    if (worst)
+      mark(
+        find(worst)?.[1],
+        'errors',
+        `${percent(worst.figures.errors / worst.figures.requests)} of its requests fail`,
+      );
   }
 }
 
