@@ -45,6 +45,7 @@ const faults: readonly Fault[] = [
     'copyHeaders',
   ],
   ['keycloak', '1.1.0', '1.2.0', 'users who are disabled in the directory keep their sessions', 'directory'],
+  ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
   ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
   ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
 ];

@@ -64,6 +64,7 @@ t.test('only blueprint versions with a known fault give a notice', async (t) => 
   t.match(noticesOf('nginx@1.4.0'), [{ text: /^web uses nginx@1.4.0, .*logrotate.* Remove @1.4.0 / }]);
   t.match(noticesOf('keycloak@1.0.0'), [{ text: /new groups.*device flow.*mail server/ }]);
   t.match(noticesOf('krakend@1.4.0'), [{ text: /0 or below 1.*per `every`.*max_rate: 0/ }]);
+  t.match(noticesOf('postgresql@1.1.0'), [{ text: /lose confirmed writes/ }]);
   t.notMatch(noticesOf('nginx@1.0.0')[0]?.text ?? '', 'logrotate');
   t.same(
     blueprints.list().flatMap(({ name }) => noticesOf(name)),
