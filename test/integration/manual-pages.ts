@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Block, blocksOf, fenced } from '../manual/blocks.js';
 import { root } from '../runner/repository.js';
 
 /** A Markdown file. */
@@ -9,8 +10,7 @@ export interface Page {
   readonly text: string;
   /** The text without the code blocks. */
   readonly prose: string;
-  /** Without the indentation of a list around them. */
-  readonly blocks: readonly { readonly language: string; readonly code: string }[];
+  readonly blocks: readonly Block[];
   readonly isGenerated: boolean;
 }
 
@@ -23,14 +23,9 @@ export function filesBelow(folder = ''): string[] {
     );
 }
 
-const fenced = /^( *)```(\w*)\n(.*?)^ *```$/gms;
-
 /** Splits a Markdown text. */
 export function parsePage(path: string, text: string): Page {
-  const blocks = [...text.matchAll(fenced)].map(([, indent = '', language = '', code = '']) => ({
-    language,
-    code: code.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
-  }));
+  const blocks = blocksOf(text);
   const isGenerated = /^# .*\n\nThis page is generated/.test(text);
   return { path, text, prose: text.replaceAll(fenced, ''), blocks, isGenerated };
 }

@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Block, blocksOf, commandsOf } from '../../manual/blocks.js';
 
 const docs = join(import.meta.dirname, '../../../../docs');
 
 /**
  * The code blocks below a heading of a page in docs/, up to the next heading. Tests run them, so the page
- * can't go out of date unnoticed. A `sh` block is a script that stops at its first failure.
+ * can't go out of date unnoticed. A `sh` or `console` block is a script that stops at its first failure.
  * @param values the page's example values → the lab's, e.g. `{ web1: 'node1' }`
  * @param page its path below docs/, e.g. `guides/backups.md`
  * @throws Error if the page has no such heading, or its blocks lack one of the example values
@@ -29,13 +30,15 @@ export function procedure(
 export type Procedure = (containing: string) => string;
 
 function blocksBelow(heading: string, page: string): string[] {
-  const parts = readFileSync(join(docs, page), 'utf8').matchAll(/^```(\w*)\n([\s\S]*?)^```$|^#+ (.+)$/gm);
-  const blocks: string[] = [];
-  let current: string | undefined;
-  for (const [, language, code = '', title] of parts) {
-    if (title !== undefined) current = title;
-    else if (current === heading) blocks.push(language === 'sh' ? `set -e\n${code}` : code);
-  }
+  const blocks = blocksOf(readFileSync(join(docs, page), 'utf8')).filter(
+    (block) => block.heading === heading,
+  );
   if (blocks.length === 0) throw new Error(`docs/${page} has no code below a heading "${heading}"`);
-  return blocks;
+  return blocks.map(textOf);
+}
+
+function textOf(block: Block): string {
+  if (block.language === 'console')
+    return ['set -e', ...commandsOf(block).map(({ text }) => text), ''].join('\n');
+  return block.language === 'sh' ? `set -e\n${block.code}` : block.code;
 }

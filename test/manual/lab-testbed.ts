@@ -1,0 +1,44 @@
+import { createCluster } from '../lab/cluster/cluster.js';
+import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.js';
+import { root } from '../runner/repository.js';
+import type { Testbed } from './follow.js';
+import type { Scene } from './scene.js';
+
+/** The network of the manual's examples. */
+const shownNetwork = '10.0.0.';
+
+/** Real hosts, which end with this process. The page's `.example` names point to the first node. */
+export async function labTestbed({ nodes, license }: Scene, page: string): Promise<Testbed> {
+  const sites = new Map(nodes.map((node) => node.split('@') as [string, string | undefined]));
+  const layers = await ensureFrameworksLayers();
+  const { controller, nodes: hosts } = await createCluster({
+    nodes: [...sites.keys()],
+    layers: Object.fromEntries([...sites.keys()].map((name) => [name, layers])),
+    binds: { '/opt/repository': root },
+    license: license ? {} : null,
+    async prepare(host) {
+      const site = `[Service]\nEnvironment=SHOAL_AGENT_NODE_SITE=${sites.get(host.name) ?? 'default'}\n`;
+      await host.write('/etc/systemd/system/shoal-agent.service.d/site.conf', site);
+    },
+  });
+  const names = [...new Set(page.match(/\b[\w.-]+\.example\b/g))];
+  await controller.exec(`echo ${hosts[0]?.address} ${names.join(' ')} >> /etc/hosts`);
+  // On a terminal, curl shows no progress either.
+  await controller.write('/root/.curlrc', 'no-progress-meter\n');
+  const network = controller.address.replace(/\d+$/, '');
+  return {
+    hasHosts: true,
+    async exec(script) {
+      const command = [
+        'env',
+        'HOME=/root',
+        'REPOSITORY=/opt/repository',
+        'bash',
+        '-c',
+        script.replaceAll(shownNetwork, network),
+      ];
+      const { code, stdout } = await controller.exec(command, { check: false, timeoutMs: 600_000 });
+      return { code, stdout: stdout.replaceAll(network, shownNetwork) };
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parse } from 'yaml';
+import { root } from '../runner/repository.js';
+
+/** The keys are parts of a page's commands, or whole headings. */
+export type ByCommand = Readonly<Record<string, string>>;
+
+/** What a page says that its reader already has: `scenes/PAGE.yaml`. It must not add a step that the page forgets. */
+export interface Scene {
+  /** `NAME` or `NAME@SITE`. */
+  readonly nodes: readonly string[];
+  /** False: the free tier. */
+  readonly license: boolean;
+  /** A script that runs before the page. */
+  readonly setup: string;
+  /** Scripts that run once, before a command. */
+  readonly before: ByCommand;
+  /** What the reader types or pastes. */
+  readonly input: ByCommand;
+  /** Commands that can't run in this test, each with the reason. */
+  readonly skip: ByCommand;
+  /** Commands that only run on the lab's hosts, each with the reason. */
+  readonly needsHosts: ByCommand;
+}
+
+const defaults: Scene = {
+  nodes: ['web-1', 'web-2', 'web-3'],
+  license: true,
+  setup: '',
+  before: {},
+  input: {},
+  skip: {},
+  needsHosts: {},
+};
+
+/** The scene of a page such as `docs/guides/https.md`. */
+export function sceneOf(page: string): Scene {
+  const file = join(root, 'test/manual/scenes', `${basename(page, '.md')}.yaml`);
+  const scene: Scene = { ...defaults, ...(existsSync(file) ? parse(readFileSync(file, 'utf8')) : {}) };
+  const unknown = Object.keys(scene).find((key) => !(key in defaults));
+  if (unknown !== undefined) throw new Error(`${file} has the unknown key "${unknown}"`);
+  return scene;
+}
