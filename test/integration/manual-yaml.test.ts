@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   balancersOf,
   checkPorts,
@@ -17,124 +17,134 @@ import {
 } from '@shoal/common';
 import t from 'tap';
 import { parse } from 'yaml';
+import { type Block, fileOf, placeOf } from '../manual/blocks.js';
+import { withFragment } from '../manual/fragments.js';
 import { root } from '../runner/repository.js';
 import { manual, type Page, parsePage } from './manual-pages.js';
 import { faults } from './schema-faults.js';
 
-type Mapping = Readonly<Record<string, unknown>>;
-
 const blueprints = await loadBlueprints([join(root, '.blueprints'), join(root, 'examples/blueprints')]);
-const names = [...new Set(blueprints.list().map(({ name }) => name))];
 
-/** Keys of files that aren't specs, settings or blueprints: a request for a license. */
-const otherFormats = ['customer'];
+/** Parts of spec folders and requests for licenses, which the pages' commands check, and other programs' files. */
+const otherFiles = /(^|\/)(services|environments)\/|secrets|request|license|\.yml$|^\/etc\/(?!shoal\/)/;
 
-/** A cluster with the nodes, locations, secrets and certificates that a spec names. */
-function clusterFor(spec: Spec, text: string) {
-  const named = (key: string) =>
-    [...text.matchAll(new RegExp(`"${key}":"(.+?)"`, 'g'))].map(([, name = '']) => name);
+const allOf = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name = '']) => name);
+
+/** A cluster with the nodes and locations that a spec names, and the secrets and certificates that its page creates. */
+function clusterFor(spec: Spec, page: Page, isWhole: boolean) {
+  const named = (key: string) => allOf(JSON.stringify(spec), new RegExp(`"${key}":"(.+?)"`, 'g'));
   const perSite = Object.values(spec.services).flatMap((service) => Object.keys(service.perSite ?? {}));
   const sites = new Set(['default', ...named('site'), ...perSite, ...(spec.rollout?.order ?? [])]);
   const nodes = [
-    ...[...namedNodes(spec)].map((name) => ({ name, site: 'default' })),
-    ...[...sites].map((site) => ({ name: `in-${site}`, site })),
+    ...[...new Set(['web-1', 'web-2', 'web-3', ...namedNodes(spec)])].map((name) => ({
+      name,
+      site: 'default',
+    })),
+    ...[...sites].slice(1).map((site) => ({ name: `in-${site}`, site })),
+  ];
+  const secrets = [...(spec.create?.secrets ?? []), ...allOf(page.text, /shoal secret set ([\w.-]+)/g)];
+  const certificates = [
+    ...Object.keys(spec.create?.certificates ?? {}),
+    ...allOf(page.text, /shoal certificate add ([\w.-]+)/g),
   ];
   return {
-    nodes: nodes.map((node, index) => ({ ...node, address: `10.0.0.${index + 1}` })),
-    secrets: { names: named('secret'), howToSet: () => '' },
-    certificates: { known: [], hidden: new Set(named('certificate')), now: 0, running: [] },
+    nodes: nodes.map((node, index) => ({ ...node, address: `10.0.0.${index + 11}` })),
+    secrets: { names: isWhole ? secrets : named('secret'), howToSet: () => 'the page must create it' },
+    certificates: {
+      known: [],
+      hidden: new Set(isWhole ? certificates : named('certificate')),
+      now: 0,
+      running: [],
+    },
   };
 }
 
-/** What the controller would refuse, or warn of. A part of a spec may lack what the rest would have. */
-async function specMistakes(value: Mapping, hasAllParams = true): Promise<string[]> {
-  const whole = { cluster: 'shoal', services: {}, ...value };
-  const text = JSON.stringify(whole);
-  try {
-    const [spec, document] = [parseSpec(text, 'spec'), parseYaml(text, 'spec')];
-    const cluster = clusterFor(spec, text);
-    checkSpec(spec, blueprints, cluster, document);
-    if (hasAllParams) await runBlueprintChecks(spec, blueprints, cluster.nodes, document);
-    await checkPorts(spec, blueprints, cluster.nodes, document);
-    const warnings = [
-      ...(await secretWarnings(withLogins(spec, blueprints), blueprints)),
-      ...ruleBypasses(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
-      ...sharedUserWarnings(spec, blueprints, cluster.nodes),
-    ];
-    return [...faults('cluster', whole), ...warnings];
-  } catch (thrown) {
-    const { problems, message } = ShoalError.from(thrown);
-    const messages = problems.length === 0 ? [message] : problems.map((problem) => problem.message);
-    return messages.filter(
-      (one) => 'cluster' in value || !/missing parameter|unknown (service|signing key)/.test(one),
+/** With the uploads that the page's `shoal deploy` commands add. */
+function deployed(text: string, page: Page): string {
+  return Object.keys(parse(text).services ?? {})
+    .filter((name) => page.text.includes(`shoal deploy ${name} `))
+    .reduce(
+      (spec, name) =>
+        withFragment(spec, ['services', name, 'params'], `upload: ${name}@sha256:${'a'.repeat(64)}`),
+      text,
     );
-  }
 }
 
-/** With the uploads that the page's commands deploy. */
-function deployed(value: Mapping, page: Page): Mapping {
-  const services = Object.entries(value['services'] as Spec['services']).map(([name, service]) => {
-    const params = { ...service.params, upload: `${name}@sha256:${'a'.repeat(64)}` };
-    return [name, page.text.includes(`shoal deploy ${name} `) ? { ...service, params } : service];
-  });
-  return { ...value, services: Object.fromEntries(services) };
+/** What the controller would refuse, or warn of. */
+async function specMistakes(printed: string, page: Page, isWhole: boolean): Promise<string[]> {
+  const text = deployed(printed, page);
+  const [spec, document] = [parseSpec(text, 'spec'), parseYaml(text, 'spec')];
+  const cluster = clusterFor(spec, page, isWhole);
+  checkSpec(spec, blueprints, cluster, document);
+  await runBlueprintChecks(spec, blueprints, cluster.nodes, document);
+  await checkPorts(spec, blueprints, cluster.nodes, document);
+  return [
+    ...(spec.cluster === 'shoal' ? [] : ['a new cluster is named "shoal"']),
+    ...faults('cluster', parse(text, { merge: true })),
+    ...(await secretWarnings(withLogins(spec, blueprints), blueprints)),
+    ...ruleBypasses(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
+    ...sharedUserWarnings(spec, blueprints, cluster.nodes),
+  ];
 }
 
-/** The mistakes of a block for each thing that it could be. */
-async function* readings(value: Mapping, page: Page): AsyncGenerator<string[]> {
-  if ('services' in value) return yield await specMistakes(deployed(value, page));
-  if (Object.values(value).every((service) => typeof service === 'object' && 'blueprint' in (service ?? {})))
-    return yield await specMistakes({ services: value });
-  yield faults('controller', value);
-  yield faults('controller', { sso: value }).filter((fault) => fault !== '/sso required');
-  yield faults('agent', value);
-  yield faults('blueprint', value).filter((fault) => 'version' in value || fault !== ' required');
-  yield await specMistakes(value);
-  // Parameters without their service must fit a blueprint that the page names.
-  for (const blueprint of names.filter((name) => new RegExp(`\\b${name}\\b`, 'i').test(page.text))) {
-    const nodes = ['a', 'b', 'c'];
-    yield await specMistakes({ services: { one: { blueprint, nodes, ...value } } }, false);
-    yield await specMistakes({ services: { one: { blueprint, nodes, params: value } } }, false);
-  }
+/** The file's name says what it must be. */
+async function fileMistakes(file: string, text: string, page: Page, isWhole: boolean): Promise<string[]> {
+  const [name, value] = [basename(file, '.yaml'), parse(text, { merge: true }) ?? {}];
+  if (name === 'controller' || name === 'agent') return faults(name, value);
+  if (name === 'blueprint') return faults(name, value).filter((fault) => isWhole || fault !== ' required');
+  const isInFolder = page.blocks.some((block) => fileOf(block)?.startsWith(join(file, '../services/')));
+  return otherFiles.test(file) || isInFolder ? [] : await specMistakes(text, page, isWhole);
 }
+
+/** A fragment goes into the nearest whole file above it, after the earlier fragments of its section. */
+async function blockMistakes(block: Block, page: Page): Promise<string[]> {
+  const file = fileOf(block) ?? placeOf(block)?.file;
+  if (file === undefined) return ['the first line must be "# FILE", "# In FILE" or "# In FILE, under PATH"'];
+  const above = page.blocks.slice(0, page.blocks.indexOf(block) + 1);
+  const start = above.findLastIndex((one) => fileOf(one) === file);
+  // Without one, the fragment must fit any cluster's file.
+  let text = above[start]?.code ?? (file === 'cluster.yaml' ? 'cluster: shoal\nservices: {}' : '');
+  for (const one of above.slice(start + 1)) {
+    const place = placeOf(one);
+    if (place?.file === file && one.section === block.section)
+      text = withFragment(text, place.path, one.code);
+  }
+  return await fileMistakes(file, text, page, above[start] === block);
+}
+
+const messagesOf = ({ problems, message }: ShoalError) =>
+  problems.length === 0 ? [message] : problems.map((problem) => problem.message);
 
 async function mistakesOn(page: Page): Promise<string[]> {
   const found: string[] = [];
-  for (const { code } of page.blocks.filter(({ language }) => language === 'yaml')) {
-    const value: Mapping = parse(code.replace(/(?<=sha256: )[A-Z_]+/, 'a'.repeat(64)), { merge: true }) ?? {};
-    if (otherFormats.some((key) => key in value)) continue;
-    const tried: string[][] = [];
-    for await (const mistakes of readings(value, page)) {
-      tried.push(mistakes);
-      if (mistakes.length === 0) break;
-    }
-    if (tried.at(-1)?.length !== 0)
-      found.push(`${page.path}: ${code.split('\n')[0]} ${[...new Set(tried.flat())].join(' | ')}`);
+  for (const block of page.blocks.filter(({ language }) => language === 'yaml')) {
+    const mistakes = await blockMistakes(block, page).catch((thrown) => messagesOf(ShoalError.from(thrown)));
+    if (mistakes.length > 0) found.push(`${page.path}, "${block.heading}": ${mistakes.join(' | ')}`);
   }
   return found;
 }
 
-t.test(
-  'every YAML block of the manual is valid as a spec, settings or a blueprint, or as a part of one',
-  async (t) => {
-    const count = manual.flatMap(({ blocks }) => blocks).filter(({ language }) => language === 'yaml').length;
-    t.ok(count > 50, `${count} blocks`);
-    t.strictSame((await Promise.all(manual.map(mistakesOn))).flat(), []);
-  },
-);
+t.test('every YAML block of the manual is valid in the place that its first line names', async (t) => {
+  const count = manual.flatMap(({ blocks }) => blocks).filter(({ language }) => language === 'yaml').length;
+  t.ok(count > 50, `${count} blocks`);
+  t.strictSame((await Promise.all(manual.map(mistakesOn))).flat(), []);
+});
 
 t.test('wrong blocks would be found', async (t) => {
-  for (const code of [
-    'services: { web: { blueprint: nginx, nodes: all, params: { prot: 80 } } }',
-    'web: { blueprint: ngnix, nodes: all }',
-    'services: { a: { blueprint: nginx, nodes: all }, b: { blueprint: nginx, nodes: all } }',
-    'params: { listenPort: high }',
-    'rollout: { strategy: fast }',
-    'http: { tls: "on" }',
-  ])
-    t.equal(
-      (await mistakesOn(parsePage('made-up.md', `HAProxy\n\`\`\`yaml\n${code}\n\`\`\``))).length,
-      1,
-      code,
-    );
+  const spec = (params: string) =>
+    `# cluster.yaml\ncluster: shoal\nservices: { web: { blueprint: nginx, nodes: all, params: { ${params} } } }`;
+  for (const [code, expected] of [
+    ['rollout: { strategy: canary }', 'the first line'],
+    [spec('').replace('cluster: shoal\n', ''), '"cluster"'],
+    [spec('prot: 80'), 'prot'],
+    [spec('body: { secret: text }'), 'unknown secret'],
+    [spec('tlsCertificate: { certificate: shop }').replace('nginx', 'haproxy'), 'unknown certificate'],
+    ['# In cluster.yaml, under services.web\nlistenPort: 80', 'listenPort'],
+    ['# In cluster.yaml, under services.shop.params\nlistenPort: 80', 'missing key'],
+    ['# In cluster.yaml, under services\nsecond: { blueprint: nginx, nodes: all }', 'second'],
+    ['# In /etc/shoal/controller.yaml\nhttp: { tls: "on" }', '/http/tls'],
+  ] as const) {
+    const text = [spec(''), code].map((one) => `\`\`\`yaml\n${one}\n\`\`\`\n`).join('');
+    t.match(await mistakesOn(parsePage('made-up.md', text)), [expected], expected);
+  }
 });
