@@ -1,24 +1,24 @@
 # yaml-language-server: $schema=/usr/share/doc/shoal/docs/schemas/cluster.schema.json
-# A cluster's specification: what runs where. Try it with "shoal plan cluster.yaml", make it so with
-# "shoal apply cluster.yaml".
+# A spec describes which services run on which nodes. Preview its changes with "shoal plan cluster.yaml", and roll them
+# out with "shoal apply cluster.yaml".
 
-# Must be the name of the cluster that this is applied to.
+# The name of your cluster, which "shoal status" shows. Other clusters refuse this spec.
 cluster: shoal
 
 services:
   web:
     blueprint: nginx
-    # Or names: [web-1, web-2]; or a location: {site: frankfurt}.
+    # Instead of all, you can list nodes, as in [web-1, web-2], or name a location, as in {site: frankfurt}.
     nodes: all
     params:
       listenPort: 8080
       body: "hello\n"
-    # Other values on the nodes of one location, or on one node:
+    # To override parameters in one location, or on one node:
     # perSite:
     #   frankfurt: {listenPort: 8081}
     # perNode:
     #   web-1: {listenPort: 8082}
 
 rollout:
-  # How long a node may take until its services are healthy; after that the rollout stops.
+  # The rollout fails if a node's services aren't healthy within this time.
   nodeDeadline: 5m

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=/usr/share/doc/shoal/docs/schemas/cluster.schema.json
-# Two load balancers before three KrakenD gateways. Requests go to lb-1 and lb-2; what changes on a gateway is
-# drained first, so that none of them fails. docs/guides/krakend.md and docs/guides/load-balancing.md tell more.
+# Two load balancers in front of three KrakenD gateways. Clients connect to lb-1 and lb-2. Shoal drains each gateway
+# before it changes it, so that no request fails. See docs/guides/krakend.md and docs/guides/load-balancing.md.
 cluster: shoal
 
 rollout:

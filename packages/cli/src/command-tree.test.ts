@@ -39,6 +39,13 @@ test('the help starts with everyday commands, and has one short line in a group 
   t.notMatch(help.slice(help.indexOf('Everyday')), /^ {3}|.{81}/m);
 });
 
+test('every argument is described', async (t) => {
+  const bare = commands.filter((one) =>
+    one.registeredArguments.some(({ description }) => description === ''),
+  );
+  t.strictSame(bare.map(commandPath), []);
+});
+
 test('every command has an example that calls it correctly', async (t) => {
   const shown = new Set<string>();
   for (const command of commands) {

@@ -63,10 +63,10 @@ export function createProgram(): Command {
   const program = new Command('shoal')
     .description('Manage clusters of gateways and identity servers on plain Linux hosts')
     .version(version, '-V, --version', 'Show the version')
-    .option('--context <name>', 'Use this login (default: SHOAL_CONTEXT, then the current context)')
+    .option('--context <name>', 'Use this saved login (default: $SHOAL_CONTEXT, then the current context)')
     .option(
       '--credentials <file>',
-      'Use this credentials file (default: SHOAL_CREDENTIALS, then the usual locations)',
+      'Use this credentials file (default: $SHOAL_CREDENTIALS; "shoal whoami" shows which credentials are in use)',
     )
     .option('--json', 'Print JSON instead of text')
     .option('--verbose', 'Print every step of a rollout (or: SHOAL_VERBOSE=1)')

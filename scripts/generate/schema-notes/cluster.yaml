@@ -1,135 +1,172 @@
-# Words for the keys of cluster.yaml: path to description, or to description, default and examples. Paths: "*" is any key.
-cluster: { description: Name of this cluster; a spec for another one is refused., examples: [shop] }
-create: Secrets and certificates that an apply creates if they don't exist. Existing ones are never changed.
-create.secrets: { description: "Names of secrets, which get random values.", examples: [[db-password]] }
-create.certificates: Certificates from the cluster's CA, by name.
+# Descriptions of the keys of cluster.yaml: path to description, or to description, default and examples. Paths: "*" is any key.
+cluster:
+  description: Name of the cluster that this spec is for. It must match `cluster.name` in controller.yaml, which is `shoal` by default. Other clusters refuse the spec.
+  examples: [shop]
+create: Secrets and certificates to create when the spec is applied, if they don't exist yet. Existing ones are never changed.
+create.secrets:
+  description: Names of secrets to create. Each gets 32 random letters and digits as its value.
+  examples: [[db-password]]
+create.certificates: Certificates that the cluster's CA should issue, by name.
 create.certificates.*.hosts:
-  description: Host names and IP addresses, besides each node's own.
+  description: Host names and IP addresses that the certificate is valid for. Each node's own name and address are added.
   examples: [[postgresql.internal]]
-services: Services by names of your own.
-services.*.blueprint: "The blueprint that defines the service; with @version just that one, else the newest."
-services.*.count: { description: On how many nodes it runs. The controller chooses them., examples: [3] }
-services.*.placement: What the controller considers when it chooses nodes.
+services: The services that the cluster runs. You choose their names.
+services.*.blueprint: The blueprint that defines the service. NAME selects the newest version, and NAME@VERSION a specific one.
+services.*.count:
+  description: Number of nodes that run the service. The controller chooses them, and replaces those that fail.
+  examples: [3]
+services.*.placement: How the controller chooses nodes for a service with `count`.
 services.*.placement.memory:
-  description: What each instance reserves of its node's memory. It isn't a limit.
+  description: Memory to reserve for each instance when choosing nodes. It doesn't limit what the instance can use.
   examples: [512MiB]
 services.*.placement.spread:
-  description: With site, all locations get equally many instances, as far as they have free nodes.
+  description: Set it to `site` to spread the instances evenly over all locations that have free nodes.
   default: node
 services.*.placement.moveAfter:
-  description: How long a node must be down before its instance is replaced.
+  description: How long a node must be down before its instance is started on another node, or `never`.
   default: 2m
   examples: [30s, never]
 services.*.nodes:
-  description: Which nodes run it. With count, the nodes to choose from; by default all.
+  description: "The nodes that run the service: `all`, a list of names, or a location. With `count`, these are the nodes to choose from, and the default is `all`."
   examples: [all, [web-1, web-2], { site: berlin }]
-services.*.nodes.site: { description: The nodes of this location., examples: [berlin] }
+services.*.nodes.site: { description: Selects all nodes at this location., examples: [berlin] }
 services.*.extends:
-  description: An application or container whose release and variables it shares. Its blueprint and nodes are the defaults.
+  description: Name of an `app` or `container` service whose release and variables this service shares, as a background worker does. `blueprint` and `nodes` default to those of that service.
   examples: [shop]
 services.*.needs:
-  description: Services that come before it, on its nodes and in a rollout.
+  description: Services that this one depends on. They are changed before it, both on each node and in a rollout, and are stopped after it.
   examples: [[auth]]
 services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this service.
 services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.
   default: report
 services.*.reachableFrom:
-  description: With balancers, its nodes refuse connections to its port from all hosts except its load balancers.
+  description: Who may connect to the service's port. With `balancers`, its nodes refuse connections from all hosts except the service's load balancers.
   default: all
-services.*.logs: Which of its log lines the agents send, and where. By default, all go to the controller.
-services.*.logs.sample: Keep only errors, slow requests and a sample of its access log. All requests are still counted.
-services.*.logs.sample.share: { description: The share of the other requests that is kept., default: 1% }
-services.*.logs.sample.slowerThan: { description: Requests that take longer are always kept., default: 1s }
+services.*.logs: Which log lines of the service are collected, and where they are sent. By default, all go to the controller.
+services.*.logs.sample: Collect only errors, slow requests and a sample of the other lines of the access log. Traffic metrics still count all requests.
+services.*.logs.sample.share:
+  description: Percentage to keep of the requests that are neither errors nor slow.
+  default: 1%
+services.*.logs.sample.slowerThan:
+  description: Requests that take longer than this are always kept.
+  default: 1s
 services.*.logs.sample.statusFrom:
-  { description: Requests with this status or a higher one are always kept., default: 400 }
-services.*.logs.otlp: Send its lines to an OpenTelemetry Collector instead of the controller.
+  description: Requests with this status or a higher one are always kept.
+  default: 400
+services.*.logs.otlp: Send the service's logs to an OpenTelemetry Collector instead of the controller.
 services.*.logs.otlp.url:
-  { description: The collector's address for OTLP/HTTP., examples: ["https://otel.example.com:4318"] }
+  description: The collector's address for OTLP/HTTP.
+  examples: ["https://otel.example.com:4318"]
 services.*.logs.otlp.sources:
-  { description: Send only these logs there. The others go to the controller., examples: [[access]] }
-services.*.logs.otlp.token: { description: A secret with a bearer token., examples: [{ secret: otel-token }] }
+  description: "Names of the logs to send to the collector. The service's other logs go to the controller. Default: all."
+  examples: [[access]]
+services.*.logs.otlp.token:
+  description: The secret that contains the bearer token for the collector.
+  examples: [{ secret: otel-token }]
 services.*.logs.otlp.token.secret: { description: The secret's name., examples: [otel-token] }
 services.*.logs.otlp.headers:
-  { description: More request headers. Each is a text or a secret., examples: [{ X-Scope-OrgID: shop }] }
+  description: Additional HTTP headers for the collector. Each value is a text or a reference to a secret.
+  examples: [{ X-Scope-OrgID: shop }]
 services.*.logs.otlp.headers.*.secret: { description: The secret's name., examples: [otel-key] }
 services.*.logs.otlp.ca:
-  description: The authorities to trust instead of the host's, as PEM text.
+  description: CA certificates, as PEM text, for verifying the collector. They replace the CAs that the host trusts.
   examples: ["-----BEGIN CERTIFICATE-----..."]
 services.*.logs.otlp.parse: { description: Send the fields of each line as attributes., default: true }
-services.*.tasks: Commands that run with the service's program, user, environment and files, by name.
-services.*.tasks.*.command: { description: Program and arguments., examples: [[./shop, migrate]] }
+services.*.tasks: One-off commands, such as migrations and scheduled jobs, by name. They run with the service's program, user, environment and files.
+services.*.tasks.*.command:
+  description: The program to run, followed by its arguments.
+  examples: [[./shop, migrate]]
 services.*.tasks.*.arguments:
-  description: Operators can add arguments to the command when they run it.
+  description: Allow operators to append arguments to the command with `shoal task run`.
   default: false
 services.*.tasks.*.beforeRollout:
-  description: Run it once in the cluster for each version of the service, before a node restarts with it.
+  description: Run the task once for each new version of the service, before any node restarts with that version. Use it for database migrations.
   default: false
 services.*.tasks.*.oldVersionWorks:
-  description: The version before still works after it, so a failed rollout can be undone.
+  description: Declares that the previous version of the service still works after this task has run, so that Shoal may roll back a failed release.
   default: false
-services.*.tasks.*.schedule: { description: A cron expression., examples: ["30 3 * * *"] }
+services.*.tasks.*.schedule:
+  description: When to run the task, as a cron expression.
+  examples: ["30 3 * * *"]
 services.*.tasks.*.timeZone: { description: The time zone of the schedule., default: UTC }
-services.*.tasks.*.nodes: { description: On how many of the service's nodes it runs., default: one }
+services.*.tasks.*.nodes:
+  description: Whether the task runs on one of the service's nodes, or on each.
+  default: one
 services.*.tasks.*.timeout: "Time limit of a run. Default: 4m with beforeRollout, otherwise 1h."
 services.*.params: "Values for the blueprint's parameters, on every node. { secret: NAME } stands for a secret's value."
-services.*.perSite: Values that replace those of params on the nodes of one location; by location.
-services.*.perNode: Values that replace those of params and perSite on one node; by node.
+services.*.perSite: Parameters for single locations, by the location's name. They override `params`.
+services.*.perNode: Parameters for single nodes, by the node's name. They override `params` and `perSite`.
 hostsFile: { description: List all nodes in /etc/hosts on every node., default: false }
 signingKeys: "Sets of keys that sign tokens, by name. Parameters refer to them as { signingKey: NAME }."
-signingKeys.*.algorithm: { description: How tokens are signed. A change starts a rotation., default: RS256 }
+signingKeys.*.algorithm:
+  description: The algorithm that signs tokens. Changing it starts a rotation.
+  default: RS256
 signingKeys.*.rotateEvery:
   description: Time between rotations, in hours or days. Without it, keys are only rotated on request.
   examples: [30d]
-signingKeys.*.cacheTime: { description: How long validators may cache the public keys., default: 1h }
-signingKeys.*.tokenLifetime: { description: The longest life of a signed token., default: 1d }
-rollout: How a change is brought to the nodes.
+signingKeys.*.cacheTime:
+  description: How long programs that validate tokens may cache the public keys. A new key is published this long before it signs.
+  default: 1h
+signingKeys.*.tokenLifetime:
+  description: The longest time for which a signed token is valid. An old key stays published until its tokens have expired.
+  default: 1d
+rollout: How changes are rolled out to the nodes, and how they are verified.
 rollout.strategy:
-  description: The order in which nodes get a change.
+  description: "How many nodes change at a time: one, a batch, a canary group followed by batches, or all."
   default: one-by-one
 rollout.batch:
-  { description: Size of a batch (batches; also the later ones of canary)., default: 25%, examples: [3, 25%] }
-rollout.canary: The first batch of strategy canary.
+  description: Number or percentage of the affected nodes in each batch. It applies to the strategy `batches`, and to `canary` after the first group.
+  default: 25%
+  examples: [3, 25%]
+rollout.canary: The group of nodes that gets a change first with the strategy `canary`.
 rollout.canary.nodes:
-  { description: "How many nodes, what share, or which.", default: 1, examples: [1, 10%, [web-1]] }
+  description: "The canary nodes: a number, a percentage, or a list of names."
+  default: 1
+  examples: [1, 10%, [web-1]]
 rollout.canary.promote:
-  description: "manual: it waits for shoal rollout promote; a length of time: it goes on after the canary was healthy for so long."
+  description: When the rollout continues after the canary. With `manual`, it waits for `shoal rollout promote`. With a duration, it continues once the canary has been healthy for that long.
   default: manual
   examples: [manual, 10m]
 rollout.maxUnavailable:
-  { description: "Most nodes under way or away at once. Default: the batch.", examples: [1, 25%] }
-rollout.order: { description: "Locations in this order, the others after them.", examples: [[berlin, paris]] }
-rollout.nodeDeadline: { description: How long a node may take from the offer to healthy., default: 5m }
+  description: "Maximum number or percentage of nodes that are unavailable at once. If you set it, nodes that are unhealthy, unreachable, drained or stopped count as well as those that are changing. Default: the batch size."
+  examples: [1, 25%]
+rollout.order:
+  description: Locations to change first, in this order. All other locations follow.
+  examples: [[berlin, paris]]
+rollout.nodeDeadline:
+  description: How long a node may take to apply a change and become healthy. A node that takes longer fails.
+  default: 5m
 rollout.deadline:
-  {
-    description: "How long the whole rollout may take; time in which it is paused doesn't count. Default: no limit.",
-    examples: [2h],
-  }
+  description: "How long the whole rollout may take; time in which it is paused doesn't count. Default: no limit."
+  examples: [2h]
 rollout.restartAfterUpdates:
-  description: When Shoal restarts a service whose host has updated its libraries or its package. With safe, only if its clients can go elsewhere. With never, it only reports the pending restart.
+  description: Whether Shoal restarts a service after the host has updated its package or libraries. `safe` restarts it only if another node can take its clients, `always` in any case, and `never` only reports that a restart is pending.
   default: safe
 rollout.onFailure:
-  description: "When a node fails: undo, every node that this rollout changed goes back to what it ran before; stop, it stays as it is."
+  description: What happens to the nodes that were already changed when a node fails. `undo` rolls them back. `stop` leaves them on the new revision, and changes no more nodes.
   default: undo
-rollout.gate: What a node's own traffic must be like after a change, compared with before it.
+rollout.gate: The traffic gate. It compares a service's requests before and after a change, and fails the change if they got worse.
 rollout.gate.observe:
-  {
-    description: "How long to watch the traffic of changed services on each node; 0s: not at all. Default: about 10s on the first batch, 3s on the next nine.",
-    examples: [10s],
-  }
-rollout.gate.maxErrorRateIncrease: { description: Share of failed requests that may be added., default: 0.01 }
+  description: "How long to watch the traffic on each changed node. `0s` turns off the gate, the rehearsal and the watch. Default: about 10s for the first batch, 3s for the next nine, and no time for later ones."
+  examples: [10s]
+rollout.gate.maxErrorRateIncrease:
+  description: How much the share of failed requests may rise. 0.01 is one percentage point, such as from 2% to 3%.
+  default: 0.01
 rollout.gate.maxLatencyIncrease:
-  {
-    description: "Part of the 95th percentile of latency that may be added; 0.5 is half as much again.",
-    default: 0.5,
-  }
-rollout.gate.minRequests: { description: Fewer requests than that are no evidence., default: 20 }
-rollout.gate.accept: Paths at and below which answers may change from 2xx to 3xx or 4xx.
+  description: How much the 95th percentile of latency may rise. 0.5 allows 50% more, plus 5 ms.
+  default: 0.5
+rollout.gate.minRequests:
+  description: Number of requests that the gate needs to judge a change. With fewer, the change counts as not verified.
+  default: 20
+rollout.gate.accept: Paths whose HTTP status may change from 2xx to 3xx or 4xx, such as pages that you remove on purpose. Each includes all paths below it.
 rollout.gate.unverified:
-  { description: What follows if no client's request has verified a node's change., default: warn }
-rollout.rehearsal: GET requests that a service gets before and after its change.
+  description: "What happens if a node gets too few requests from clients to verify its change: `warn` continues, and `fail` fails the node."
+  default: warn
+rollout.rehearsal: "The rehearsal: the agent sends the same GET requests to a service before and after a change, and compares the responses."
 rollout.rehearsal.enabled: { description: Whether changes are rehearsed., default: true }
-rollout.rehearsal.paths: Further paths, by service.
-rollout.rehearsal.exclude: Paths at and below which nothing is requested.
+rollout.rehearsal.paths: Paths to request in addition to those that Shoal chooses, by the service's name.
+rollout.rehearsal.exclude: Paths that the rehearsal must not request, for example because a GET changes data. Each includes all paths below it.
 rollout.watch:
-  { description: "How long changed services are watched after the end; 0s: not at all.", default: 2m }
+  description: How long Shoal keeps watching the changed services for failures after the rollout has ended. `0s` turns this off.
+  default: 2m

@@ -11,20 +11,20 @@ export interface OperationDeps {
 /** The decision after a restore. */
 const operations: Rows<RecoveryOperations, OperationDeps> = {
   'recovery.get': {
-    summary: 'Show which nodes are ahead of the controller, and what its data lacks',
+    summary: 'After a restore, show which nodes have newer state, and what the restored data lacks',
     role: 'operator',
     http: { method: 'GET', path: '/recovery' },
     run: (_input, { parts }) => parts.recovery.view(),
   },
   'recovery.adopt': {
-    summary: 'Adopt the newer state from the nodes',
+    summary: 'After a restore, keep what the nodes run, and copy their newer state to the controller',
     role: 'admin',
     http: { method: 'POST', path: '/recovery/adopt' },
     audit: { input: () => ({}) },
     run: (_input, { parts, actor }) => parts.recovery.decide('adopt', actor),
   },
   'recovery.apply': {
-    summary: 'Roll out the restored spec to the nodes that are ahead',
+    summary: 'After a restore, return the nodes to the spec from the backup',
     role: 'admin',
     http: { method: 'POST', path: '/recovery/apply' },
     audit: { input: (input) => input },

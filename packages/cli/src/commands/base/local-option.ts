@@ -4,6 +4,6 @@ import { Option } from 'commander';
 export function localOption(): Option {
   return new Option(
     '--local [dir]',
-    "Ask this host's agent, by its data directory or socket; works without the controller",
+    "Ask this host's agent instead of the controller. If the agent doesn't use the default data directory, give its directory or socket",
   );
 }

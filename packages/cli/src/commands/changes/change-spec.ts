@@ -27,7 +27,7 @@ export type Services = Readonly<Record<string, ServiceSpec>>;
 export function withCommitOptions(command: Command): Command {
   return command
     .option('--plan', 'Only show the plan, with a check on the nodes')
-    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option(
       '--based-on <revision>',
       'Fail if another revision was committed after this one',

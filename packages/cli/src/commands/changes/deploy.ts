@@ -63,13 +63,16 @@ async function deploy(
 export function addDeployCommand(program: Command): void {
   const command = withUploadArguments(program.command('deploy'))
     .description(
-      'Upload a local build, commit it as a new revision, and wait until the rollout ends. Exit codes are those of apply.',
+      'Upload a local build as the new release of a service, roll it out, and wait until the rollout ends. The exit codes are those of "shoal apply".',
     )
     .option(
       '--spec <file>',
-      'Apply this spec or folder with it, as for a new service; default: the running spec',
+      'Apply this spec file or folder together with the release. You need it if the service is new (default: the running spec)',
     )
     .option('--plan', 'Only show the plan, and upload nothing')
-    .option('--pause-git', 'Deploy although the cluster follows Git, which pauses following');
+    .option(
+      '--pause-git',
+      'Deploy even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',
+    );
   withApplyOptions(command).action(action(deploy));
 }

@@ -88,19 +88,23 @@ async function follow(client: ControllerClient, input: FollowInput): Promise<Git
 
 function addFollowCommand(git: Command): void {
   const command = git
-    .command('follow [url]')
+    .command('follow')
+    .argument('[url]', "The repository's SSH or HTTPS address; required the first time")
     .description(
-      'Apply each new commit of a branch, over SSH or HTTPS; later, change only the given settings',
+      'Let the controller apply each new commit of a Git branch. To change a setting later, run the command again with only that flag: the other settings are kept.',
     )
-    .option('--branch <name>', 'Follow this branch (at first: main)')
-    .option('--folder <path>', "Read the spec from this folder (at first: the repository's root)")
-    .option('--env <name>', "Use this environment's overlay")
-    .option('--interval <duration>', 'Fetch this often: 1s to 1d (at first: 1m)')
+    .option('--branch <name>', 'Follow this branch (initial default: main)')
+    .option('--folder <path>', "Read the spec from this folder (initial default: the repository's root)")
+    .option('--env <name>', 'Use the overlay environments/NAME.yaml')
+    .option('--interval <duration>', 'Time between two fetches: 1s to 1d (initial default: 1m)')
     .option('--host-key <fingerprint>', 'With SSH, accept only this key of the server: SHA256:...')
     .option('--token-file <file>', 'With HTTPS, log in with the token in this file; - asks for it')
-    .option('--user <name>', 'With HTTPS, the user of the token (at first: git)')
+    .option('--user <name>', 'With HTTPS, the user name to send with the token (initial default: git)')
     .option('--ca-file <file>', 'With HTTPS, also trust this CA')
-    .option('--signers <file>', 'Require a signature by one of these public SSH or OpenPGP keys')
+    .option(
+      '--signers <file>',
+      'Apply a commit only if it is signed by one of the public SSH or OpenPGP keys in this file',
+    )
     .addOption(new Option('--no-signers', 'Stop requiring signatures'));
   addProgramRightsOptions(command, 'operator')
     .addOption(replaceScopeOption())
@@ -116,7 +120,7 @@ function addFollowCommand(git: Command): void {
 function addCommitCommands(git: Command): void {
   git
     .command('sync')
-    .description('Fetch the branch now; fails if that is not possible')
+    .description('Fetch the branch now, instead of at the next poll; fails if the fetch does')
     .action(
       action(async (context) => {
         const { problem } = await showSource(context, (client) => client.call('git.sync', {}));
@@ -124,8 +128,11 @@ function addCommitCommands(git: Command): void {
       }),
     );
   git
-    .command('approve <commit>')
-    .description('Apply the commit that waits for a person, or let it replace the rollout in progress')
+    .command('approve')
+    .argument('<commit>', 'The hash of the commit, from "shoal git status"')
+    .description(
+      'Approve a waiting commit, so that it is applied. If a rollout is in progress, the commit replaces it.',
+    )
     .action(
       action(async (context, commit: string) => {
         await showSource(context, (client) => client.call('git.approve', { commit }));
@@ -134,7 +141,11 @@ function addCommitCommands(git: Command): void {
   git
     .command('retry')
     .description('Apply the newest commit again: after a failure, or to roll out a new secret or image')
-    .option('--accept <paths>', 'Accept that pages at and below these paths disappear or redirect', collect)
+    .option(
+      '--accept <paths>',
+      'Let URLs at and below these paths disappear or redirect, which otherwise fails the rollout',
+      collect,
+    )
     .action(
       action(async (context, flags: OperationInput<'git.retry'>) => {
         await showSource(context, (client) => client.call('git.retry', flags));
@@ -145,13 +156,17 @@ function addCommitCommands(git: Command): void {
 function addPauseCommands(git: Command): void {
   git
     .command('pause')
-    .description('Apply no commits for now; a change by hand does this too')
+    .description(
+      'Stop applying new commits until "shoal git resume". A manual change, such as "shoal apply", has the same effect.',
+    )
     .action(
       action(async (context) => void (await showSource(context, (client) => client.call('git.pause', {})))),
     );
   git
     .command('patch')
-    .description("Print the changes by hand as a patch for git apply, in the repository's root")
+    .description(
+      'Print the changes that were made outside Git as a patch. Pipe it to "git apply" in the root of the repository.',
+    )
     .action(
       action(async (context) => {
         const answer = await context.withClient((client) => client.call('git.patch', {}), patient);
@@ -165,8 +180,10 @@ function addPauseCommands(git: Command): void {
     );
   git
     .command('resume')
-    .description('Follow the branch again; fails while it lacks changes by hand')
-    .option('--discard', 'Let the branch replace those changes')
+    .description(
+      'Apply new commits again after a pause. Fails if the cluster has manual changes that the branch lacks: commit them with the help of "shoal git patch", or add --discard.',
+    )
+    .option('--discard', 'Discard the manual changes, and apply what is in the branch')
     .action(
       action(async (context, flags: OperationInput<'git.resume'>) => {
         await showSource(context, (client) => client.call('git.resume', flags));
@@ -180,7 +197,7 @@ export function addGitCommands(program: Command): void {
   addFollowCommand(git);
   git
     .command('status')
-    .description('Show the commit that runs, the one that waits, and why')
+    .description('Show which commit is applied, and why a newer one is waiting')
     .action(
       action(async (context) => {
         const answer = await context.withClient((client) => client.call('git.get', {}));
@@ -192,7 +209,9 @@ export function addGitCommands(program: Command): void {
   addPauseCommands(git);
   git
     .command('webhook')
-    .description('Create a secret for the webhook and print it; it replaces the one before')
+    .description(
+      "Print the webhook's URL and a new secret, to enter on your Git server. The previous secret stops working.",
+    )
     .action(
       action(async (context) => {
         const created = await context.withClient((client) => client.call('git.create-webhook', {}));
@@ -208,7 +227,7 @@ export function addGitCommands(program: Command): void {
     );
   git
     .command('unfollow')
-    .description('Stop following, and delete the deploy key; the cluster keeps running what it has')
+    .description('Stop following the branch, and delete the deploy key. Services keep running unchanged.')
     .action(
       action(async (context) => {
         const removed = await context.withClient((client) => client.call('git.unfollow', {}));

@@ -132,7 +132,7 @@ export function addImageCommands(program: Command): void {
   const command = program.command('image').description('Serve container images to hosts without a registry');
   command
     .command('add')
-    .description("Add archives of images; needs root on the controller's host")
+    .description("Add container images from archive files. Run it as root on the controller's host.")
     .argument(
       '<file...>',
       'Output of docker save, podman save or skopeo, also with gzip; - reads standard input',
@@ -146,7 +146,7 @@ export function addImageCommands(program: Command): void {
   command
     .command('rm')
     .description('Stop serving images; nodes that have them keep running')
-    .argument('[image...]', 'A name, for all of its archives, or an id')
+    .argument('[image...]', 'The id of one archive, or an image name to remove all archives with that name')
     .option('--unused', 'Remove all images that neither the newest revision nor a running one uses')
     .option('--force', 'Remove the named images even if they are in use')
     .action(action(remove));

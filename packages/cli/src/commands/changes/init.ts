@@ -129,22 +129,29 @@ export function addInitCommand(program: Command): void {
   program
     .command('init')
     .description(
-      "Write a spec from a recipe. In a terminal, it asks for missing settings. If a controller answers, the file also has the cluster's name and present services, and the upload and secrets are stored. Nothing is applied, and no file is overwritten.",
+      "Write a spec file from a recipe, a template for a common setup. In a terminal, the command asks for missing settings. If it can reach a controller, it includes the cluster's name and existing services in the file, and stores your build and secrets on the controller. It applies nothing, and never overwrites a file.",
     )
     .addArgument(
       new Argument('[recipe]', 'What to set up').choices(recipes.map(({ id }) => id)).default('https-site'),
     )
-    .argument('[setting=value...]', 'The settings of the recipe', collectSettings)
-    .option('--name <name>', 'The name of the main service, and the start of the other names')
-    .option('--nodes <names>', 'Where it runs: all, or names with commas between them', collect)
-    .option('--secret <variables>', 'Also store these variables of environment= as secrets', collect)
+    .argument('[setting=value...]', 'The settings of the recipe, as listed below', collectSettings)
+    .option('--name <name>', 'The name of the main service; it is also the prefix of the other names')
+    .option('--nodes <names>', 'The nodes that run the service: all, or names separated by commas', collect)
+    .option(
+      '--secret <variables>',
+      "Store these variables from environment=FILE as secrets, even though they don't look like secrets",
+      collect,
+    )
     .option(
       '--plain <variables>',
       'Write these variables into the spec, although they look like secrets',
       collect,
     )
     .option('--replace-secrets', 'Replace unused secrets of the same names, such as those of an earlier run')
-    .option('--cluster <name>', "Write it for this cluster, and don't ask a controller")
+    .option(
+      '--cluster <name>',
+      'Write the spec for the cluster with this name, without contacting a controller',
+    )
     .option('-o, --output <file>', 'The file to write', 'cluster.yaml')
     .addHelpText('after', recipesText)
     .action(action(init));

@@ -95,7 +95,7 @@ async function restore(context: CommandContext, number: string, flags: RestoreFl
 /** Adds the flags of `restoreRevision`. */
 export function withRestoreOptions(command: Command): Command {
   return command
-    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .addOption(strategyOption())
     .option('--detach', "Don't wait for the rollout to end");
@@ -119,7 +119,8 @@ export function addRevisionCommands(program: Command): void {
       }),
     );
   revision
-    .command('show [number]')
+    .command('show')
+    .argument('[number]', 'The number of the revision, from "shoal revision ls"')
     .description('Show the spec of a revision (default: the newest)')
     .action(
       action(async (context: CommandContext, number: string | undefined) => {
@@ -130,7 +131,9 @@ export function addRevisionCommands(program: Command): void {
       }),
     );
   revision
-    .command('diff [from] [to]')
+    .command('diff')
+    .argument('[from]', 'The number of the older revision')
+    .argument('[to]', 'The number of the newer revision')
     .description('Compare two revisions (default: the newest with the one before it)')
     .action(
       action(async (context: CommandContext, from: string | undefined, to: string | undefined) => {
@@ -142,9 +145,10 @@ export function addRevisionCommands(program: Command): void {
       }),
     );
   const restoring = revision
-    .command('restore <number>')
+    .command('restore')
+    .argument('<number>', 'The number of the revision, from "shoal revision ls"')
     .description(
-      'Commit an old revision again, with the blueprints that it used, and roll it out; exits like apply',
+      'Roll out an earlier revision again, with the blueprint versions that it used. It is stored as a new revision. The exit codes are those of "shoal apply".',
     );
   withRestoreOptions(restoring).action(action(restore));
 }

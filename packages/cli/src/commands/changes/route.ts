@@ -59,9 +59,10 @@ export function addRouteCommands(program: Command): void {
     .command('route')
     .description("Test load balancers' routes, and show a maintenance page");
   route
-    .command('test <url>')
+    .command('test')
+    .argument('<url>', 'The full URL of the request')
     .description('Show the route, rules and backend for a request, without sending it')
-    .option('-X, --method <method>', 'Its method (default: GET)')
+    .option('-X, --method <method>', 'The HTTP method of the request (default: GET)')
     .option(
       '-H, --header <line>',
       'A header, as "Name: value"; can be repeated',
@@ -77,14 +78,21 @@ export function addRouteCommands(program: Command): void {
     const command = maintenance
       .command(enabled ? 'on' : 'off')
       .description(enabled ? 'Answer with a maintenance page and 503' : 'Send requests to the backend again')
-      .argument('<host[/path]>', 'A virtual host, or one of its routes with those below it', target)
+      .argument(
+        '<host[/path]>',
+        'A virtual host, such as shop.example. With a path, only that route and the routes below it',
+        target,
+      )
       .option('--service <name>', 'Only on this load balancer (default: all that serve the name)');
     if (enabled)
       command
-        .option('--message <text>', "The page's text (default: as before)")
+        .option(
+          '--message <text>',
+          'The text on the maintenance page (default: the text that was set before)',
+        )
         .option(
           '--except <addresses>',
-          'Addresses and networks that still reach the backend (default: as before)',
+          'Client addresses and networks that still reach the backend (default: those that were set before)',
           networks,
         );
     withCommitOptions(command).action(

@@ -27,45 +27,57 @@ interface Flags extends CommitFlags {
 type Assignment = readonly [path: readonly string[], text: string];
 
 const note = `
-A value is YAML. Where the blueprint expects text, it is used as it is, unless it starts with { or a quote.`;
+Values are read as YAML, so 8080 is a number and [a, b] is a list. If the parameter takes text, the value is
+used as you typed it, unless it starts with { or a quote.`;
 
 /** `shoal service add|set|rm`. */
 export function addServiceEditCommands(service: Command): void {
   const add = service.command('add').description('Add a service to the spec, and roll it out');
-  withSettings(add.argument('<name>').argument('<blueprint>')).action(action(addService));
+  withSettings(
+    add
+      .argument('<name>', 'The name of the service')
+      .argument('<blueprint>', 'The kind of service, from "shoal blueprint ls"'),
+  ).action(action(addService));
   const set = service
     .command('set')
     .description('Change settings of a service in the spec, and roll them out');
-  withSettings(set.argument('<name>'))
+  withSettings(set.argument('<name>', 'The name of the service'))
     .option(
       '--unset <parameter>',
-      'Use its default again; can be repeated',
+      'Remove this parameter from the spec, so that its default applies; can be repeated',
       (key: string, keys: readonly string[] = []) => [...keys, key],
     )
     .action(action(setService));
   const remove = service
     .command('rm')
     .description('Remove a service from the spec, and stop it on its nodes');
-  withStopOptions(remove.argument('<name>')).action(action(removeService));
+  withStopOptions(remove.argument('<name>', 'The name of the service')).action(action(removeService));
 }
 
 function withSettings(command: Command): Command {
   command
     .argument(
       '[parameter=value...]',
-      'Parameters of the blueprint; dots lead into mappings and lists',
+      'Parameters of the blueprint. Use dots for nested keys and list entries, as in protection.client.burst=50',
       assignments,
     )
-    .option('--nodes <names>', 'Where it runs: all, or names with commas between them', (text) =>
+    .option('--nodes <names>', 'The nodes that run the service: all, or names separated by commas', (text) =>
       text.split(','),
     )
-    .option('--count <number>', 'On how many of these nodes it runs', nonNegativeInteger)
+    .option(
+      '--count <number>',
+      'Run the service on only this many of its nodes; the controller chooses which',
+      nonNegativeInteger,
+    )
     .addHelpText('after', note);
   return withStopOptions(command);
 }
 
 function withStopOptions(command: Command): Command {
-  return withCommitOptions(command).option('-y, --yes', 'Apply even if it stops the service on nodes');
+  return withCommitOptions(command).option(
+    '-y, --yes',
+    "Don't ask, even if the change stops the service on some nodes",
+  );
 }
 
 function assignments(text: string, earlier: readonly Assignment[] = []): Assignment[] {

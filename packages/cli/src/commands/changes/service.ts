@@ -15,7 +15,9 @@ export function addServiceCommands(program: Command): Command {
     .description('Show, add, change and restart services, and run their actions');
   service
     .command('ls')
-    .description('List services: nodes that serve them, requests, errors and latency of the last minute')
+    .description(
+      'List services with their serving nodes, and the requests, errors and latency of the last minute',
+    )
     .action(
       action(async (context: CommandContext) => {
         const { services } = await context.withClient((client) => client.call('service.list', {}));
@@ -23,7 +25,8 @@ export function addServiceCommands(program: Command): Command {
       }),
     );
   service
-    .command('show <name>')
+    .command('show')
+    .argument('<name>', 'The name of the service')
     .description('Show the nodes and backends of a service, with their state and traffic')
     .action(
       action(async (context: CommandContext, name: string) => {
@@ -34,19 +37,21 @@ export function addServiceCommands(program: Command): Command {
   addServiceEditCommands(service);
   service
     .command('scale')
-    .argument('<name>')
-    .argument('<count>', 'On how many nodes it should run; 0 stops it', nonNegativeInteger)
-    .summary('Change the count of a service')
-    .description('Change only the count of a service, as a new revision, and wait until the rollout ends')
-    .option('--reason <text>', 'The reason, stored with the revision')
+    .argument('<name>', 'The name of the service')
+    .argument('<count>', 'The number of nodes that should run the service; 0 stops it', nonNegativeInteger)
+    .summary('Change how many nodes run a service')
+    .description(
+      'Change how many nodes run a service, and wait until the rollout ends. The new revision changes only the count in the spec.',
+    )
+    .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .addOption(strategyOption())
     .option('--detach', "Don't wait for the rollout to end")
     .action(action(scale));
   service
-    .command('report <name> [report]')
-    .description(
-      "Have the nodes make one of a service's reports (default: the first); service show lists them",
-    )
+    .command('report')
+    .argument('<name>', 'The name of the service')
+    .argument('[report]', 'One of the reports that "shoal service show" lists (default: the first)')
+    .description('Show a live report of a service, such as its replication lag')
     .option('--node <name>', 'Ask only this node')
     .option('--check', 'Exit with 7 if a row has a problem, or if a node made no report')
     .action(action(showReport));

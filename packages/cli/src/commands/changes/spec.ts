@@ -141,24 +141,27 @@ const environmentOption = (): Option =>
 export function withApplyOptions(command: Command): Command {
   return command
     .addOption(environmentOption())
-    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
-    .option('-y, --yes', 'Apply even if it removes running services or reverts changes of others')
+    .option(
+      '-y, --yes',
+      "Don't ask, even if the change removes running services or reverts other people's changes",
+    )
     .option(
       '--allow-reverts',
-      'Apply even if it reverts changes of others; removing services still needs --yes',
+      "Don't ask if the change reverts other people's changes; removing services still needs --yes",
     )
     .addOption(strategyOption())
     .option(
       '--accept <path>',
-      'Accept that answers at and below this path change from 2xx to 3xx or 4xx (/: all); can be repeated',
+      'Let URLs at and below this path change their HTTP status from 2xx to 3xx or 4xx, which otherwise fails the rollout. Use / for all paths; can be repeated',
       (path: string, paths: readonly string[] = []) => [...paths, urlPath(path)],
     )
     .option('--detach', "Don't wait for the rollout to end")
     .addOption(
       new Option(
         '--wait',
-        'Also wait for the watch after the rollout; exits with 7 if services go bad',
+        'Keep waiting while Shoal watches the changed services after the rollout (rollout.watch, 2m by default); exits with 7 if they start to fail',
       ).conflicts('detach'),
     );
 }
@@ -166,30 +169,36 @@ export function withApplyOptions(command: Command): Command {
 /** `shoal plan`, `shoal apply` and `shoal spec render`. */
 export function addSpecCommands(program: Command): void {
   program
-    .command('plan <file>')
-    .description(
-      'Preview what a spec would change, without applying it (a file, a folder, or - for standard input)',
-    )
+    .command('plan')
+    .argument('<file>', 'The spec: a YAML file, a folder, or - for standard input')
+    .description('Preview what a spec would change, without applying it')
     .addOption(environmentOption())
     .option(
       '--on-nodes',
       'Also check the changes on each affected node; exits with 7 if a node would refuse them',
     )
-    .option('--preview', 'Use no secret and ask no registry, as for a pull request; viewers can do this too')
+    .option(
+      '--preview',
+      'Plan without decrypting secrets or contacting image registries. The role viewer is enough, so it suits pull requests',
+    )
     .option('--exit-code', `Exit with ${wouldChangeCode} if something would change`)
     .option('--markdown', 'Print Markdown, for a comment on a pull request')
     .action(action(plan));
   const applyCommand = program
-    .command('apply <file>')
+    .command('apply')
+    .argument('<file>', 'The spec: a YAML file, a folder, or - for standard input')
     .description(
-      'Commit a spec as a new revision, roll it out, and wait until the rollout ends (a file, a folder, or - for standard input). Exits with 7 if the rollout fails, or 5 if it is not confirmed, aborted or superseded. With --verbose, it prints every step on every node.',
+      'Store a spec as a new revision, roll it out, and wait until the rollout ends. Ctrl-C only stops the waiting: the rollout continues. Exits with 7 if the rollout fails. Exits with 5 if the change needs a confirmation that it did not get, or if the rollout is aborted or replaced by a newer one. Add --verbose to see every step on every node.',
     );
   withApplyOptions(applyCommand).action(action(apply));
   program
     .command('spec')
     .description('Work with a spec that is a folder')
-    .command('render <folder>')
-    .description('Print a folder as the one spec that plan and apply would send; needs no controller')
+    .command('render')
+    .argument('<folder>', 'The folder that contains cluster.yaml')
+    .description(
+      'Merge the files of a spec folder, and print the result. This is the spec that "shoal plan" and "shoal apply" would send. Needs no controller.',
+    )
     .addOption(environmentOption())
     .action(action(render));
 }

@@ -45,7 +45,7 @@ export function addUndoCommand(program: Command): void {
   const command = program
     .command('undo')
     .description(
-      'Undo the last change: restore what ran before the newest revision, and roll it out; exits like apply. The undo is a new revision, so a second undo brings the change back.',
+      'Undo the last change, by rolling out the spec that ran before the newest revision. The undo is itself a new revision, so a second undo brings the change back. The exit codes are those of "shoal apply".',
     )
     .option('-y, --yes', "Don't ask for confirmation");
   withRestoreOptions(command).action(action(undo));

@@ -22,10 +22,14 @@ export function withUploadArguments(
     .argument('<path>', 'A folder, an archive (.tar.gz, .tgz, .tar, .zip), or a single file such as a jar')
     .option(
       '--exclude <glob>',
-      'Leave these files out of a folder, besides .git and .env*; can be repeated',
+      "Don't upload files of the folder that match this pattern; .git and .env* are left out by default; can be repeated",
       collect,
     )
-    .option('--include <glob>', 'Keep these files anyway, such as .env.production; can be repeated', collect);
+    .option(
+      '--include <glob>',
+      'Upload matching files even though they are excluded, such as .env.production; can be repeated',
+      collect,
+    );
 }
 
 /** Runs `use` with the packed release. */
@@ -124,19 +128,24 @@ async function remove(
 /** `shoal upload`. */
 export function addUploadCommands(program: Command): void {
   const command = program.command('upload').description('Store releases without rolling them out');
-  withUploadArguments(command.command('add'), 'The service that uses it')
-    .description("Upload a release for the parameter upload, or a file that nodes can't download")
+  withUploadArguments(command.command('add'), 'The service that will use the upload')
+    .description(
+      'Upload a release without rolling it out. Set the printed reference as the service\'s parameter "upload". You can also upload a file that nodes can\'t download themselves.',
+    )
     .action(action(add));
   command
     .command('ls')
     .description('List uploads and the revisions that use them; --verbose shows whole references')
-    .argument('[service]', 'Only those of this service')
+    .argument('[service]', 'List only the uploads of this service')
     .action(action(list));
   command
     .command('rm')
     .description('Remove uploads, but never one that nodes run or that an undo needs')
-    .argument('[upload...]', 'As shoal upload ls shows it')
-    .option('--older-than <duration>', 'Remove all that are older, such as 30d')
-    .option('--force', "Also remove those of earlier revisions, which then can't be restored")
+    .argument('[upload...]', 'References of uploads, as "shoal upload ls" shows them')
+    .option('--older-than <duration>', 'Remove all uploads that are older than this, such as 30d')
+    .option(
+      '--force',
+      'Also remove uploads that earlier revisions use; those revisions can then no longer be restored',
+    )
     .action(action(remove));
 }

@@ -72,20 +72,23 @@ async function remove(context: CommandContext, networks: string[], { local }: Fl
 export function addBanCommands(program: Command): void {
   const ban = program.command('ban').description('Block clients on all load balancers');
   ban
-    .command('ls [address]')
+    .command('ls')
+    .argument('[address]', 'An IP address or a network (default: list all bans)')
     .description('List the bans, or those that overlap an address or network')
     .addOption(localOption())
     .action(action(list));
   ban
-    .command('add <address...>')
+    .command('add')
+    .argument('<address...>', 'IP addresses, or networks in CIDR notation')
     .description('Block addresses or networks, such as 192.0.2.0/24')
-    .option('--for <duration>', 'How long, at most 90d (default: 4h)')
-    .option('--reason <text>', 'Why, for those who list the bans')
-    .option('--force', 'Ban it even if it covers your own address')
+    .option('--for <duration>', 'How long the ban lasts, at most 90d (default: 4h)')
+    .option('--reason <text>', 'Record why the client is blocked; "shoal ban ls" shows the text')
+    .option('--force', 'Add the ban even if it covers your own address')
     .addOption(localOption())
     .action(action(add));
   ban
-    .command('rm <address...>')
+    .command('rm')
+    .argument('<address...>', 'IP addresses, or networks in CIDR notation')
     .description('End bans before they expire')
     .addOption(localOption())
     .action(action(remove));

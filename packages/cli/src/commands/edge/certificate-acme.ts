@@ -29,14 +29,14 @@ function acmeOptions(): Option[] {
       "URL of the CA's directory, or letsencrypt (default), letsencrypt-staging, google, google-staging, zerossl",
     ),
     new Option('--directory-ca <file>', "Trust this root certificate (PEM) for a private CA's directory"),
-    new Option('--email <address>', "Contact of the cluster's account at the CA"),
+    new Option('--email <address>', "Contact address for the cluster's account at the CA"),
     new Option('--agree-terms', "Agree to the CA's terms of service without a prompt"),
     new Option('--key-type <type>', 'Type of the key, by default ecdsa').choices(['ecdsa', 'rsa']),
     new Option('--profile <name>', "Order with one of the CA's certificate profiles, such as shortlived"),
     new Option('--dns-provider <name>', 'Use DNS-01 with this provider from controller.yaml, not HTTP-01'),
     new Option('--eab-key-id <id>', 'Key ID for external account binding'),
-    new Option('--eab-key-file <file>', 'Read its key from this file'),
-    new Option('--eab-secret <name>', 'Read its key from this Shoal secret'),
+    new Option('--eab-key-file <file>', 'Read the key for external account binding from this file'),
+    new Option('--eab-secret <name>', 'Read the key for external account binding from this Shoal secret'),
   ];
 }
 

@@ -18,7 +18,9 @@ async function renew(context: CommandContext, { yes }: { readonly yes?: boolean 
 export function addRenewCaCommand(certificate: Command): void {
   certificate
     .command('renew-ca')
-    .description("Extend the cluster's CA and the one for services to ten years from now")
+    .description(
+      "Renew both of the cluster's certificate authorities until ten years from now. One secures Shoal's own connections, and the other issues certificates to services.",
+    )
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(renew));
 }

@@ -108,14 +108,17 @@ function addWaitOptions(command: Command): Command {
 function addChangeCommands(certificate: Command): void {
   const adding = certificate
     .command('add')
-    .argument('<name>', 'The name that specs refer to; if it exists, this is its new version')
+    .argument(
+      '<name>',
+      'The name that specs use in { certificate: NAME }. If the name exists, you add a new version',
+    )
     .argument(
       '[files...]',
-      'Certificate, issuers and key in any order: PEM, DER, PKCS#12, PKCS#7 (-: standard input)',
+      'Files with the certificate, its chain and its key, in any order: PEM, DER, PKCS#12 or PKCS#7; - reads standard input',
     )
     .summary('Add a certificate, or a new version of one')
     .description(
-      'Add a certificate, or a new version of one, and wait until the nodes that use it have it in force. Exits with 7 if a node refuses it.',
+      'Add a certificate, or a new version of one. Import it from files, order it with --acme, or let the cluster issue it with --cluster. The command waits until the nodes that use the certificate have loaded it, and exits with 7 if a node refuses it.',
     )
     .option(
       '--host <names>',
@@ -126,7 +129,7 @@ function addChangeCommands(certificate: Command): void {
       '--password-file <file>',
       'Read the password of encrypted files from this file (-: standard input)',
     )
-    .option('--cluster', "Let the cluster's CA issue it to each node that uses it")
+    .option('--cluster', "Let the cluster's CA issue the certificate; each node that uses it gets its own")
     .option(
       '--days <days>',
       "With --cluster: the lifetime of each node's certificate (default: 400)",
@@ -134,20 +137,25 @@ function addChangeCommands(certificate: Command): void {
     )
     .option(
       '--use-in <service>',
-      'Then apply a revision in which this service uses it for the virtual hosts that it covers',
+      'Also change the spec, so that this service uses the certificate for all virtual hosts that it covers',
     )
     .action(action(add));
   addAcmeOptions(addWaitOptions(adding));
   const renewing = certificate
-    .command('renew <name>')
+    .command('renew')
+    .argument('<name>', 'The name of the certificate, from "shoal certificate ls"')
     .description(
-      "Renew a certificate from ACME or the cluster's CA now; for an imported one, add its new files",
+      'Renew a certificate from ACME or the cluster\'s CA now. To renew an imported certificate, run "shoal certificate add" with the new files.',
     )
-    .option('--previous', 'Restore the previous version instead, of any certificate')
+    .option(
+      '--previous',
+      "Don't renew, but return to the previous version; this also works for imported certificates",
+    )
     .action(action(renew));
   addWaitOptions(renewing);
   certificate
-    .command('rm <name>')
+    .command('rm')
+    .argument('<name>', 'The name of the certificate, from "shoal certificate ls"')
     .description('Remove a certificate and its key; fails while a service uses it')
     .option('--force', "Remove it even if it is in use; nodes that have it keep working, others can't get it")
     .action(
@@ -174,7 +182,8 @@ export function addCertificateCommands(program: Command): void {
       }),
     );
   certificate
-    .command('show <name>')
+    .command('show')
+    .argument('<name>', 'The name of the certificate, from "shoal certificate ls"')
     .description('Show a certificate: host names, chain, renewal, and its state on each node')
     .action(
       action(async (context, name: string) => {
@@ -184,7 +193,9 @@ export function addCertificateCommands(program: Command): void {
     );
   certificate
     .command('ca')
-    .description("Print the certificate of the cluster's CA for services, which their clients must trust")
+    .description(
+      'Print the CA certificate that clients must trust if a service uses a certificate that the cluster issued',
+    )
     .action(
       action(async (context) => {
         const ca = await context.withClient((client) => client.call('certificate.ca', {}));

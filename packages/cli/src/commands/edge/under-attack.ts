@@ -55,7 +55,9 @@ function durationOf(flag: string, least: string): (text: string) => number {
 
 /** `shoal under-attack [status]|on|off`. */
 export function addUnderAttackCommands(program: Command): void {
-  const command = program.command('under-attack').description('Ask protection services for help in a flood');
+  const command = program
+    .command('under-attack')
+    .description("Switch a provider's DDoS protection on or off");
   command
     .command('status', { isDefault: true })
     .description('Show under-attack mode, its threshold and its providers')
@@ -79,7 +81,7 @@ export function addUnderAttackCommands(program: Command): void {
     .description('Switch off the protection of all providers; exits with 6 if one has not confirmed')
     .option(
       '--pause <duration>',
-      'Ignore the threshold for this time (default: 15m)',
+      "Don't switch the protection on automatically for this long, even if traffic is above the threshold (default: 15m)",
       durationOf('--pause', '0s'),
     )
     .action(

@@ -21,9 +21,10 @@ export function addClusterLicenseCommands(license: Command): void {
       }),
     );
   license
-    .command('install <file>')
+    .command('install')
+    .argument('<file>', 'The license file, or - for standard input')
     .description(
-      'Install a license (-: standard input). It can start later. Of several valid licenses, the newest is in force',
+      'Install a license. Its start date may be in the future. If several installed licenses are valid, the newest applies.',
     )
     .option('--dry-run', 'Only show when the license would take effect and what would change')
     .action(
@@ -42,8 +43,11 @@ export function addClusterLicenseCommands(license: Command): void {
       }),
     );
   license
-    .command('rm [id]')
-    .description('Remove an installed license; services keep running, within the limits that apply then')
+    .command('rm')
+    .argument('[id]', 'The id of the license, from "shoal license show"')
+    .description(
+      'Remove an installed license. Services keep running, within the limits of the remaining license or the free tier.',
+    )
     .action(
       action(async (context, id?: string) => {
         const input = id === undefined ? {} : { id };

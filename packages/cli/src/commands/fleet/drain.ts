@@ -259,9 +259,10 @@ async function request(
 /** `shoal node drain|undrain`. */
 export function addDrainCommands(node: Command): void {
   node
-    .command('drain <name>')
+    .command('drain')
+    .argument('<name>', 'The name of the node')
     .description(
-      'Stop load balancers from sending new requests to a node or one of its services, until it is undrained; services keep running',
+      'Stop load balancers from sending new requests to a node, or to one of its services. The services keep running. The drain lasts until "shoal node undrain".',
     )
     .option('--service <service>', 'Only for this service (default: all)')
     .option('--wait', 'Wait until the node gets no more requests; exits with 6 on timeout')
@@ -270,7 +271,8 @@ export function addDrainCommands(node: Command): void {
       action((context: CommandContext, name: string, flags: Flags) => request(context, 'drain', name, flags)),
     );
   node
-    .command('undrain <name>')
+    .command('undrain')
+    .argument('<name>', 'The name of the node')
     .description('Let load balancers send requests to a node again')
     .option('--service <service>', 'Only for this service (default: all)')
     .option('--wait', 'Wait until load balancers use the node; exits with 6 on timeout')

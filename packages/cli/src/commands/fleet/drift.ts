@@ -67,12 +67,16 @@ export function addDriftCommand(program: Command): void {
     .command('drift')
     .argument('[node]', 'Show only this node')
     .option('--check', 'Exit with 7 if there is drift')
-    .description('Show configuration drift on nodes, with differences and the state of repairs')
+    .description(
+      'Show configuration drift: changes on a node that Shoal did not make, such as an edited file or a stopped unit. The output has the differences and the state of repairs.',
+    )
     .action(action(list));
   drift
-    .command('repair <node> [service]')
+    .command('repair')
+    .argument('<node>', 'The name of the node')
+    .argument('[service]', 'Repair only this service (default: all on the node)')
     .description(
-      'Repair the drift on a node once, whatever its drift policy; exits with 7 if that fails and was rolled back',
+      'Repair the drift on a node now, even if the spec only asks to report drift. Exits with 7 if the repair fails and is rolled back.',
     )
     .action(action(repair));
 }

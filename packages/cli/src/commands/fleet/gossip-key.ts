@@ -35,7 +35,7 @@ function fingerprintOf(text: string): string {
   );
 }
 
-const ignoreText = "Don't wait for this node while it is offline or silent; can be repeated";
+const ignoreText = "Don't wait for this node while it is offline or doesn't report its keys; can be repeated";
 
 const collect = (node: string, before: readonly string[] = []): string[] => [...before, node];
 
@@ -133,12 +133,14 @@ function addSteps(group: Command): void {
     command
       .option(
         '--timeout <duration>',
-        'Wait at most this long for the members to follow (default: 30s)',
+        'Wait at most this long for the members to confirm the change (default: 30s)',
         waitingTime,
       )
       .option('--detach', "Don't wait for the members");
   waits(group.command('install'))
-    .description("Single step: create a key and install it on every member; it isn't used yet")
+    .description(
+      'Step 1 of a manual rotation: create a key, and install it on every member without using it yet',
+    )
     .action(
       action(async (context: CommandContext, flags: WaitFlags) => {
         await context.withClient(async (client) => {
@@ -153,7 +155,7 @@ function addSteps(group: Command): void {
       .command('use')
       .argument('<fingerprint>', "The key's fingerprint, or its first digits", fingerprintOf),
   )
-    .description('Single step: encrypt with an installed key; fails while a member lacks it')
+    .description('Step 2 of a manual rotation: encrypt with an installed key; fails while a member lacks it')
     .option('--ignore <node>', ignoreText, collect)
     .action(
       action(async (context: CommandContext, fingerprint: string, flags: WaitFlags & IgnoreFlags) => {
@@ -170,7 +172,9 @@ function addSteps(group: Command): void {
       .command('remove')
       .argument('<fingerprint>', "The key's fingerprint, or its first digits", fingerprintOf),
   )
-    .description('Single step: remove a key from every member; fails while a member may still use it')
+    .description(
+      'Step 3 of a manual rotation: remove a key from every member; fails while a member may still use it',
+    )
     .option('--ignore <node>', ignoreText, collect)
     .action(
       action(async (context: CommandContext, fingerprint: string, flags: WaitFlags & IgnoreFlags) => {
@@ -188,7 +192,9 @@ function addSteps(group: Command): void {
 export function addGossipKeyCommands(program: Command): void {
   const group = program
     .command('gossip-key')
-    .description('Show and replace the keys that encrypt gossip, by their fingerprints');
+    .description(
+      'Show and replace the keys that encrypt gossip, the messages by which nodes watch each other. Keys are identified by their fingerprints. To replace the key, you only need "rotate": it runs the steps "install", "use" and "remove" for you.',
+    );
   group
     .command('ls')
     .description('List the keys, how many members hold and use each, and the progress of a rotation')
@@ -216,8 +222,11 @@ export function addGossipKeyCommands(program: Command): void {
     )
     .action(action(rotate));
   group
-    .command('ignore <nodes...>')
-    .description('Continue the current rotation without these nodes while they are offline or silent')
+    .command('ignore')
+    .argument('<nodes...>', 'The names of the nodes')
+    .description(
+      "Stop waiting for these nodes in the current rotation, while they are offline or don't report their keys",
+    )
     .action(
       action(async (context: CommandContext, nodes: string[]) => {
         await context.withClient(async (client) => {

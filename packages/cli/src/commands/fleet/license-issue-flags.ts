@@ -66,7 +66,11 @@ export function addIssueFlags(command: Command): Command {
       countOrUnlimited('--nodes'),
     )
     .option('--feature <name>', 'Include a feature, or "*" for all; can be repeated', collected)
-    .option('--service <name=number>', 'Set a limit for each service; can be repeated', serviceLimit)
+    .option(
+      '--service <name=number>',
+      'Set a limit that applies to each service, such as requestsPerSecond=5000; can be repeated',
+      serviceLimit,
+    )
     .option(
       '--not-before <time>',
       'The start, e.g. 2027-03-01 (midnight UTC) or 2027-03-01T12:00:00Z (default: now)',

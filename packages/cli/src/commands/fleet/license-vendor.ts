@@ -248,8 +248,11 @@ export function addVendorCommands(license: Command): void {
     .addHelpText('after', keygenHelp)
     .action(action(keygen));
   license
-    .command('trust <key>')
-    .description('For vendors: add a key to a trust list, from a file with the public or private key')
+    .command('trust')
+    .argument('<key>', 'A file with the public or the private key')
+    .description(
+      'For vendors: add a key to a trust list, the file of keys whose licenses a build of Shoal accepts',
+    )
     .requiredOption('--trust <file>', 'The trust list, which is created if necessary')
     .requiredOption('--vendor <name>', 'The vendor that the key belongs to; licenses name the same one')
     .action(action(trustKey));
@@ -257,14 +260,22 @@ export function addVendorCommands(license: Command): void {
     .addHelpText('after', issueHelp)
     .action(action(issue));
   license
-    .command('inspect <file>')
-    .description('Show the content of a license, trusted or not (-: standard input)')
-    .option('--trust <file>', 'Use this trust list (default: the one of this build)')
+    .command('inspect')
+    .argument('<file>', 'The license file, or - for standard input')
+    .description('Show the content of a license, even if its signature is not trusted')
+    .option(
+      '--trust <file>',
+      'Use this list of trusted vendor keys (default: the list built into this copy of Shoal)',
+    )
     .action(action(inspect));
   license
-    .command('verify <file>')
-    .description("Check whether a license is valid, and explain why if it isn't (-: standard input)")
-    .option('--trust <file>', 'Use this trust list (default: the one of this build)')
+    .command('verify')
+    .argument('<file>', 'The license file, or - for standard input')
+    .description("Check whether a license is valid, and explain why if it isn't")
+    .option(
+      '--trust <file>',
+      'Use this list of trusted vendor keys (default: the list built into this copy of Shoal)',
+    )
     .option('--cluster <id>', 'Check it for this cluster id')
     .option(
       '--at <time>',
@@ -272,7 +283,8 @@ export function addVendorCommands(license: Command): void {
     )
     .action(action(verify));
   license
-    .command('revoke <kid>')
+    .command('revoke')
+    .argument('<kid>', 'The id of the key, as "shoal license keygen" printed it')
     .description('For vendors: revoke a key in a trust list; builds with that list refuse its licenses')
     .requiredOption('--trust <file>', 'The trust list')
     .requiredOption('--reason <text>', 'The reason, shown to anyone with such a license')

@@ -6,7 +6,9 @@ import { addVendorCommands } from './license-vendor.js';
 export function addLicenseCommands(program: Command): void {
   const license = program
     .command('license')
-    .description("Manage the cluster's license; for vendors: create licenses, without a controller");
+    .description(
+      "Manage the cluster's license. The commands for vendors create licenses, and need no controller.",
+    );
   addClusterLicenseCommands(license);
   addVendorCommands(license);
 }

@@ -31,7 +31,7 @@ export function addMembersCommand(program: Command): void {
   program
     .command('members')
     .description(
-      "List gossip members as seen by the controller, a node (--node), or this host's agent (--local)",
+      "List the members of the gossip, by which hosts detect each other's failures. Shows the controller's view, unless you ask a node (--node) or this host's agent (--local).",
     )
     .option('--node <name>', 'Ask this node, through the controller')
     .addOption(localOption())

@@ -31,13 +31,15 @@ async function readdress(context: CommandContext, name: string, address: string)
 /** `shoal node rename|readdress`. */
 export function addNameCommands(node: Command): void {
   node
-    .command('rename <name> <new-name>')
+    .command('rename')
+    .argument('<name>', 'The name of the node')
+    .argument('<new-name>', 'Its new name')
     .description('Rename a node, also in the spec. Its services keep running')
     .action(action(rename));
   node
-    .command('readdress <name> <address>')
-    .description(
-      'Choose the IP address at which other nodes and load balancers reach a node; "auto" lets the node choose',
-    )
+    .command('readdress')
+    .argument('<name>', 'The name of the node')
+    .argument('<address>', 'An IP address, or "auto" to let the node choose')
+    .description('Change the IP address at which other nodes and load balancers reach a node')
     .action(action(readdress));
 }

@@ -161,7 +161,8 @@ export function addNodeCommands(program: Command): void {
       }),
     );
   node
-    .command('show <name>')
+    .command('show')
+    .argument('<name>', 'The name of the node')
     .description('Show all details of a node')
     .action(
       action(async (context: CommandContext, name: string) => {
@@ -172,8 +173,12 @@ export function addNodeCommands(program: Command): void {
   addDrainCommands(node);
   addNameCommands(node);
   node
-    .command('approve-move <name> <site>')
-    .description("Let a node move to the location that it reports, and get that location's secrets")
+    .command('approve-move')
+    .argument('<name>', 'The name of the node')
+    .argument('<site>', 'The new location that the node reports')
+    .description(
+      "Approve a node's new location, after node.site has changed in its agent.yaml. The node then receives the secrets of the services in that location.",
+    )
     .action(
       action(async (context: CommandContext, name: string, site: string) => {
         const moved = await context.withClient((client) => client.call('node.approve-move', { name, site }));
@@ -181,12 +186,16 @@ export function addNodeCommands(program: Command): void {
       }),
     );
   node
-    .command('readmit [names...]')
-    .description('Let nodes renew certificates that expired while the controller was running')
+    .command('readmit')
+    .argument('[names...]', 'The names of the nodes')
+    .description(
+      'Let nodes reconnect whose certificates have expired, for example because they were switched off for long. You only need this if a certificate expired while the controller was running.',
+    )
     .option('--all', 'Readmit every node whose certificate has expired')
     .action(action(readmit));
   node
-    .command('rm <name>')
+    .command('rm')
+    .argument('<name>', 'The name of the node')
     .description(
       'Remove a node from the cluster: revoke its certificate and replace the gossip key. Its services keep running',
     )

@@ -90,7 +90,7 @@ const requests: readonly (readonly [Request, string, Send])[] = [
   ],
   [
     'accept',
-    'Accept a version that was refused after its task had run, and continue with health checks only',
+    'Continue with a release that failed its checks after its migration had run. Shoal keeps such a release, because the old one may not work with the migrated data. The rest of the rollout only checks health.',
     (client, flags) => client.call('rollout.retry', { ...inputOf(flags), accept: true }),
   ],
   [
@@ -106,7 +106,11 @@ function addRequests(rollout: Command): void {
     const command = rollout
       .command(name)
       .description(description)
-      .option('--revision <number>', "Fail if this isn't the newest rollout", positiveInteger)
+      .option(
+        '--revision <number>',
+        'Act only if the newest rollout is that of this revision, and fail otherwise',
+        positiveInteger,
+      )
       .option('-f, --follow', 'Follow the rollout until it ends')
       .action(action(createAction(name, send)));
     if (name === 'abort')
@@ -121,7 +125,7 @@ function addRequests(rollout: Command): void {
 export function addRolloutCommands(program: Command): void {
   const rollout = program
     .command('rollout')
-    .description('Show and control rollouts, which bring revisions to the nodes');
+    .description('Show and control rollouts. A rollout applies one revision of the spec to the nodes.');
   rollout
     .command('ls')
     .description('List rollouts, newest first')
@@ -133,17 +137,24 @@ export function addRolloutCommands(program: Command): void {
       }),
     );
   rollout
-    .command('show [revision]')
+    .command('show')
+    .argument('[revision]', 'The number of the revision that is rolled out (default: the newest)')
     .alias('status')
-    .description('Show the newest rollout or that of a revision: what it waits for, its nodes, and failures')
+    .description(
+      'Show the progress of a rollout: what it is waiting for, the state of each node, and failures',
+    )
     .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
     .option('-f, --follow', 'Follow the rollout until it ends; exits with 7 if it fails')
     .action(withRevision(show));
   rollout
-    .command('watch [revision]')
+    .command('watch')
+    .argument('[revision]', 'The number of the revision that is rolled out (default: the newest)')
     .description('Follow a rollout until it ends; exits with 7 if it fails, 5 if it is aborted or superseded')
     .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
-    .option('--wait', 'Also wait for the watch after the rollout; exits with 7 if services go bad')
+    .option(
+      '--wait',
+      'Keep waiting while Shoal watches the changed services after the rollout (rollout.watch, 2m by default); exits with 7 if they start to fail',
+    )
     .action(withRevision(watch));
   addRequests(rollout);
 }

@@ -47,8 +47,11 @@ export function addSigningKeyCommands(program: Command): void {
       }),
     );
   key
-    .command('show <name>')
-    .description('Show present and past keys, what each node confirms, and when the next step is due')
+    .command('show')
+    .argument('<name>', 'The name of the key, as under signingKeys in the spec')
+    .description(
+      'Show the current and past keys, which keys each node has confirmed, and when the next step of a rotation is due',
+    )
     .option('--jwks', 'Print only the public keys, as a JWK Set')
     .option('--old-jwks', 'Print only the public keys that were removed, except revoked ones')
     .action(
@@ -60,10 +63,11 @@ export function addSigningKeyCommands(program: Command): void {
       }),
     );
   key
-    .command('rotate <name>')
+    .command('rotate')
+    .argument('<name>', 'The name of the key, as under signingKeys in the spec')
     .summary('Replace a signing key')
     .description(
-      'Publish a new key, and wait until it signs on all nodes. That takes at least cacheTime, and continues without this command. Exits with 7 if a service refuses it.',
+      'Replace a signing key, and wait until all nodes sign with the new one. The new key is published first, and is only used after the cacheTime in the spec, so that validators can fetch it. The rotation continues if you stop this command. Exits with 7 if a service refuses the key.',
     )
     .option('--now', 'For a leaked key: replace all keys at once. Valid tokens will be refused')
     .option('-y, --yes', "With --now: don't ask for confirmation")
@@ -71,7 +75,8 @@ export function addSigningKeyCommands(program: Command): void {
     .option('--timeout <time>', 'Stop waiting after this time; the rotation continues', waitingTime)
     .action(action(rotate));
   key
-    .command('rm <name>')
+    .command('rm')
+    .argument('<name>', 'The name of the key, as under signingKeys in the spec')
     .description('Remove a signing key with its history; fails while the spec declares it or a node uses it')
     .action(
       action(async (context, name: string) => {

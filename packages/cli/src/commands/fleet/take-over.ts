@@ -73,7 +73,9 @@ async function takeOver(context: CommandContext, flags: { yes?: boolean; wait: s
 export function addTakeoverCommands(controller: Command): void {
   controller
     .command('show')
-    .description('Show which controller manages the cluster, and the addresses that nodes receive')
+    .description(
+      'Show which controller manages the cluster, and the addresses at which nodes are told to reach it',
+    )
     .action(
       action(async (context) => {
         context.show(

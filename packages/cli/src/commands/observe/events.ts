@@ -85,7 +85,10 @@ export function addEventsCommand(program: Command): void {
     .option('--node <name>', 'Show only events of this node')
     .option('--service <name>', 'Show only events of this service')
     .addOption(new Option('--kind <kind...>', 'Show only events of these kinds').choices(eventKinds))
-    .option('--since <time>', 'Show events since this time: a duration back (10m, 2h) or a time')
+    .option(
+      '--since <time>',
+      'Show events since this time: how long ago (10m, 2h), or a date and time (2027-03-01T14:00)',
+    )
     .option('-n, --lines <count>', 'Show at most this many events, the newest', positiveInteger, 50)
     .action(action(events));
 }

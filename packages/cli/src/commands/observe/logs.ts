@@ -191,9 +191,12 @@ export function addLogsCommand(program: Command): void {
     .option('--source <name>', 'Show only this log type, e.g. access, error, journal or "System log"')
     .option(
       '--grep <pattern>',
-      'Show only lines that match this regular expression, in their short or original form; slower than words',
+      'Show only lines that match this regular expression, either as displayed or as with --raw; slower than a search for words',
     )
-    .option('--since <time>', 'Show lines since this time: a duration back (10m, 2h) or a time')
+    .option(
+      '--since <time>',
+      'Show lines since this time: how long ago (10m, 2h), or a date and time (2027-03-01T14:00)',
+    )
     .option('--until <time>', 'Show lines up to this time, written like --since')
     .option(
       '-n, --lines <count>',
@@ -210,13 +213,10 @@ export function addLogsCommand(program: Command): void {
     .addOption(mode('--histogram', 'Count matching lines over time (default: the last hour)', 'lines'))
     .addOption(mode('--fields', 'Show frequent values of fields in the newest 10000 matching lines'))
     .addOption(
-      mode('--usage', 'Show how far back each source reaches, and its size on disk').conflicts([
-        'lines',
-        'grep',
-        'since',
-        'until',
-        'link',
-      ]),
+      mode(
+        '--usage',
+        'Show how old the oldest stored lines of each log are, and the disk space that it uses',
+      ).conflicts(['lines', 'grep', 'since', 'until', 'link']),
     )
     .option('--link', 'Print the link to this search in the console')
     .option('--raw', 'Show lines as they were written; by default, JSON access logs are shortened')

@@ -77,13 +77,23 @@ export function addTrafficCommand(program: Command): void {
   program
     .command('traffic')
     .description('Show requests, status classes, errors and latency, from access logs')
-    .addOption(new Option('--by <what>', 'Divide by this').choices(groupings).default('service'))
-    .option('--entry-only', 'Count each request once, where it enters (always with --by all)')
+    .addOption(new Option('--by <what>', 'Group the requests by this').choices(groupings).default('service'))
+    .option(
+      '--entry-only',
+      'Count a request only at the first service that it reaches, such as a load balancer, and not again at the backend (implied by --by all)',
+    )
     .option('--service <name>', 'Show only this service')
     .option('--node <name>', 'Show only this node')
     .option('--site <name>', 'Show only nodes at this location')
-    .option('--since <time>', 'Start of the period: a duration back (15m, 24h) or a time (default: 15m)')
-    .option('-n, --limit <count>', 'Show this many, those with most requests (default: 20)', positiveInteger)
+    .option(
+      '--since <time>',
+      'Start of the period: how long ago (15m, 24h), or a date and time (default: 15m)',
+    )
+    .option(
+      '-n, --limit <count>',
+      'Show at most this many rows, those with the most requests (default: 20)',
+      positiveInteger,
+    )
     .option('-w, --watch', 'Update every second until Ctrl-C; shows the last minute by default')
     .action(action(traffic));
 }

@@ -42,7 +42,10 @@ export function addApiTokenCommands(program: Command): void {
   const group = program
     .command('api-token')
     .description('Manage API tokens for pipelines and other programs');
-  addProgramRightsOptions(group.command('create <name>'), 'viewer')
+  addProgramRightsOptions(
+    group.command('create').argument('<name>', 'A name for the token; the audit log shows it as token:NAME'),
+    'viewer',
+  )
     .description('Create an API token and print it; it is shown only once')
     .option('--ttl <duration>', 'How long the token is valid: 1m to 730d', '90d')
     .action(
@@ -62,7 +65,8 @@ export function addApiTokenCommands(program: Command): void {
       }),
     );
   group
-    .command('rotate <name>')
+    .command('rotate')
+    .argument('<name>', 'The name of the token, from "shoal api-token ls"')
     .description('Give an API token a new value and print it; its rights stay the same')
     .option('--grace <duration>', 'How long the old value keeps working: 0s to 30d', '1h')
     .option('--ttl <duration>', 'How long the new value is valid (default: as long as the old one was)')
@@ -75,7 +79,8 @@ export function addApiTokenCommands(program: Command): void {
       }),
     );
   group
-    .command('revoke <name>')
+    .command('revoke')
+    .argument('<name>', 'The name of the token, from "shoal api-token ls"')
     .description('Revoke an API token immediately')
     .action(
       action(async (context, name: string) => {

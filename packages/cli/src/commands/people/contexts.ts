@@ -68,8 +68,18 @@ async function remove(output: CommandContext, name: string): Promise<void> {
 export function addContextCommands(program: Command): void {
   const context = program
     .command('context')
-    .description('Switch between the clusters that you have logged in to');
+    .description(
+      'Switch between the clusters that you have logged in to. Each "shoal login" is saved under a name, as a context.',
+    );
   context.command('ls').description('List contexts').action(action(list));
-  context.command('use <name>').description('Make a context the current one').action(action(use));
-  context.command('rm <name>').description('Log out of a context and remove it').action(action(remove));
+  context
+    .command('use')
+    .argument('<name>', 'The name of the context, from "shoal context ls"')
+    .description('Use this context for all following commands')
+    .action(action(use));
+  context
+    .command('rm')
+    .argument('<name>', 'The name of the context, from "shoal context ls"')
+    .description('Log out of a context and remove it')
+    .action(action(remove));
 }

@@ -74,10 +74,15 @@ async function logout(output: CommandContext, choice: CredentialFlags): Promise<
 export function addLoginCommands(program: Command): void {
   program
     .command('login')
-    .description('Log in from this computer; you approve it in the console')
+    .description(
+      'Log in to a cluster from this computer. The command shows a code, which you approve in the web console.',
+    )
     .argument('[url]', "The console's address (default: that of the current context)")
     .option('--fingerprint <sha256>', "Trust the cluster's CA with this fingerprint; the console shows it")
-    .option('--server <host:port>', "Use this gRPC address (default: the controller's first that answers)")
+    .option(
+      '--server <host:port>',
+      "Use this gRPC address (default: the first of the controller's addresses that answers)",
+    )
     .option('--no-browser', "Only print the code, and don't open a browser")
     .addHelpText(
       'after',

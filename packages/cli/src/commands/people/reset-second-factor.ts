@@ -16,7 +16,8 @@ async function reset(context: CommandContext, name: string, { yes }: { yes?: boo
 /** `shoal user reset-second-factor`. */
 export function addResetSecondFactor(user: Command): void {
   user
-    .command('reset-second-factor <name>')
+    .command('reset-second-factor')
+    .argument('<name>', "The user's name")
     .description("Remove a user's authenticator app, passkeys and recovery codes")
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(reset));

@@ -29,7 +29,10 @@ export function addScopeOptions(command: Command): Command {
 
 /** For commands that change rights. */
 export const replaceScopeOption = (): Option =>
-  new Option('--replace-scope', "Drop the limits that --site and --service don't name; otherwise they stay");
+  new Option(
+    '--replace-scope',
+    'Replace the whole scope with the --site and --service given here. Without this flag, a limit that you leave out is kept',
+  );
 
 /** Adds `--role`, `--site` and `--service`. */
 export function addRightsOptions(command: Command, defaultRole: Role = 'viewer'): Command {
@@ -41,7 +44,7 @@ export function addRightsOptions(command: Command, defaultRole: Role = 'viewer')
 export function addProgramRightsOptions(command: Command, defaultRole: Role): Command {
   return addRightsOptions(command, defaultRole).option(
     '--blueprint <names>',
-    'Allow an operator to add blueprints with these names, which run as root (repeat, or separate with commas)',
+    'With the role operator, also allow adding the blueprints with these names. Blueprints run as root on the nodes (repeat, or separate with commas)',
     collect,
   );
 }

@@ -67,7 +67,8 @@ export function addSessionCommands(program: Command): void {
     .addOption(new Option('--all', 'List the sessions of all users (admins only)').conflicts('user'))
     .action(action(list));
   session
-    .command('end [id]')
+    .command('end')
+    .argument('[id]', 'The id of the session, from "shoal session ls"')
     .description('End one of your sessions; asks for your password')
     .option('--others', 'End all your sessions except this one')
     .option('--user <name>', 'End the sessions of this user (admins only)')

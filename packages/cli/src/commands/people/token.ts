@@ -51,7 +51,8 @@ export function addTokenCommands(program: Command): void {
       }),
     );
   token
-    .command('revoke <id>')
+    .command('revoke')
+    .argument('<id>', 'The id of the token, from "shoal token ls"')
     .description('Revoke a join token; nodes that joined with it stay in the cluster')
     .action(
       action(async (context, id: string) => {

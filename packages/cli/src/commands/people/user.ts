@@ -128,25 +128,35 @@ export function addUserCommands(program: Command): void {
   const ttl = new Option('--ttl <duration>', 'How long the link is valid (1m to 7d)').default('24h');
   const user = program.command('user').description('Manage the people who can log in');
   user.command('ls').description('List users').action(action(list));
-  addRightsOptions(user.command('add <name>'))
+  addRightsOptions(user.command('add').argument('<name>', "The user's name"))
     .description('Add a user and print a one-time invitation link')
     .addOption(ttl)
     .action(action(add));
-  addScopeOptions(user.command('set-role <name>'))
+  addScopeOptions(user.command('set-role').argument('<name>', "The user's name"))
     .addArgument(new Argument('<role>', 'The new role').choices(roles))
     .addOption(replaceScopeOption())
-    .description("Change a user's role, and the given limits of its scope")
+    .description("Change a user's role, or limit it to some locations or services")
     .action(action(setRole));
   user
-    .command('reset-password <name>')
+    .command('reset-password')
+    .argument('<name>', "The user's name")
     .description("End a user's sessions and print a one-time link to set a new password")
     .addOption(ttl)
     .action(action(resetPassword));
   addResetSecondFactor(user);
-  user.command('disable <name>').description('Block a user and end their sessions').action(action(disable));
-  user.command('enable <name>').description('Let a disabled user log in again').action(action(enable));
   user
-    .command('rm <name>')
+    .command('disable')
+    .argument('<name>', "The user's name")
+    .description('Block a user and end their sessions')
+    .action(action(disable));
+  user
+    .command('enable')
+    .argument('<name>', "The user's name")
+    .description('Let a disabled user log in again')
+    .action(action(enable));
+  user
+    .command('rm')
+    .argument('<name>', "The user's name")
     .description('Remove a user; history and audit log keep the name')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(remove));

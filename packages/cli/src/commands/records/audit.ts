@@ -114,14 +114,20 @@ export function addAuditCommands(program: Command): void {
   const time = (text: string) => Math.max(0, parseSince(text, Date.now()));
   const command = program
     .command('audit')
-    .description('Show who did what, from where and with which result; with --json, one document per line')
+    .description(
+      'Show the audit log: who did what, from where, and with which result. With --json, each entry is one line.',
+    )
     .option('--user <user>', 'Show only entries of this user, or of token:NAME')
     .option('--operation <operation>', 'Show only this operation (secret.set) or group (secret)')
     .addOption(new Option('--result <result>', 'Show only entries with this result').choices(results))
-    .option('--since <time>', 'Show entries since this time: a duration back (10m, 2h) or a time', time)
+    .option(
+      '--since <time>',
+      'Show entries since this time: how long ago (10m, 2h), or a date and time (2027-03-01T14:00)',
+      time,
+    )
     .option('--until <time>', 'Show entries up to this time', time)
     .option('-n, --lines <count>', 'Show at most this many entries, the newest', positiveInteger, 50)
-    .option('--before <position>', 'Show the page before this position, which the last page printed')
+    .option('--before <position>', 'Show the next older page; the position is printed with the previous page')
     .addOption(new Option('--all', 'Show all matching entries, newest first').conflicts('lines'))
     .addOption(
       new Option('-f, --follow', 'Keep printing new entries until Ctrl-C').conflicts([
@@ -133,13 +139,18 @@ export function addAuditCommands(program: Command): void {
     .action(action(audit));
   command
     .command('verify')
-    .description('Check that no entry was changed, removed, inserted or moved; exit code 7 if one was')
-    .option('--head <head>', 'Check that the log still contains the head from an earlier check')
+    .description('Check that no entry was changed, removed, inserted or moved. Exits with 7 if one was.')
+    .option(
+      '--head <head>',
+      'Also check that the log still contains this entry. Give the head (NUMBER:HASH) that an earlier check printed',
+    )
     .action(action(verify));
   command
     .command('accept')
-    .description('Record the problems that the check found, and stop reporting them')
-    .requiredOption('--reason <text>', 'Explain what caused them')
+    .description(
+      'Acknowledge the problems that "shoal audit verify" found. They are recorded in the log, and no longer reported.',
+    )
+    .requiredOption('--reason <text>', 'Explain what caused the problems')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(accept));
 }

@@ -99,8 +99,9 @@ export function addBlueprintCommands(program: Command): void {
     .option('--names', 'Print only names, for scripts and completion')
     .action(action(list));
   blueprint
-    .command('show <name>')
-    .description("Show a blueprint's parameters and steps; NAME for the newest version, or NAME@VERSION")
+    .command('show')
+    .argument('<name>', 'NAME for the newest version, or NAME@VERSION')
+    .description("Show a blueprint's parameters and steps")
     .action(
       action(async (context: CommandContext, name: string) => {
         const answer = await context.withClient((client) => client.call('blueprint.get', { name }));
@@ -108,22 +109,26 @@ export function addBlueprintCommands(program: Command): void {
       }),
     );
   blueprint
-    .command('lint <path...>')
-    .description(
-      'Check blueprints in folders or .tar.gz archives, without a controller; exits with 2 if there are errors',
-    )
+    .command('lint')
+    .argument('<path...>', 'Folders or .tar.gz archives with blueprints')
+    .description('Check blueprints for mistakes. Needs no controller. Exits with 2 if there are errors.')
     .option('--strict', 'Exit with 2 if there are warnings, too')
     .action(action(lintPaths));
   blueprint
-    .command('new <path>')
-    .description('Create a folder with a small blueprint of the same name, as a starting point')
+    .command('new')
+    .argument('<path>', "The folder to create; its name becomes the blueprint's name")
+    .description('Create a small working blueprint, as a starting point for your own')
     .action(action(create));
   blueprint
-    .command('add <path>')
-    .description("Upload a blueprint from a folder or .tar.gz archive; an uploaded version can't be changed")
+    .command('add')
+    .argument('<path>', 'A folder or .tar.gz archive with the blueprint')
+    .description(
+      "Upload a blueprint to the controller. An uploaded version can't be changed, so raise its version number with each change.",
+    )
     .action(action(add));
   blueprint
-    .command('rm <name@version>')
+    .command('rm')
+    .argument('<name@version>', 'The blueprint and its version, such as shop@1.0.0')
     .description('Remove an uploaded blueprint; fails while the newest revision uses it')
     .action(
       action(async (context: CommandContext, name: string) => {

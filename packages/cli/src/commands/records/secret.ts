@@ -25,7 +25,8 @@ export function addSecretCommands(program: Command): void {
     .command('secret')
     .description('Manage secrets, the values that specs refer to as { secret: NAME }; no command shows them');
   secret
-    .command('set <name>')
+    .command('set')
+    .argument('<name>', 'The name that specs use in { secret: NAME }')
     .description('Set the value of a secret, from standard input, a file, or a hidden prompt')
     .option('--file <file>', 'Read the value from this file, unchanged')
     .action(
@@ -70,7 +71,8 @@ export function addSecretCommands(program: Command): void {
       }),
     );
   secret
-    .command('rm <name>')
+    .command('rm')
+    .argument('<name>', 'The name that specs use in { secret: NAME }')
     .description('Remove a secret and all its values; fails while the newest revision uses it')
     .option('--force', "Remove it even if it is in use; nodes that have it keep working, others can't get it")
     .action(

@@ -5,7 +5,8 @@ import { action, type CommandContext } from '../../terminal/context.js';
 import { printable } from '../../terminal/output/text.js';
 
 const note = `
-The keys are those of controller.yaml, with contents instead of files: token for tokenFile.`;
+The keys are the same as in controller.yaml, but you give a secret itself instead of the file that contains it.
+For example, set token instead of tokenFile.`;
 
 const section = () =>
   new Argument('<section>', 'The section of controller.yaml').choices(['alerts', 'backup', 'sso']);
@@ -31,7 +32,7 @@ export function addSettingsCommands(program: Command): void {
     .addHelpText('after', note);
   settings
     .command('show')
-    .description('Show the stored settings as YAML, and those that controller.yaml fixes')
+    .description("Show a section's stored settings as YAML, and which keys controller.yaml overrides")
     .addArgument(section())
     .action(
       action(async (context, name: SettingsName) =>
@@ -40,7 +41,7 @@ export function addSettingsCommands(program: Command): void {
     );
   settings
     .command('set')
-    .description('Replace the stored settings')
+    .description('Replace all stored settings of a section')
     .addArgument(section())
     .argument('<file>', 'A YAML file, or - for standard input')
     .action(
@@ -51,7 +52,7 @@ export function addSettingsCommands(program: Command): void {
     );
   settings
     .command('reset')
-    .description('Remove the stored settings with their secrets')
+    .description("Remove a section's stored settings, including their secrets")
     .addArgument(section())
     .action(action((context, name: SettingsName) => set(context, name, {})));
 }

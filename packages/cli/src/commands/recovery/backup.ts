@@ -52,13 +52,16 @@ function restoredText({ replaced, configuration, running }: RestoreResult): stri
 function addOpenFlags(command: Command): Command {
   return addRunFlags(command, '/etc/shoal/controller.yaml')
     .argument('<file>', 'A backup file, a name from "shoal backup ls", or a copy of the data directory')
-    .option('--key <file>', "Open it with this key (default: the key of this host's controller)");
+    .option(
+      '--key <file>',
+      "Decrypt the backup with the key in this file (default: the key of this host's controller)",
+    );
 }
 
 function addRestoreCommand(program: Command): void {
   addOpenFlags(program.command('restore'))
     .description("Replace the data of this host's controller with a backup")
-    .option('--force', 'Restore it even if it is from another cluster or a newer version')
+    .option('--force', 'Restore the backup even if it is from another cluster or a newer version of Shoal')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(
       action(async (context, backup: string, flags: OpenFlags & { force?: boolean; yes?: boolean }) => {
@@ -87,7 +90,7 @@ export function addBackupCommands(program: Command): void {
     .description("Make an encrypted backup of the controller's data")
     .option(
       '-o, --output <file>',
-      'Write it to this file or folder (default: where scheduled backups go, or else the current folder)',
+      'Write the backup to this file or folder (default: the destination of scheduled backups, or else the current folder)',
     )
     .action(
       action(async (context, { output }: { output?: string }) => {
@@ -99,7 +102,9 @@ export function addBackupCommands(program: Command): void {
     );
   command
     .command('key')
-    .description("Print the secret key that opens backups; keep it off the controller's host")
+    .description(
+      "Print the secret key that decrypts backups. Keep a copy outside the controller's host: without the key, no backup can be restored.",
+    )
     .action(
       action(async (context) => {
         const answer = await context.withClient((client) => client.call('backup.key', {}));
@@ -121,7 +126,7 @@ export function addBackupCommands(program: Command): void {
       }),
     );
   addOpenFlags(command.command('verify'))
-    .description('Open a backup and check it, without changing anything')
+    .description('Decrypt a backup and check it, without changing anything')
     .action(
       action(async (context, backup: string, flags: OpenFlags) => {
         const { verifyBackup } = await import('@shoal/controller');

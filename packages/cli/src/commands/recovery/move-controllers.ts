@@ -114,11 +114,18 @@ async function remove(
 /** `shoal controller migrate|token|add|rm`. */
 export function addMoveCommands(controller: Command): void {
   addRunFlags(controller.command('migrate'), configFile)
-    .description("Move the data of this host's stopped controller to the etcd in store.etcd, or back")
-    .addOption(
-      new Option('--to <store>', 'Move it to this store').choices(['etcd', 'embedded']).makeOptionMandatory(),
+    .description(
+      "Move the controller's data from its embedded store to etcd, or back. Run it on the controller's host while the controller is stopped. The setting store.etcd in controller.yaml names the etcd.",
     )
-    .option('--force', 'Leave etcd without the logs and metrics of the other controllers')
+    .addOption(
+      new Option('--to <store>', 'The store to move the data to')
+        .choices(['etcd', 'embedded'])
+        .makeOptionMandatory(),
+    )
+    .option(
+      '--force',
+      'Move to the embedded store even if that leaves the logs and metrics of the other controllers behind',
+    )
     .action(action(migrate));
   controller
     .command('token')
@@ -132,8 +139,9 @@ export function addMoveCommands(controller: Command): void {
     .option('--force', 'Replace a cluster that this host already manages')
     .action(action(add));
   controller
-    .command('rm <controller>')
-    .description("Copy a controller's logs and metrics to the leader, and remove it")
+    .command('rm')
+    .argument('<controller>', 'The name of the controller, from "shoal controller ls"')
+    .description('Remove a controller from the cluster, after copying its logs and metrics to the leader')
     .option('--force', "Remove it even if its logs and metrics can't be copied")
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(remove));

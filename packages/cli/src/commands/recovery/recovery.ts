@@ -75,10 +75,12 @@ async function apply(context: CommandContext, { yes, paused = false, detach }: F
 export function addRecoveryCommands(program: Command): void {
   const recovery = program
     .command('recovery')
-    .description('Decide what happens when nodes are ahead of a restored controller');
+    .description(
+      'Decide how to continue after restoring a backup that is older than what the nodes run. The controller changes no node until you choose "adopt" or "apply".',
+    );
   recovery
     .command('show')
-    .description("Show which nodes are ahead, and what the controller's data lacks")
+    .description('Show which nodes have newer state than the controller, and what the restored data lacks')
     .action(
       action(async (context) => {
         const view = await context.withClient((client) => client.call('recovery.get', {}));
@@ -87,12 +89,14 @@ export function addRecoveryCommands(program: Command): void {
     );
   recovery
     .command('adopt')
-    .description('Adopt the newer state from the nodes; they keep what they run')
+    .description('Keep what the nodes run, and copy their newer state to the controller')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(adopt));
   recovery
     .command('apply')
-    .description('Roll out the restored spec as a new revision; exits like apply')
+    .description(
+      'Return the nodes to the spec from the backup, as a new revision. The exit codes are those of "shoal apply".',
+    )
     .option('-y, --yes', "Don't ask for confirmation")
     .option('--paused', 'Create the rollout paused, so that you can apply another spec instead')
     .option('--detach', "Don't wait for the rollout to end")

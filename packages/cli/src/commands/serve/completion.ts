@@ -73,7 +73,8 @@ export function completionScript(shell: string): string {
 /** `shoal completion <shell>`. */
 export function addCompletionCommand(program: Command): void {
   program
-    .command('completion <shell>')
+    .command('completion')
+    .argument('<shell>', 'The name of your shell')
     .description(`Print the completion script for a shell: ${Object.keys(shells).join(', ')}`)
     .action((shell: string) => {
       process.stdout.write(completionScript(shell));

@@ -19,7 +19,9 @@ export function addConsoleCommands(program: Command): void {
     .command('console')
     .description('Regain access to the web console')
     .command('reset')
-    .description("Print a new first-run link when no admin can log in; a team's other users stay")
+    .description(
+      'Print a one-time link that creates an admin, for when no admin can log in. If the cluster has only one user, that user is removed. If it has several, they are kept, except one whose name you enter again.',
+    )
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(reset));
 }

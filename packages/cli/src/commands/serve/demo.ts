@@ -33,7 +33,7 @@ export function addDemoCommand(program: Command): void {
       defaultNetwork,
     )
     .option('--no-traffic', "Start without the demo's own requests")
-    .option('--no-balancer', "Leave the load balancer out of a new demo's spec; there is no traffic then")
+    .option('--no-balancer', 'Set up a new demo without a load balancer; the demo then sends no requests')
     .action(
       action(async (context: CommandContext, flags: DemoFlags) => {
         const { runDemo } = await import('../../tasks/demo/demo.js');
@@ -48,10 +48,11 @@ export function addDemoCommand(program: Command): void {
   demo
     .command('traffic')
     .description("Turn the running demo's own requests on or off")
-    .addArgument(new Argument('<state>', 'Whether to send them').choices(['on', 'off']))
+    .addArgument(new Argument('<state>', 'Whether the demo sends requests').choices(['on', 'off']))
     .action(runInDemo);
   demo
-    .command('stop <name>')
+    .command('stop')
+    .argument('<name>', 'controller, node-1, node-2 or node-3')
     .description('Stop only the controller or one agent (node-1 to node-3), to watch how the others react')
     .action(async (name: string, _flags: object, command: Command) => {
       const { stopDemoProcess } = await import('../../tasks/demo/stop.js');

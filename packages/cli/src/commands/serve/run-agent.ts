@@ -18,7 +18,7 @@ export function addAgentCommand(program: Command): void {
     });
   addRunFlags(agent.command('reset'), '/etc/shoal/agent.yaml')
     .description(
-      "Forget this host's identity, so that a cloned machine can join as a new node; stop the agent first",
+      "Delete this host's identity, so that a cloned machine can join as a new node. Stop the agent first.",
     )
     .action(async (flags: RunFlags) => {
       const { resetAgent } = await import('@shoal/agent');
@@ -29,7 +29,9 @@ export function addAgentCommand(program: Command): void {
       process.stdout.write(nextSteps);
     });
   addRunFlags(agent.command('stop-services'), '/etc/shoal/agent.yaml')
-    .description("Stop and disable this host's services before uninstalling; stop the agent first")
+    .description(
+      'Stop and disable the services that Shoal runs on this host. Use it before you uninstall Shoal, and stop the agent first.',
+    )
     .action(async (flags: RunFlags) => {
       const { stopServices } = await import('@shoal/agent');
       for (const unit of await stopServices(runOptions(flags))) process.stdout.write(`stopped ${unit}\n`);

@@ -74,8 +74,10 @@ async function add(context: CommandContext, names: string[], flags: Flags): Prom
 /** `shoal host add`. */
 export function addHostAddCommand(host: Command): void {
   withCheckOptions(withHostOptions(host.command('add')))
-    .description('Check hosts, install the agent, and wait until they serve')
-    .option('--site <name>', 'Put the hosts at this location, unless a host has its own')
+    .description(
+      'Add hosts to the cluster over SSH. Shoal checks each host, installs the agent, and waits until the host has joined and runs its services.',
+    )
+    .option('--site <name>', "The location of hosts that don't specify one")
     .option(
       '--parallel <count>',
       'Work on this many hosts at a time (default: 10)',
@@ -83,12 +85,12 @@ export function addHostAddCommand(host: Command): void {
     )
     .option(
       '--timeout <duration>',
-      'Limit each wait for a lock, a reboot, the join or the services (default: 10m)',
+      'How long to wait for each of these: a lock on the host, a reboot, the join, and the services (default: 10m)',
       waitingTime,
     )
-    .option('--proxy <url>', 'Give the hosts this HTTP proxy, also those that are nodes already')
+    .option('--proxy <url>', 'Configure this HTTP proxy on the hosts, even if they are already nodes')
     .option('--proxy-user <name>', 'Log in at the proxy as this user')
-    .option('--proxy-password-file <file>', "Read that user's password from this file")
+    .option('--proxy-password-file <file>', 'Read the password for the proxy from this file')
     .option(
       '--proxy-except <list>',
       'Reach these domains, addresses and networks directly; separated by commas',

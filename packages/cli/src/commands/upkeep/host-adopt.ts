@@ -95,7 +95,7 @@ async function adopt(
 export function addHostAdoptCommand(host: Command): void {
   host
     .command('adopt')
-    .argument('<node>', 'The node on which it runs')
+    .argument('<node>', 'The node on which the program runs')
     .addArgument(new Argument('[program]', 'Adopt only this program').choices(adoptablePrograms))
     .summary('Take over the nginx, HAProxy or KrakenD that runs on a node')
     .description(
@@ -108,7 +108,7 @@ export function addHostAdoptCommand(host: Command): void {
         "Write the spec to a new file and store its secrets, but don't apply it",
       ).conflicts(['yes', 'reason', 'detach']),
     )
-    .option('--reason <text>', 'The reason, stored with the revision')
+    .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option('--detach', "Don't wait for the rollout to end")
     .action(action(adopt));
 }

@@ -41,7 +41,7 @@ async function check(context: CommandContext, names: string[], flags: Flags): Pr
 export function addHostCheckCommand(host: Command): void {
   withCheckOptions(withHostOptions(host.command('check')))
     .description('Check whether hosts can be added, without changing them')
-    .option('--site <name>', 'Check for this location, unless a host has its own')
-    .option('--all', 'Show every host and finding, also what passed')
+    .option('--site <name>', "The intended location of hosts that don't specify one")
+    .option('--all', 'Show all hosts and checks, including those that passed')
     .action(action(check));
 }

@@ -37,7 +37,7 @@ function withPlace(command: Command): Command {
     .option('--system <name>', "Choose the nodes' distribution and release, e.g. debian-12", (text) =>
       matching(/^[a-z][a-z0-9._-]*-[a-z0-9.]+$/, 'debian-12 or ubuntu-24.04', text),
     )
-    .option('--architecture <name>', "Choose the nodes' processor, e.g. arm64", (text) =>
+    .option('--architecture <name>', "Choose the nodes' CPU architecture, e.g. arm64", (text) =>
       matching(/^[a-z0-9]+$/, 'amd64 or arm64', debianArchitecture(text)),
     )
     .option('--dir <folder>', "Use this folder instead of the controller's repository");
@@ -166,7 +166,9 @@ async function remove(
 export function addPackageCommands(program: Command): void {
   const command = program.command('package').description('Serve packages to hosts without internet');
   withPlace(command.command('fetch'))
-    .description('Download packages with all their dependencies, by default for hosts like this one')
+    .description(
+      'Download packages with all their dependencies. By default, they are for the same system and architecture as this computer.',
+    )
     .argument('[package...]', "NAME or NAME=VERSION (default: what the cluster's spec needs)")
     .option('--spec <file>', 'Fetch what this spec needs')
     .option(
@@ -178,8 +180,8 @@ export function addPackageCommands(program: Command): void {
     .option('--dry-run', 'List the packages without their dependencies, and fetch nothing')
     .action(interruptible(fetchPackages));
   withPlace(command.command('add'))
-    .description("Add package files or a fetched folder; needs root on the controller's host")
-    .argument('<file...>', ".deb files, Shoal's .rpm files, or fetched folders")
+    .description("Add packages to those that the controller serves. Run it as root on the controller's host.")
+    .argument('<file...>', '.deb files, Shoal\'s own .rpm files, or folders from "shoal package fetch --dir"')
     .action(interruptible(add));
   withPlace(command.command('ls'))
     .description('List the packages that the controller serves')
@@ -187,7 +189,7 @@ export function addPackageCommands(program: Command): void {
   withPlace(command.command('rm'))
     .description('Stop serving packages; they stay installed on the nodes')
     .argument('[package...]', 'NAME or NAME=VERSION')
-    .option('--all', 'Remove all added packages, or all of one system or processor')
+    .option('--all', 'Remove all added packages; --system and --architecture narrow the selection')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(remove));
 }

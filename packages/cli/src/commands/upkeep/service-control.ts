@@ -9,7 +9,8 @@ import { printable } from '../../terminal/output/text.js';
 
 const descriptions: Readonly<Record<ServiceCommand, string>> = {
   restart: 'Restart a service, one node after another: drain, restart, check',
-  reload: "Have a service read its files again, one node after another; restart it if it can't",
+  reload:
+    "Reload a service's configuration, one node after another. A service that can't reload is restarted.",
   stop: 'Drain and stop a service, and keep it stopped until you start it',
   start: 'Start a stopped service, one node after another',
 };
@@ -18,9 +19,11 @@ const descriptions: Readonly<Record<ServiceCommand, string>> = {
 export function addServiceControlCommands(service: Command): void {
   for (const [command, description] of Object.entries(descriptions) as [ServiceCommand, string][]) {
     const added = service
-      .command(`${command} <name> [nodes...]`)
+      .command(command)
+      .argument('<name>', 'The name of the service')
+      .argument('[nodes...]', 'Only on these nodes (default: all that have the service)')
       .description(description)
-      .option('--detach', 'Begin, and return')
+      .option('--detach', "Start, but don't wait for the result")
       .action(
         action((context, name: string, nodes: string[], flags: Flags) =>
           control(context, command, name, nodes, flags),
@@ -29,9 +32,13 @@ export function addServiceControlCommands(service: Command): void {
     if (command === 'stop') added.option('-y, --yes', "Don't ask before stopping it on all nodes");
   }
   service
-    .command('files <name> [path]')
-    .description("List a service's rendered files, or show one, without secrets")
-    .option('--node <name>', 'As on this node (default: any that runs it)')
+    .command('files')
+    .argument('<name>', 'The name of the service')
+    .argument('[path]', 'The path or name of the file to print; leave it out to list the files')
+    .description(
+      'List the files that Shoal generates for a service, or print one of them. Secrets are hidden.',
+    )
+    .option('--node <name>', 'Show the files of this node (default: any node that runs the service)')
     .action(action(showFiles));
 }
 

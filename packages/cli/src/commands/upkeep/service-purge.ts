@@ -11,9 +11,13 @@ const timeoutMs = 11 * 60_000;
 /** `shoal service purge`. */
 export function addServicePurgeCommand(service: Command): void {
   service
-    .command('purge <name> [nodes...]')
-    .description('List what a removed service left on nodes, including its data, and delete it')
-    .option('--dry-run', 'Only list it')
+    .command('purge')
+    .argument('<name>', 'The name of the removed service')
+    .argument('[nodes...]', 'Only on these nodes')
+    .description(
+      'Delete the files and data that a removed service left on nodes. The command lists them first, and asks.',
+    )
+    .option('--dry-run', 'Only list what would be deleted')
     .option('-y, --yes', "Don't ask for confirmation")
     .action(action(purge));
 }

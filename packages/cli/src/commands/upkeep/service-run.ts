@@ -24,8 +24,11 @@ interface Flags {
 /** `shoal service run`. */
 export function addServiceRunCommand(service: Command): void {
   service
-    .command('run <name> [action] [name=value...]')
-    .description("Run one of a service's actions, such as a switchover; without one, list them")
+    .command('run')
+    .argument('<name>', 'The name of the service')
+    .argument('[action]', 'The action to run; leave it out to list the actions')
+    .argument('[name=value...]', 'The parameters of the action')
+    .description("Run one of a service's actions, such as a switchover, or list its actions")
     .option('--node <name>', 'Run it on this node (default: one that suits the action)')
     .option('--file <path>', `Upload this file for the action (at most ${largestFileMiB} MiB)`)
     .option('-y, --yes', "Don't ask for confirmation")

@@ -95,18 +95,19 @@ async function update(context: CommandContext, nodes: string[], flags: Flags): P
 /** `shoal system-update`. */
 export function addSystemUpdateCommand(program: Command): void {
   program
-    .command('system-update [nodes...]')
+    .command('system-update')
+    .argument('[nodes...]', 'Update only these nodes (default: all)')
     .description('Install security updates host by host: drain, install, reboot if needed, check')
     .option('--dry-run', 'Look for updates and show the plan; install nothing')
     .option('--all', 'Install all updates, not only security updates')
     .addOption(
-      new Option('--reboot <when>', 'Reboot the hosts')
+      new Option('--reboot <when>', 'When to reboot a host after its update')
         .choices(['if-needed', 'always', 'never'])
         .default('if-needed'),
     )
     .option(
       '--batch <count>',
-      'Update this many hosts at once after the first: 3, 25% (default: 1)',
+      'After the first host, update this many at a time: a number, or a share such as 25% (default: 1)',
       batchSize,
     )
     .option('--timeout <duration>', 'Stop if a stage on a host takes longer (default: 20m)', waitingTime)

@@ -21,33 +21,51 @@ export function addTaskCommands(program: Command): void {
   const task = program
     .command('task')
     .description('Show and run the tasks of services, such as migrations and scheduled jobs');
-  task.command('ls [service]').description('List tasks, with their last and next runs').action(action(list));
   task
-    .command('runs <service> [task]')
+    .command('ls')
+    .argument('[service]', 'List only the tasks of this service')
+    .description('List tasks, with their last and next runs')
+    .action(action(list));
+  task
+    .command('runs')
+    .argument('<service>', 'The name of the service')
+    .argument('[task]', 'List only the runs of this task')
     .description('List runs, newest first')
     .option('-n, --limit <count>', 'Show at most this many', positiveInteger, 20)
     .action(action(runs));
   task
-    .command('show <service> <run>')
+    .command('show')
+    .argument('<service>', 'The name of the service')
+    .argument('<run>', 'The id of the run, from "shoal task runs"')
     .description('Show a run and its output')
     .option('-f, --follow', 'Stream its output until it ends; exits with 7 unless it succeeds')
     .action(action(show));
   task
-    .command('run <service> <task>')
-    .argument('[arguments...]', 'After --: added to the command of a task with "arguments: true"')
+    .command('run')
+    .argument('<service>', 'The name of the service')
+    .argument('<task>', 'The name of the task, from "shoal task ls"')
+    .argument(
+      '[arguments...]',
+      'Arguments to append to the task\'s command. Put -- before them. The task needs "arguments: true" in the spec',
+    )
     .description('Run a task now and stream its output; exits with 7 unless it succeeds')
-    .option('--node <name>', 'Run it on this node (default: one or each, as the task says)')
-    .option('--no-wait', "Don't wait for its end")
+    .option(
+      '--node <name>',
+      'Run the task on this node (default: on one node or on each, as set in the spec)',
+    )
+    .option('--no-wait', "Don't wait for the task to finish")
     .action(action(run));
   task
-    .command('resolve <service> <run>')
+    .command('resolve')
+    .argument('<service>', 'The name of the service')
+    .argument('<run>', 'The id of the run, from "shoal task runs"')
     .addArgument(
-      new Argument('<result>', 'With failed, the next rollout runs it again').choices([
-        'succeeded',
-        'failed',
-      ]),
+      new Argument(
+        '<result>',
+        'What really happened. With failed, the next rollout runs the task again',
+      ).choices(['succeeded', 'failed']),
     )
-    .description('Set the result of a run whose result is unknown')
+    .description('Record whether a run succeeded, if Shoal could not find out')
     .action(action(resolve));
 }
 

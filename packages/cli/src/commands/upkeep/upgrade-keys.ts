@@ -19,8 +19,8 @@ interface ListFlags {
 }
 
 const note = `
-Agents take the controller's keys with their next upgrade, and keep them. To replace a key, sign one release with the
-old and the new key.`;
+Agents receive the controller's trusted keys with their next upgrade, and keep them. To replace a key, sign one
+release with both the old and the new key.`;
 
 async function create(context: CommandContext, file: string): Promise<void> {
   const { privateKeyPem, publicKeyPem } = createSigningKey();
@@ -92,20 +92,23 @@ export function addUpgradeKeyCommands(upgrade: Command): void {
     .command('key')
     .description('Manage the keys that sign packages')
     .addHelpText('after', note);
-  const onList = (usage: string, description: string): Command =>
+  const onList = (name: string, description: string): Command =>
     key
-      .command(usage)
+      .command(name)
       .description(description)
       .option('--list <file>', 'The list of trusted keys', packageKeysFile);
   key
-    .command('create <file>')
+    .command('create')
+    .argument('<file>', 'The file to write the private key to')
     .description('Create a private key, and its public key in FILE.pub')
     .action(action(create));
-  onList('trust <file>', 'Trust a public key on this host, and refuse untrusted packages; needs root').action(
-    action(trust),
-  );
+  onList('trust', 'Trust a public key on this host, and refuse untrusted packages; needs root')
+    .argument('<file>', 'The file with the public key')
+    .action(action(trust));
   onList('ls', 'List the keys that this host trusts').action(
     action(async (context, { list }: ListFlags) => showKeys(context, await readPackageKeys(list))),
   );
-  onList('rm <id>', 'Stop trusting a key on this host; needs root').action(action(remove));
+  onList('rm', 'Stop trusting a key on this host; needs root')
+    .argument('<id>', 'The id of the key, from "shoal upgrade key ls"')
+    .action(action(remove));
 }

@@ -33,7 +33,8 @@ interface UpgradeFlags {
 }
 
 const note = `
-On etcd, first upgrade the controllers with apt, one by one. Then run this for the agents.`;
+If the controllers keep their data in etcd, first upgrade them with apt, one by one. Then run this command to
+upgrade the agents.`;
 
 function trialSeconds(text: string): number {
   const seconds = Math.ceil(parseDuration(text) / 1000);
@@ -136,15 +137,15 @@ export function addUpgradeCommands(program: Command): void {
   const command = program
     .command('upgrade')
     .description('Upgrade Shoal on the controller, then on the agents')
-    .argument('[file...]', 'The .deb files of the new version (default: the staged ones)')
+    .argument('[file...]', 'The .deb files of the new version (default: those from "shoal upgrade add")')
     .option(
       '--batch <count>',
-      'Upgrade this many agents at once after the first, e.g. 3 (default: 25%)',
+      'After the first agent, upgrade this many at a time: a number or a share (default: 25%)',
       batchSize,
     )
     .option(
       '--timeout <duration>',
-      "Roll back a host if the new version doesn't work by then (default: 2m)",
+      "Roll back a host if the new version doesn't work within this time (default: 2m)",
       trialSeconds,
     )
     .option('--dry-run', 'Show which hosts would be upgraded, and change nothing')
@@ -154,7 +155,9 @@ export function addUpgradeCommands(program: Command): void {
     .action(action(upgrade));
   command
     .command('add')
-    .description("Check and stage packages for an upgrade; unsigned ones need root on the controller's host")
+    .description(
+      "Check packages, and store them on the controller for a later upgrade. Only root on the controller's host can add unsigned packages.",
+    )
     .argument('<file...>', 'The .deb files of one version, for each architecture in the cluster')
     .action(
       action(async (context, files: string[]) => {

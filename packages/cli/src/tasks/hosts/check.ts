@@ -26,7 +26,7 @@ export function withCheckOptions(command: Command): Command {
   return command
     .option(
       '--controller-address <address>',
-      'Let the hosts reach the controller at this host[:port] (default: try its addresses)',
+      "The HOST[:PORT] at which the hosts reach the controller (default: try each of the controller's addresses)",
     )
     .option(
       '--ignore <checks>',

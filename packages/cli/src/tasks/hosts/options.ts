@@ -24,16 +24,16 @@ export function withHostOptions(command: Command): Command {
   return command
     .argument(
       '[names...]',
-      'Host names, aliases from ssh_config, or USER@HOST; with --file, a selection from it',
+      'Host names, aliases from ssh_config, or USER@HOST. With --file, only these hosts of the file are used',
     )
     .option('--ssh <destination>', 'Reach the host at [USER@]HOST[:PORT] (default: its name)')
-    .option('--user <name>', 'Log in as this user, unless a host has its own')
-    .option('--port <number>', 'Use this SSH port, unless a host has its own')
+    .option('--user <name>', "The SSH user for hosts that don't specify one")
+    .option('--port <number>', "The SSH port for hosts that don't specify one")
     .option(
       '--file <file>',
       'Read hosts from CSV, an Ansible inventory, or one per line; - is standard input',
     )
-    .option('--group <name>', 'Select this group of the inventory')
+    .option('--group <name>', 'Use only the hosts in this group of the Ansible inventory')
     .option('--ssh-config <file>', 'Use this file instead of ~/.ssh/config')
     .option('--identity <file>', 'Log in with this private key')
     .option(

@@ -4,7 +4,7 @@ import { meantOrKnown, ShoalError } from '@shoal/common';
 import type { Reading, Texts } from '@shoal/common/answers';
 import type { Question, Recipe } from '@shoal/common/recipes';
 import { cleanText } from '@shoal/common/words';
-import { InvalidArgumentError } from 'commander';
+import { Help, InvalidArgumentError } from 'commander';
 import { readNamedFile } from '../license/files.js';
 
 /** Collects the arguments `SETTING=VALUE`. */
@@ -86,10 +86,10 @@ function usageOf({ key, kind = 'lines', choices }: Question): string {
   return `${key}=${values?.join('|') ?? placeholders[kind] ?? 'VALUE'}`;
 }
 
-/** A line of help for each question. */
+/** The help for each question: its label, and its hint below that. */
 export function settingLines(questions: readonly Question[]): string[] {
   return questions.map((question, index) => {
-    const { label, suggested, isRequired, when } = question;
+    const { label, hint, suggested, isRequired, when } = question;
     const cause = questions
       .slice(0, index)
       .flatMap(({ key, kind, choices }) =>
@@ -98,7 +98,8 @@ export function settingLines(questions: readonly Question[]): string[] {
       .find(({ key, value }) => when?.({ [key]: value }));
     const required = cause ? ` (required with ${cause.key}=${cause.value})` : ' (required)';
     const need = suggested ? ` (default: ${suggested})` : isRequired ? required : '';
-    return `  ${usageOf(question).padEnd(25)}  ${label}${need}`;
+    const text = new Help().boxWrap(`${label}${need}\n${hint}`.trim(), 70);
+    return `  ${usageOf(question).padEnd(25)}  ${text.replaceAll('\n', '\n'.padEnd(30))}`;
   });
 }
 

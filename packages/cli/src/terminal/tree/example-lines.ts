@@ -6,20 +6,20 @@ export const exampleLines: string = `
 shoal status # Show the state of the cluster
 shoal status --local # Ask this host's agent, without the controller
 shoal plan cluster.yaml # Preview the changes
-shoal plan cluster.yaml --on-nodes # Also have the nodes check them
-shoal plan . --env staging --markdown --exit-code # A folder, for a pull request
+shoal plan cluster.yaml --on-nodes # Also check the changes on the nodes
+shoal plan . --env staging --markdown --exit-code # Write a comment for a pull request
 shoal apply cluster.yaml # Apply a spec, node by node
-shoal apply cluster.yaml --reason 'New port' --allow-reverts # In a pipeline
+shoal apply cluster.yaml --reason 'New port' --allow-reverts # Apply from a pipeline
 shoal apply cluster.yaml --strategy canary # Try it on one node first
-shoal apply . --env production # A folder with environments
+shoal apply . --env production # Apply a folder with one of its overlays
 shoal spec render . --env production # See the result of an overlay
 shoal undo # Undo the last change
-shoal undo --yes # Without a question
+shoal undo --yes # Don't ask for confirmation
 shoal init https-site host=shop.example root=/var/www/shop
 shoal init api-gateway backend=http://10.0.0.5:8080 path=/users -o api.yaml
 
 shoal service ls # Find the service with errors or missing nodes
-shoal service show gateway # See which of its nodes and backends cause them
+shoal service show gateway # See which nodes or backends have errors
 shoal service add web nginx listenPort=8080 listenOn=node
 shoal service add lb haproxy --nodes lb-1,lb-2 service=web 'tlsCertificate={ certificate: shop }'
 shoal service set web listenPort=8081
@@ -35,7 +35,7 @@ shoal service start api web-1
 shoal service files lb --node lb-1
 shoal service run db # List the actions of db
 shoal service run db switchover to=db2 # Make db2 the primary
-shoal service run db backup full # A flag needs no value
+shoal service run db backup full # Give a yes-or-no parameter by its name alone
 shoal service run ldap import --file all.ldif # Upload a file for the action
 shoal service purge shop --dry-run # Only list what it left
 
@@ -49,7 +49,7 @@ shoal git retry # After you have set the secret that was missing
 shoal git pause
 shoal git patch > emergency.patch
 shoal git resume # After you have pushed the patch
-shoal git resume --discard # Return to what the branch says
+shoal git resume --discard # Drop the manual changes
 shoal git webhook
 shoal git unfollow
 
@@ -65,12 +65,12 @@ shoal logs 'status=5*' --fields # See which paths and nodes failed
 shoal logs '"connection refused"' -C 3 # Show the lines around each hit
 shoal logs -f --service web -- -health # Follow, without health checks
 shoal logs --since 1d --all --json > day # Save a day of logs
-shoal logs --usage # See how far back each source reaches
+shoal logs --usage # See how much of each log is stored
 shoal traffic # Show requests, errors and latency of each service
 shoal traffic --by backend --service lb -f # Find the backend that fails, live
 shoal traffic --by route --since 24h # Find the slowest routes of a day
 shoal events -f # Follow what happens in the cluster
-shoal events --node web1 --since 2h # Show what happened to a node
+shoal events --node web-1 --since 2h # Show what happened to a node
 shoal events --kind service-restarted node-crashed # Show crashes
 shoal stats --node web-1
 shoal drift # Show what was changed on the hosts by hand
@@ -92,7 +92,7 @@ shoal revision diff 3 7
 shoal revision restore 3 # Return to revision 3
 shoal rollout ls
 shoal rollout show # Show the newest rollout
-shoal rollout show 2 # Show that of revision 2
+shoal rollout show 2 # Show the rollout of revision 2
 shoal rollout watch
 shoal rollout pause
 shoal rollout resume --follow
@@ -110,7 +110,7 @@ shoal blueprint rm shop@1.0.0
 shoal secret set db-password # Asks for the value
 shoal secret set api-key --file key.txt
 shoal secret ls
-shoal secret recipient # For .sops.yaml
+shoal secret recipient # Print the key to put into .sops.yaml
 shoal secret rm api-key
 
 shoal certificate ls
@@ -130,13 +130,13 @@ shoal key rotate login # Replace the key; no valid token is refused
 shoal key rotate login --now # Replace a leaked key at once
 shoal key rm login
 shoal route test https://shop.example/admin --client 10.0.0.7 # See its route, rules and backend
-shoal route test https://shop.example/ -H 'X-Canary: 1' --spec cluster.yaml # Before you apply it
+shoal route test https://shop.example/ -H 'X-Canary: 1' --spec cluster.yaml # Test a spec before you apply it
 shoal route maintenance on shop.example --message 'Back at 14:00' --except 10.0.0.0/8
 shoal route maintenance on shop.example/cart # Only for this route
 shoal route maintenance off shop.example
 shoal ban ls 192.0.2.7 # See whether a client is blocked, and why
 shoal ban add 192.0.2.7 --for 1d --reason scanner # Block a client on all load balancers
-shoal ban rm 192.0.2.7 --local # Let it in again, without the controller
+shoal ban rm 192.0.2.7 --local # Unblock a client without the controller
 shoal under-attack status
 shoal under-attack on --for 2h
 shoal under-attack off
@@ -169,17 +169,17 @@ shoal maintenance show --follow
 shoal maintenance abort
 shoal package fetch # Fetch what the cluster's spec needs
 shoal package fetch --blueprint nginx --dir bundle # Fetch into a folder, on any computer with apt
-shoal package add bundle # Add that folder on the controller's host
-shoal package add shoal*_arm64.deb # Add Shoal's packages for another processor
+shoal package add bundle # Add a folder that was fetched on another computer
+shoal package add shoal*_arm64.deb # Add Shoal's packages for another architecture
 shoal package ls
 shoal package rm nginx
-shoal deploy shop ./build --spec cluster.yaml # The first release of a service
+shoal deploy shop ./build --spec cluster.yaml # Deploy a service for the first time
 shoal deploy shop target/shop-1.4.jar # Nodes store it as shop.jar
 shoal deploy shop . --exclude node_modules --include .env.production
 shoal upload add shop ./build # Print the reference to commit to Git
 shoal upload ls shop
 shoal upload rm --older-than 30d --force # Free the space of old releases
-shoal image add app.tar # Add what docker save -o app.tar wrote
+shoal image add app.tar # Add an archive from docker save
 shoal image add amd64.tar arm64.tar --name app:1.4 # Add two architectures under one name
 shoal image ls
 shoal image rm --unused # Remove the images that no revision needs
@@ -206,7 +206,7 @@ shoal api-token rotate deploy --grace 1h
 shoal api-token revoke deploy
 shoal console reset
 
-shoal settings show alerts > alerts.yaml # Secrets appear as { sealed: ID }, which keeps them
+shoal settings show alerts > alerts.yaml # Save them for editing; secrets appear as { sealed: ID }
 shoal settings set alerts alerts.yaml
 echo '{ folder: backups, every: 6h }' | shoal settings set backup -
 shoal settings reset sso # Turn single sign-on off
@@ -218,9 +218,9 @@ shoal restore cluster.backup --key backup.key
 shoal recovery show
 shoal recovery adopt # Keep what the nodes run
 shoal recovery apply # Return the nodes to the restored spec
-shoal upgrade shoal*_1.2.0_*.deb # Stage these packages, and upgrade the cluster to them
+shoal upgrade shoal*_1.2.0_*.deb # Upgrade the cluster to these packages
 shoal upgrade --dry-run # Show which hosts would be upgraded
-shoal upgrade add shoal*_1.2.0_*.deb # Only stage them, to upgrade later or from the console
+shoal upgrade add shoal*_1.2.0_*.deb # Store the packages, to upgrade later or from the console
 shoal upgrade show
 shoal upgrade sign shoal*_1.2.0_*.deb --key release.pem
 shoal upgrade key create release.pem # Also writes release.pem.pub

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { examplesText } from './examples.js';
+import { allCommands } from './walk.js';
 
 /** The groups of `shoal --help`, and the line of each command. A command's own help has its full description. */
 const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -20,7 +21,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     init: 'Write a first spec from a recipe',
   },
   'Changes:': {
-    spec: 'Print the spec that a folder renders to',
+    spec: 'Merge the files of a spec folder, and print the result',
     revision: 'Show, compare and restore versions of the spec',
     rollout: 'Follow, pause and abort rollouts',
     git: 'Follow a Git branch, and apply its commits',
@@ -35,7 +36,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     stats: 'Show CPU, memory, disk and network of nodes',
     drift: 'Show and repair configuration drift',
     doctor: 'Check this host and its cluster, and suggest fixes',
-    members: 'List the gossip members',
+    members: 'List the hosts that take part in the gossip',
     alert: 'Test the receivers of alerts',
   },
   'Certificates and protection:': {
@@ -43,7 +44,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     route: 'Test a URL, or show a maintenance page',
     key: 'Show and rotate the keys that sign tokens',
     ban: 'Block clients on all load balancers',
-    'under-attack': 'Ask protection services for help in a flood',
+    'under-attack': "Switch a provider's DDoS protection on or off",
   },
   'People and access:': {
     user: 'Manage the people who can log in',
@@ -67,7 +68,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     settings: 'Set up alerts, backups and single sign-on',
     backup: "Back up the controller's data",
     restore: "Replace the controller's data with a backup",
-    recovery: 'Decide about nodes that are ahead of a restored backup',
+    recovery: "After a restore, keep or discard the nodes' newer state",
     upgrade: 'Upgrade the controller and the agents',
     license: 'Manage licenses',
     controller: 'Run, add and move controllers',
@@ -86,6 +87,12 @@ Exit codes: 0 success, 1 unexpected error, 2 invalid input, 3 not allowed,
 
 /** Sorts the commands into groups, and ends the help of each with its examples. */
 export function arrangeHelp(program: Command): void {
+  for (const command of allCommands(program).slice(1)) {
+    // Lists of commands show only the first sentence.
+    command.summary(command.description().replace(/\. [A-Z].*|\.$/, ''));
+    const listed = command.createHelp().visibleCommands(command);
+    listed.find((one) => one.name() === 'help')?.description('Show help for a command');
+  }
   const others = new Map(program.commands.map((command) => [command.name(), command]));
   const grouped = Object.entries(groups).flatMap(([heading, summaries]) =>
     Object.entries(summaries).flatMap(([name, summary]) => {

@@ -40,7 +40,7 @@ const operations: Rows<GitOperations, OperationDeps> = {
     run: async ({ url }, { parts, signal }) => ({ keys: await parts.gitSource.scan(url, signal) }),
   },
   'git.get': {
-    summary: 'Show the Git source, the commit that runs, and the one that waits',
+    summary: 'Show the followed branch, the applied commit, and any commit that is waiting',
     role: 'viewer',
     scope: 'open',
     http: { method: 'GET', path: '/git' },
@@ -56,7 +56,7 @@ const operations: Rows<GitOperations, OperationDeps> = {
     run: (_input, { parts }) => parts.gitSource.sync(),
   },
   'git.approve': {
-    summary: 'Apply the commit that waits for a person',
+    summary: 'Approve a waiting commit, so that it is applied',
     role: 'operator',
     http: { method: 'POST', path: '/git/approve' },
     audit,
@@ -84,7 +84,7 @@ const operations: Rows<GitOperations, OperationDeps> = {
     run: (input, { parts }) => parts.gitSource.resume(input),
   },
   'git.patch': {
-    summary: 'Return the changes by hand as a patch for the repository',
+    summary: 'Return the changes that were made outside Git as a patch for the repository',
     role: 'operator',
     http: { method: 'GET', path: '/git/patch' },
     run: (_input, { parts }) => parts.gitSource.patch(),
@@ -97,7 +97,7 @@ const operations: Rows<GitOperations, OperationDeps> = {
     run: (_input, { parts }) => parts.gitSource.createWebhook(),
   },
   'git.unfollow': {
-    summary: 'Stop following the branch, and delete the keys of the source',
+    summary: 'Stop following the branch, and delete the credentials for the repository',
     role: 'admin',
     http: { method: 'POST', path: '/git/unfollow' },
     audit,

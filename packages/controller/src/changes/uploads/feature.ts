@@ -13,7 +13,7 @@ export interface OperationDeps {
 
 const operations: Rows<UploadOperations, OperationDeps> = {
   'upload.write': {
-    summary: 'Send a part of a release',
+    summary: 'Upload one chunk of a release; upload.add completes the upload',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/uploads/write' },
@@ -22,7 +22,7 @@ const operations: Rows<UploadOperations, OperationDeps> = {
     run: (input, { parts, actor }) => parts.uploads.write(input, actor),
   },
   'upload.add': {
-    summary: 'Store a release whose parts were sent',
+    summary: 'Store a release whose chunks were sent with upload.write',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/uploads' },

@@ -36,7 +36,7 @@ export const operations: Rows<CertificateOperations & AcmeOperations, OperationD
     run: async (_input, { parts }) => ({ pem: await parts.certificateDelivery.authorityPem() }),
   },
   'certificate.renew-ca': {
-    summary: "Renew the cluster's CA and the one for services",
+    summary: 'Renew both certificate authorities: that of the cluster and that for services',
     role: 'admin',
     http: { method: 'POST', path: '/certificate-authority/renew' },
     audit: { input: () => ({}) },

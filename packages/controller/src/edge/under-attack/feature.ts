@@ -21,14 +21,14 @@ const operations: Rows<UnderAttackOperations, OperationDeps> = {
     run: async (_input, { parts }) => parts.underAttack.view(),
   },
   'under-attack.start': {
-    summary: 'Switch on the protection of all providers for a limited time',
+    summary: 'Switch on DDoS protection at all providers for a limited time',
     role: 'operator',
     http: { method: 'POST', path: '/under-attack/start' },
     audit: { input: (input) => input },
     run: ({ forMs = 3_600_000 }, { parts, actor }) => parts.underAttack.switchOn(actor.name, forMs),
   },
   'under-attack.stop': {
-    summary: 'Switch off the protection of all providers, and pause the threshold',
+    summary: 'Switch off DDoS protection at all providers, and pause its automatic start',
     role: 'operator',
     http: { method: 'POST', path: '/under-attack/stop' },
     audit: { input: (input) => input },

@@ -20,7 +20,7 @@ const operations: Rows<SigningKeyOperations, OperationDeps> = {
     run: async (_input, { parts }) => ({ sets: parts.signingKeys.list() }),
   },
   'key.get': {
-    summary: 'Show a set of signing keys, its history, and what each node confirms',
+    summary: 'Show a set of signing keys, its history, and which keys each node has confirmed',
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/signing-keys/:name' },

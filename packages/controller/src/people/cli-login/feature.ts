@@ -30,7 +30,7 @@ const operations: Rows<CliLoginOperations, OperationDeps> = {
     run: ({ code }, { parts, actor }) => parts.cliLogins.get(code, actor),
   },
   'account.cli-login.approve': {
-    summary: 'Let the command that shows this code log in as you',
+    summary: 'Approve the shoal login that shows this code; it then acts as you',
     role: 'viewer',
     http: { method: 'POST', path: '/account/cli-login/approve' },
     audit: { input: () => ({}) },

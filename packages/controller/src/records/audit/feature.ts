@@ -35,7 +35,7 @@ const operations: Rows<AuditOperations, OperationDeps> = {
     watch: (input, { parts, signal }) => parts.auditKeeper.follow(input, signal),
   },
   'audit.status': {
-    summary: "Show the audit log's last check, and the state of syslog",
+    summary: "Show the result of the audit log's last verification, and the state of its export to syslog",
     role: 'admin',
     http: { method: 'GET', path: '/audit/status' },
     run: (_input, { parts }) => parts.auditKeeper.status(),
@@ -47,7 +47,7 @@ const operations: Rows<AuditOperations, OperationDeps> = {
     run: ({ head }, { parts }) => parts.auditKeeper.verify(head),
   },
   'audit.accept': {
-    summary: "Record the audit log's current problems, and stop reporting them",
+    summary: 'Acknowledge the problems that audit.verify found, so that they are no longer reported',
     role: 'admin',
     http: { method: 'POST', path: '/audit/accept' },
     audit: { input: (input) => input },

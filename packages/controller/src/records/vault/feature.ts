@@ -25,7 +25,7 @@ const operations: Rows<SecretOperations, OperationDeps> = {
     run: ({ name, value }, { parts, actor }) => parts.secrets.set(name, value, actor),
   },
   'secret.recipient': {
-    summary: "Show the cluster's public age key, for which SOPS encrypts files of secrets",
+    summary: "Show the cluster's public age key, for encrypting secrets with SOPS",
     role: 'viewer',
     scope: 'open',
     http: { method: 'GET', path: '/secret-recipient' },

@@ -28,7 +28,7 @@ const operations: Rows<BackupOperations, OperationDeps> = {
     run: (_input, { parts }) => parts.backups.list(),
   },
   'backup.download': {
-    summary: 'Make an encrypted backup and return it in parts',
+    summary: 'Make an encrypted backup, and stream it in chunks',
     role: 'admin',
     http: { method: 'GET', path: '/backups/download' },
     watch: (_input, { parts, actor }) => parts.backups.download(actor),
@@ -41,7 +41,7 @@ const operations: Rows<BackupOperations, OperationDeps> = {
     run: ({ sha256 }, { parts, actor }) => parts.backups.confirm(sha256, actor.name),
   },
   'backup.key': {
-    summary: 'Export the key that opens backups',
+    summary: 'Export the key that decrypts backups',
     role: 'admin',
     http: { method: 'POST', path: '/backups/key' },
     audit: { input: () => ({}) },

@@ -17,7 +17,7 @@ const operations: Rows<ControllerChangeOperations, OperationDeps> = {
     run: (_input, { parts, actor }) => parts.controllerChanges.createToken(actor),
   },
   'controller.remove': {
-    summary: "Copy a controller's logs and metrics to the leader, and remove it",
+    summary: 'Remove a controller, after copying its logs and metrics to the leader',
     role: 'admin',
     http: { method: 'POST', path: '/controllers/:name/remove' },
     audit: { input: ({ name, force = false }) => ({ name, force }) },

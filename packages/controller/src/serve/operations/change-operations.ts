@@ -59,7 +59,7 @@ export const changeOperations: Rows<ChangeOperations, CoreOperationDeps> = {
     run: (input, { parts, actor }) => parts.specChanges.restore(input, actor),
   },
   'service.scale': {
-    summary: 'Change the count of a service and roll it out',
+    summary: 'Change how many nodes run a service, and roll out the change',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/services/:name/scale' },

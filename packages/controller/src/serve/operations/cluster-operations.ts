@@ -88,7 +88,7 @@ export const clusterOperations: Rows<ClusterOperations, CoreOperationDeps> = {
     run: ({ name, service }, { parts, actor }) => parts.nodeChanges.drain(name, service, actor),
   },
   'node.undrain': {
-    summary: 'Send requests to a drained node, or to one of its services, again',
+    summary: 'End a drain, so that the node or service gets requests again',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/nodes/:name/undrain' },
@@ -105,7 +105,7 @@ export const clusterOperations: Rows<ClusterOperations, CoreOperationDeps> = {
     }),
   },
   'node.approve-move': {
-    summary: "Let a node move to the location that it reports, and get that location's secrets",
+    summary: "Approve a node's new location, so that it receives the secrets of the services there",
     role: 'admin',
     http: { method: 'POST', path: '/nodes/:name/approve-move' },
     audit: { input: ({ name, site }) => ({ name, site }) },

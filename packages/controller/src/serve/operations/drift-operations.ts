@@ -15,7 +15,7 @@ export const driftOperations: Rows<DriftOperations, CoreOperationDeps> = {
     }),
   },
   'drift.repair': {
-    summary: 'Repair the drift on a node once, whatever the spec says about repairs',
+    summary: 'Repair the drift on a node now, even if the spec only asks to report drift',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/nodes/:node/repair' },

@@ -44,7 +44,7 @@ export const trafficOperations: Rows<TrafficOperations, CoreOperationDeps> = {
     run: ({ name }, { parts }) => parts.services.get(name),
   },
   'service.report': {
-    summary: "Have a service's nodes make one of its reports, such as the lag of its replicas",
+    summary: "Get a live report from a service's nodes, such as the lag of its replicas",
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/services/:name/report' },

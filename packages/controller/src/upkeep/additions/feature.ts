@@ -13,13 +13,13 @@ export interface OperationDeps {
 /** Only for admins: they make the controller connect to any address, and admit new nodes. */
 const operations: Rows<AdditionOperations, OperationDeps> = {
   'addition.read-list': {
-    summary: 'Read a list of hosts, without contacting them',
+    summary: 'Parse a list of hosts to add, without contacting them',
     role: 'admin',
     http: { method: 'POST', path: '/additions/read-list' },
     run: ({ content, file }) => readHostList(Buffer.from(content, 'base64'), file),
   },
   'addition.create': {
-    summary: 'Start adding hosts over SSH, with a new key pair',
+    summary: 'Create an addition, a job that adds hosts over SSH with its own key pair',
     role: 'admin',
     http: { method: 'POST', path: '/additions' },
     audit: {
@@ -31,7 +31,7 @@ const operations: Rows<AdditionOperations, OperationDeps> = {
     run: ({ hosts, proxy }, { parts, actor }) => parts.additions.create(hosts, actor, proxy),
   },
   'addition.list': {
-    summary: 'List additions of hosts, newest first',
+    summary: 'List additions, the jobs that add hosts, newest first',
     role: 'admin',
     http: { method: 'GET', path: '/additions' },
     run: async (_input, { parts }) => ({ additions: parts.additions.list() }),
@@ -63,7 +63,7 @@ const operations: Rows<AdditionOperations, OperationDeps> = {
     run: (input, { parts, actor }) => parts.additions.install(input, actor),
   },
   'addition.cancel': {
-    summary: 'Stop an addition, and delete its key',
+    summary: "Stop adding hosts, and delete the addition's SSH key",
     role: 'admin',
     http: { method: 'POST', path: '/additions/:id/cancel' },
     audit: { input: ({ id }) => ({ id }) },

@@ -25,7 +25,7 @@ const operations: Rows<PackageOperations, OperationDeps> = {
     run: (input, { parts }) => parts.packages.forHost(input),
   },
   'package.download': {
-    summary: 'Return a package file in parts',
+    summary: 'Stream a package file in chunks',
     role: 'admin',
     http: { method: 'GET', path: '/packages/download' },
     async *watch({ sha256 }, { parts }) {

@@ -40,7 +40,7 @@ const operations: Rows<TaskOperations, OperationDeps> = {
     run: async (input, { parts }) => ({ runs: await parts.tasks.run(input) }),
   },
   'task.resolve': {
-    summary: 'Set the result of a run whose result is unknown',
+    summary: 'Record whether a run of a task succeeded, if Shoal could not find out',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/services/:service/task-runs/:id/resolve' },

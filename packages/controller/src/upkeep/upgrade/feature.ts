@@ -30,7 +30,7 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
     run: (_input, { parts }) => parts.upgrades.plan(),
   },
   'upgrade.write': {
-    summary: 'Send a part of a signed package of Shoal',
+    summary: 'Upload one chunk of a signed Shoal package; upgrade.add completes the upload',
     role: 'admin',
     http: { method: 'POST', path: '/upgrade/write' },
     // Failures are recorded, and so is `upgrade.add`.
@@ -38,7 +38,7 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
     run: (input, { parts }) => parts.packageUploads.write(input),
   },
   'upgrade.add': {
-    summary: 'Verify and stage the packages whose parts were sent',
+    summary: 'Verify the packages that were sent with upgrade.write, and stage them for an upgrade',
     role: 'admin',
     http: { method: 'POST', path: '/upgrade/packages' },
     audit: { input: (input) => input },
