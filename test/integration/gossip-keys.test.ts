@@ -112,7 +112,7 @@ t.test(
       (await controller.parts.status.view()).warnings.join(),
       /rotation of the gossip key is waiting for n4/,
     );
-    await t.rejects(gossipKeys.ignore(['n5']), { code: 'not_found', hint: /Did you mean/ });
+    await t.rejects(gossipKeys.ignore(['n5']), { code: 'not_found', hint: /shoal node ls/ });
     await gossipKeys.ignore(['n4']);
     await rotationEnds(controller, 4);
     t.same(await agents.stored('n4'), keysOf(view), 'it missed the whole rotation');

@@ -291,7 +291,7 @@ t.test("a newer blueprint doesn't reach other services with a scoped change", as
   await t.rejects(applyAs(web, spec), outside(/the blueprint of service cache/));
 });
 
-t.test('only secrets in the scope are suggested for a misspelled name', async (t) => {
+t.test('no other secret is suggested for a missing one, inside or outside the scope', async (t) => {
   const using = (secret: string) =>
     specWith(({ services }) => set(services.web.perNode, { b1: { key: { secret } } }));
   await parts.secrets.set('payment-provider', 'a value', admin);
@@ -299,14 +299,14 @@ t.test('only secrets in the scope are suggested for a misspelled name', async (t
     const refused = (actor: Actor, secret: string, message: RegExp) =>
       t.rejects(call(actor, name, { spec: using(secret) }), { message });
     await refused(web, 'payment-providr', /"payment-providr"; set it first/);
-    await refused(web, 'web-b1-kye', /did you mean "web-b1-key"/);
-    await refused(admin, 'payment-providr', /did you mean "payment-provider"/);
+    await refused(web, 'web-b1-kye', /"web-b1-kye"; set it first/);
+    await refused(admin, 'payment-providr', /"payment-providr"; set it first/);
   }
   const removal = (actor: Actor, name: string, hint: string) =>
     t.rejects(call(actor, 'secret.remove', { name }), { code: 'not_found', hint });
   await removal(web, 'payment-providr', 'List them: shoal secret ls');
-  await removal(web, 'web-b1-kye', 'Did you mean "web-b1-key"?');
-  await removal(admin, 'payment-providr', 'Did you mean "payment-provider"?');
+  await removal(web, 'web-b1-kye', 'List them: shoal secret ls');
+  await removal(admin, 'payment-providr', 'List them: shoal secret ls');
 });
 
 t.test("a scope's status has no notices about API tokens", async (t) => {

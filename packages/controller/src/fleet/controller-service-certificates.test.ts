@@ -65,7 +65,7 @@ t.test('an imported certificate is shown with its chain and users, and warned ab
   t.notMatch((await texts(wim)).join(), 'shop');
   await t.rejects(call('certificate.get', { name: 'shpo' }), {
     code: 'not_found',
-    hint: 'Did you mean "shop"?',
+    hint: 'List them: shoal certificate ls',
   });
 });
 

@@ -38,7 +38,7 @@ const [signs, validates] = ['{ signingKey: login }', '{ signingKey: login, publi
 
 t.test('mistakes in a spec are refused with their position, and create nothing', async (t) => {
   const mistakes: [string, RegExp][] = [
-    ['logon: {}', /:4:\d+: unknown signing key "login"; did you mean "logon"/],
+    ['logon: {}', /:4:\d+: unknown signing key "login"; declare it in the spec/],
     ['login: { rotateEvery: 5m }', /:2:\d+: .*hours or days/],
     ['login: { algorithm: HS256 }', /:2:\d+: .*RS256/],
     ['login: { cacheTime: soon }', /:2:\d+: .*a length of time/],

@@ -47,6 +47,9 @@ t.test('the nearest word is found, but only when it is near', async (t) => {
   t.equal(nearest('NODES', words), 'nodes', 'case');
   t.equal(nearest('replicas', words), undefined);
   t.equal(nearest('x', words), undefined);
+  t.equal(nearest('web-4', ['web-1', 'web-14']), undefined, 'another number is another node');
+  t.equal(nearest('web2', ['web-1', 'web-2']), 'web-2');
+  t.equal(nearest('sha265', ['sha256']), 'sha256');
 });
 
 t.test('YAML that cannot be used is refused with its place', async (t) => {

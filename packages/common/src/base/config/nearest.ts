@@ -3,7 +3,8 @@ import { distance } from 'fastest-levenshtein';
 /**
  * The candidate that `word` is probably a misspelling of, or undefined. At most 40% of the letters may
  * differ, but always one. Two swapped neighbors count as one difference. Case, full-width letters and
- * surrounding space are ignored.
+ * surrounding space are ignored. A name with another number is no misspelling: `web-1` must not be removed instead
+ * of `web-4`.
  */
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
@@ -20,7 +21,12 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
 }
 
 function typos(word: string, candidate: string): number {
-  return isSwap(word, candidate) ? 1 : distance(word, candidate);
+  if (isSwap(word, candidate)) return 1;
+  return differsInNumbers(word, candidate) ? Number.POSITIVE_INFINITY : distance(word, candidate);
+}
+
+function differsInNumbers(a: string, b: string): boolean {
+  return a !== b && a.replaceAll(/\d+/g, '0') === b.replaceAll(/\d+/g, '0');
 }
 
 /** Whether the only difference is two swapped neighboring letters. */

@@ -1,4 +1,3 @@
-import { didYouMean } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { listed } from '../../base/text/listed.js';
 import { utcTime } from '../../base/time/utc-time.js';
@@ -92,13 +91,8 @@ function unusable(name: string, certificates: CertificateContext | undefined): s
   const { known, hidden, now } = certificates;
   if (hidden?.has(name)) return undefined;
   const certificate = known.find((one) => one.name === name);
-  if (certificate === undefined) {
-    const near = didYouMean(
-      name,
-      known.map((one) => one.name).filter((other) => !hidden?.has(other)),
-    );
-    return `unknown certificate "${name}"${near || `; add it first: shoal certificate add ${name} FILE...`}`;
-  }
+  if (certificate === undefined)
+    return `unknown certificate "${name}"; add it first: shoal certificate add ${name} FILE...`;
   if (certificate.notAfter === null || certificate.notAfter > now) return undefined;
   const advice =
     certificate.source === 'imported'

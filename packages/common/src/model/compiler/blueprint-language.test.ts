@@ -172,7 +172,7 @@ t.test('an unknown certificate is refused, and so is any on a standalone host', 
     'perNode: { n2: { key: { certificate: blog } } }',
   );
   t.strictSame(await problemsOf(text), [
-    'c.yaml:6:35: unknown certificate "shpo"; did you mean "shop"?',
+    'c.yaml:6:35: unknown certificate "shpo"; add it first: shoal certificate add shpo FILE...',
     'c.yaml:7:42: unknown certificate "blog"; add it first: shoal certificate add blog FILE...',
   ]);
   t.strictSame(await problemsOf(textOf('params: { key: { certificate: shop } }'), {}), [
@@ -215,13 +215,13 @@ t.test("each line of a blueprint's checks is an error at its place in the spec",
     '  port: 22',
     '  backends: { shop.v2: { service: egde } }',
     '  sites:',
-    '    - { hosts: [a], backend: shop.v3 }',
+    '    - { hosts: [a], backend: shpo.v2 }',
     '    - { tls: { certificate: shop } }',
   );
   t.strictSame(await problemsOf(text), [
     'c.yaml:7:13: services.edge.params.port: is for SSH',
     'c.yaml:8:39: services.edge.params.backends["shop.v2"].service: unknown service; did you mean "edge"?',
-    'c.yaml:10:34: services.edge.params.sites[0].backend: unknown backend "shop.v3"; did you mean "shop.v2"?',
+    'c.yaml:10:34: services.edge.params.sites[0].backend: unknown backend "shpo.v2"; did you mean "shop.v2"?',
     'c.yaml:11:11: services.edge.params.sites[1].hosts: { certificate: shop } needs hosts',
   ]);
   t.strictSame(

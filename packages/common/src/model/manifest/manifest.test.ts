@@ -109,7 +109,7 @@ t.test('faulty specs are told with file, line and column', async (t) => {
     ],
     [
       spec('blueprint: web\nnodes: [n3]\nparams: {root: /}'),
-      'cluster.yaml:5:13: unknown node "n3"; did you mean "n1"?',
+      'cluster.yaml:5:13: unknown node "n3"; available: n1, n2',
     ],
     [
       spec('blueprint: web\nnodes: {site: nort}\nparams: {root: /}'),
@@ -117,7 +117,7 @@ t.test('faulty specs are told with file, line and column', async (t) => {
     ],
     [
       `${spec('blueprint: web\nnodes: all\nparams: {root: /}')}\nrollout: {order: [nort], canary: {nodes: [n3]}}`,
-      'cluster.yaml:8:19: unknown location "nort"; did you mean "north"?\ncluster.yaml:8:43: unknown node "n3"; did you mean "n1"?',
+      'cluster.yaml:8:19: unknown location "nort"; did you mean "north"?\ncluster.yaml:8:43: unknown node "n3"; available: n1, n2',
     ],
     [
       spec('blueprint: web\nnodes: all\nparams: {root: /}\nperNode: {m9: {}}'),

@@ -90,7 +90,8 @@ t.test('a spec that refers to a secret that is not there is refused, with its pl
   t.equal(complaint('{ hosts: [{ a: { secret: backend } }] }', ['backend']), 'fine');
   t.equal(
     complaint('{ key: { secret: bakend } }', ['backend']),
-    's.yaml:6:30: unknown secret "bakend"; did you mean "backend"?',
+    's.yaml:6:30: unknown secret "bakend"; make bakend',
+    "a similar name may be another service's secret",
   );
   t.equal(complaint('{ hosts: [{ secret: x9 }] }', ['backend']), 's.yaml:6:33: unknown secret "x9"; make x9');
   t.end();

@@ -1,5 +1,4 @@
 import { formatDuration } from '../../base/config/duration.js';
-import { didYouMean } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
@@ -45,10 +44,9 @@ function* referenceFindings(
     for (const { params, sourceOf } of resolveEachLayer(blueprint, service)) {
       for (const { path, name } of signingKeyReferences(blueprint, params)) {
         if (declared.includes(name)) continue;
-        const advice = didYouMean(name, declared) || `; declare it in the spec: signingKeys: { ${name}: {} }`;
         yield {
           path: ['services', serviceName, ...sourceOf(path), 'signingKey'],
-          message: `unknown signing key "${name}"${advice}`,
+          message: `unknown signing key "${name}"; declare it in the spec: signingKeys: { ${name}: {} }`,
         };
       }
     }

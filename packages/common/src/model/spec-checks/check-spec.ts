@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import { formatPath } from '../../base/config/describe-mistake.js';
-import { didYouMean, meantOrKnown } from '../../base/config/nearest.js';
+import { meantOrKnown } from '../../base/config/nearest.js';
 import { pointer } from '../../base/config/validate.js';
 import type { JsonSchema } from '../../base/config/validator.js';
 import type { DocumentPath, YamlDocument } from '../../base/config/yaml-document.js';
@@ -345,12 +345,9 @@ function checkSecrets(
   for (const layer of [...layersOf(service, path), { params: service.logs, path: [...path, 'logs'] }]) {
     for (const reference of secretReferences(layer.params, layer.path)) {
       if (known.includes(reference.name)) continue;
-      const near = didYouMean(
-        reference.name,
-        known.filter((name) => !secrets?.hidden?.has(name)),
-      );
-      const hint = near === '' ? `; ${secrets?.howToSet(reference.name) ?? 'no secrets exist here'}` : near;
-      report([...reference.path, 'secret'], `unknown secret "${reference.name}"${hint}`);
+      // No similar name is suggested: taking it would give this service another one's password.
+      const hint = secrets?.howToSet(reference.name) ?? 'no secrets exist here';
+      report([...reference.path, 'secret'], `unknown secret "${reference.name}"; ${hint}`);
     }
   }
 }

@@ -1,13 +1,8 @@
-import { nearest, ShoalError } from '@shoal/common';
+import { ShoalError } from '@shoal/common';
 
-/** The error for a secret or certificate that doesn't exist. `known`: the names that it may suggest. */
-export function unknownName(
-  kind: 'secret' | 'certificate',
-  name: string,
-  known: Iterable<string>,
-): ShoalError {
-  const near = nearest(name, known);
-  const hint = near === undefined ? `List them: shoal ${kind} ls` : `Did you mean "${near}"?`;
+/** The error for a secret or certificate that doesn't exist. It suggests no similar name, which may be another service's. */
+export function unknownName(kind: 'secret' | 'certificate', name: string): ShoalError {
+  const hint = `List them: shoal ${kind} ls`;
   const reason = kind === 'secret' ? 'secret-unknown' : 'certificate-unknown';
   return new ShoalError(reason, `There is no ${kind} "${name}"`, { hint });
 }

@@ -112,7 +112,7 @@ t.test('invalid requests change nothing', async (t) => {
   for (const ttl of ['0s', '731d', 'never'])
     await t.rejects(tokens.create({ ...other, ttl }, ann), { code: 'invalid_input' });
   await t.rejects(tokens.rotate({ name: 'ci', grace: '31d' }, ann), /grace: expected 0s to 30d/);
-  await t.rejects(tokens.revoke('cj'), { code: 'not_found' });
+  await t.rejects(tokens.revoke('cj'), { code: 'not_found', message: /token cj$/ });
   await t.rejects(tokens.create(other, program), { code: 'permission_denied' });
   await t.rejects(tokens.rotate({ name: 'ci' }, program), { code: 'permission_denied' });
   t.same(await tokens.list(), before);

@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import {
   type ApiToken,
   type ApiTokenView,
-  didYouMean,
   encodeApiToken,
   type NewApiTokenView,
   type OperationInput,
@@ -68,7 +67,7 @@ export class ApiTokens {
     const { current: old } = await this.#require(name);
     const ttlMs = ttl === undefined ? old.expiresAt - old.issuedAt : durationOf('ttl', ttl);
     return this.#issue(name, ttlMs, actor, (current, present) => {
-      if (present === undefined) throw unknownToken(name, []);
+      if (present === undefined) throw unknownToken(name);
       const expiresAt = Math.min(present.current.expiresAt, current.issuedAt + graceMs);
       // Without a grace period the hash is dropped, so that a clock that is set back can't revive it.
       const kept = graceMs === 0 ? {} : { previous: { ...present.current, expiresAt } };
@@ -149,7 +148,7 @@ export class ApiTokens {
 
   async #require(name: string): Promise<TokenRecord> {
     const stored = await getJson<TokenRecord>(this.#deps.store, keys.apiToken(name));
-    if (stored === undefined) throw unknownToken(name, await this.list());
+    if (stored === undefined) throw unknownToken(name);
     return stored.value;
   }
 
@@ -187,9 +186,8 @@ function durationOf(field: keyof typeof ranges, text: string): number {
   throw new ShoalError('token-ttl-out-of-range', `${field}: expected ${least} to ${most}, found ${text}`);
 }
 
-function unknownToken(name: string, known: readonly ApiTokenView[]): ShoalError {
-  const names = known.map((token) => token.name);
-  return new ShoalError('api-token-unknown', `There is no API token ${name}${didYouMean(name, names)}`, {
+function unknownToken(name: string): ShoalError {
+  return new ShoalError('api-token-unknown', `There is no API token ${name}`, {
     hint: 'List them: shoal api-token ls',
   });
 }

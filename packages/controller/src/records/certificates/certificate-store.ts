@@ -81,7 +81,7 @@ export class CertificateStore {
   require(name: string): StoredCertificate {
     const stored = this.get(name);
     if (stored !== undefined) return stored;
-    throw unknownName('certificate', name, this.#newest.keys());
+    throw unknownName('certificate', name);
   }
 
   /**

@@ -245,7 +245,7 @@ export class Vault {
 
   /** @throws ShoalError `not_found` if there is no such secret */
   check(name: string): void {
-    if (!this.#newest.has(name)) throw unknownName('secret', name, this.names());
+    if (!this.#newest.has(name)) throw unknownName('secret', name);
   }
 
   /**

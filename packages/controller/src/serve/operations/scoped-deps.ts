@@ -5,7 +5,6 @@ import { scopedLogs, scopedStats, scopedTimeline } from '../../changes/scopes/sc
 import { scopedNode, scopedNodes, scopedPlan, scopedRollout } from '../../changes/scopes/scoped-views.js';
 import type { AnyOperation, OperationContext } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
-import { withScopedHint } from './scoped-hints.js';
 
 /** What replaces the parts of features for a caller with a scope. */
 export type ScopeFeatures<Deps> = (parts: Deps, scope: ResolvedScope) => object;
@@ -16,33 +15,15 @@ export function withScopedDeps<Deps extends CoreOperationDeps>(
   scopeFeatures: ScopeFeatures<Deps>,
 ): AnyOperation<Deps> {
   if (row.scope === undefined || row.scope === 'open') return row;
-  const limit = (input: unknown, context: OperationContext<Deps>) => {
-    const scoped = scopedContext(context, scopeFeatures);
-    const fail = async (thrown: unknown): Promise<never> => {
-      throw scoped === context ? thrown : await withScopedHint(thrown, input, scoped.parts);
-    };
-    return { scoped, fail };
-  };
   if (row.stream) {
     return {
       ...row,
       async *watch(input, context) {
-        const { scoped, fail } = limit(input, context);
-        try {
-          yield* row.watch(input, scoped);
-        } catch (thrown) {
-          await fail(thrown);
-        }
+        yield* row.watch(input, scopedContext(context, scopeFeatures));
       },
     };
   }
-  return {
-    ...row,
-    async run(input, context) {
-      const { scoped, fail } = limit(input, context);
-      return row.run(input, scoped).catch(fail);
-    },
-  };
+  return { ...row, run: async (input, context) => row.run(input, scopedContext(context, scopeFeatures)) };
 }
 
 /** `SpecChanges` isn't replaced: it checks the scope of the author in each commit. */
