@@ -26,19 +26,22 @@ parameters:
     items: { type: string, pattern: "^/[^\\n*]+$", expected: an absolute path without * }
     maxItems: 20
     default: [/var/log/haproxy/access.log, /var/log/nginx/access.log]
-    description: JSON access logs to read; missing files are ignored. With an empty list, this node only enforces bans
+    description: >-
+      Paths of the JSON access logs in which floods and scans are detected. Missing files are ignored. With an empty
+      list, this node only enforces bans
   floodRate:
     type: integer
     minimum: 0
     maximum: 100000
     default: 100
-    description: Requests a second that one client may keep sending to one node; 0 turns flood detection off
+    description: >-
+      Sustained number of requests per second that one client may send to one node. 0 turns flood detection off
   floodBurst:
     type: integer
     minimum: 1
     maximum: 1000000
     default: 500
-    description: Requests above floodRate after which a client is banned
+    description: Number of requests in excess of floodRate after which a client is banned
   banDuration:
     type: string
     pattern: "^([1-9]\\d{1,3}s|[1-9]\\d{0,2}m|[1-9]\\d?h|[1-7]d)$"
@@ -48,7 +51,9 @@ parameters:
   dryRun:
     type: boolean
     default: false
-    description: Only list detected clients, in the report dry-run. The cluster's bans are still enforced
+    description: >-
+      List detected clients in the report dry-run instead of banning them. Bans from operators and other services
+      are still enforced
   crowdsec:
     type: boolean
     default: true
@@ -69,7 +74,7 @@ parameters:
       - crowdsecurity/http-sqli-probing
       - crowdsecurity/http-xss-probing
       - crowdsecurity/http-cve
-    description: CrowdSec's HTTP scenarios and collections, from /usr/share/crowdsec/hub
+    description: CrowdSec scenarios and collections that detect scans, by their names in /usr/share/crowdsec/hub
   healthPort:
     type: integer
     minimum: 1024

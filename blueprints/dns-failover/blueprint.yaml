@@ -10,7 +10,7 @@ parameters:
     pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
     expected: a service's name
     examples: [edge]
-    description: The load balancers' service
+    description: Name of the load balancer service that the DNS records point to
   names:
     type: array
     minItems: 1
@@ -22,7 +22,9 @@ parameters:
       pattern: "^(\\*\\.)?([a-z0-9-]{1,63}\\.)+[a-z0-9-]{1,63}$"
       expected: a name in lower case without a dot at its end, such as www.shop.example or *.shop.example
     examples: [[www.shop.example]]
-    description: The names whose A and AAAA records this service manages
+    description: >-
+      DNS names to manage. Their existing A records are replaced, and their AAAA records if a location has an IPv6
+      address
   addresses:
     type: object
     maxProperties: 16
@@ -35,19 +37,20 @@ parameters:
         expected: an IP address such as 192.0.2.10
     default: {}
     description: >-
-      Public addresses by location. An empty list stands for the gossip addresses of the location's balancers. Default: those of all balancers
+      Public IP addresses of each location. An empty list stands for the node addresses of that location's load
+      balancers. Default: the node addresses of all load balancers
   standby:
     type: array
     items: { type: string, minLength: 1 }
     uniqueItems: true
     default: []
-    description: Locations that are only published while no other location serves
+    description: Backup locations, whose addresses are only published while no other location is available
   ttl:
     type: string
     pattern: "^(([5-9]|[1-9][0-9]|[1-5][0-9]{2}|600)s|([1-9]|10)m)$"
     expected: a time from 5s to 10m, because clients keep using a failed location for this long
     default: 30s
-    description: Time to live of the records
+    description: Time to live of the DNS records. Clients can keep using a removed address for this long
   recoverAfter:
     type: string
     pattern: "^[1-9][0-9]{0,3}[smh]$"
@@ -59,30 +62,34 @@ parameters:
     pattern: "^([1-9]|[1-5][0-9]|60)s$"
     expected: a time from 1s to 60s
     default: 2s
-    description: Pause between probes, and between readings of the records. Three failed probes make an address unreachable
+    description: >-
+      Time between probes, and between checks of the DNS records. An address counts as unreachable after three
+      failed probes
   probe:
     type: string
     enum: [http, https, tcp]
     default: http
-    description: How addresses are probed. http and https expect 2xx or 3xx, and don't verify the certificate
+    description: >-
+      Protocol of the probes that check each address. http and https expect 2xx or 3xx, and don't verify the
+      certificate
   probePort:
     type: integer
     minimum: 0
     maximum: 65535
     default: 0
-    description: TCP port of the probes; 0 for 80 or 443
+    description: TCP port that the probes connect to. 0 means 80 for http, and 443 for https
   probePath:
     type: string
     pattern: "^/[A-Za-z0-9/._~?&=%-]*$"
     expected: a path such as /healthz
     default: /healthz
-    description: Path of the probes
+    description: Path that the probes request. The default only checks the load balancer, not its backends
   probeHost:
     type: string
     pattern: "^(|([A-Za-z0-9-]{1,63}\\.)*[A-Za-z0-9-]{1,63})$"
     expected: a host name
     default: ""
-    description: "Host name of the probes. Default: the first of names"
+    description: "Host header of the probes. Default: the first entry of names"
   probeTimeout:
     type: string
     pattern: "^([1-9]|10)s$"
@@ -98,50 +105,52 @@ parameters:
       expected: an IP address with or without a port, such as 192.0.2.53 or [2001:db8::53]:5353
     default: []
     examples: [[192.0.2.53]]
-    description: DNS servers that accept updates (RFC 2136) of the same zone. The first that works is used
+    description: DNS servers that accept dynamic updates (RFC 2136) for the zone. The first one that works is used
   zone:
     type: string
     pattern: "^(|([a-z0-9-]{1,63}\\.)*[a-z0-9-]{1,63})$"
     expected: a name in lower case without a dot at its end
     default: ""
     examples: [shop.example]
-    description: With servers, the zone that contains the names
+    description: DNS zone that contains the names. Required with servers
   keyName:
     type: string
     pattern: "^([A-Za-z0-9_-]{1,63}\\.)*[A-Za-z0-9_-]{0,63}$"
     expected: a key's name such as failover
     default: ""
     examples: [failover]
-    description: With servers, the name of the TSIG key
+    description: Name of the TSIG key that signs the updates. Required with servers
   keyAlgorithm:
     type: string
     enum: [hmac-sha256, hmac-sha384, hmac-sha512]
     default: hmac-sha256
-    description: With servers, the algorithm of the TSIG key
+    description: Algorithm of the TSIG key that signs the updates
   secret:
     type: string
     secret: true
     default: ""
     examples: [c2VjcmV0IG9mIHRoZSBrZXk=]
-    description: The TSIG key in base64, the webhook's password, or the command's SHOAL_DNS_SECRET
+    description: >-
+      Credential for DNS updates. With servers, it is the TSIG key in base64, and with url the password. A command
+      gets it as SHOAL_DNS_SECRET
   command:
     type: string
     pattern: "^(|/[A-Za-z0-9/._@+-]+)$"
     expected: an absolute path, without arguments
     default: ""
-    description: Instead of servers, a program on each node that gets and sets records
+    description: Path of a program on each node that reads and replaces DNS records. Use it instead of servers
   url:
     type: string
     pattern: "^(|https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[A-Za-z0-9/._~%-]*)?)$"
     expected: an http or https URL without credentials or a query
     default: ""
-    description: Instead of servers, a webhook that gets and sets records
+    description: URL of a webhook that reads and replaces DNS records. Use it instead of servers
   user:
     type: string
     pattern: "^[^:\\s]+$"
     expected: a user name without colons or spaces
     default: shoal
-    description: With url and secret, the user for basic authentication
+    description: User name for HTTP Basic authentication at the webhook. The password is in secret
   healthPort:
     type: integer
     minimum: 1024

@@ -10,73 +10,79 @@ parameters:
     enum: [none, ip, cookie]
     default: none
     description: >-
-      Whether a client stays on one node: no, by its address (each load balancer for itself), or by a cookie that it is given, which
-      all load balancers of the service understand. Clients of a node that is out go to others
+      Session affinity for the parameters service and paths: keep each client on one node, by its IP address or by a
+      cookie. With ip, two load balancers may choose different nodes. Clients of an unavailable node move to another
   stickyCookie:
     type: string
     pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"
     expected: letters, digits and '_', beginning with a letter
     default: shoal_node
-    description: Name of the cookie
+    description: Name of the cookie for session affinity, if sticky is cookie
   retryOn:
     type: array
     items: { type: integer, enum: [403, 404, 500, 502, 503, 504] }
     uniqueItems: true
     default: [502, 503, 504]
     description: >-
-      Statuses for which an idempotent request is tried on another node, besides refused, broken and silent connections. Requests such as POST are
-      tried again only when they never reached the node
+      Status codes after which an idempotent request is retried on another node. Connection errors and timeouts are
+      always retried. A POST is only retried if it never reached a node
   tries:
     type: integer
     minimum: 1
     maximum: 100
     default: 3
-    description: Nodes that one request is tried on, at most
+    description: Maximum number of attempts for one request, including the first
   maxFails:
     type: integer
     minimum: 0
     maximum: 1000
     default: 2
-    description: So many failed connections in a row take a node out, until a check succeeds; 0 leaves it to the checks
+    description: >-
+      Number of consecutive failed connections after which a node is skipped until it passes a health check. With 0,
+      only health checks remove a node
   checkPath:
     type: string
     pattern: "^(|/[^\\s\"'\\\\]*)$"
     expected: a path such as /healthz
     default: ""
-    description: Path that each node is asked for every checkInterval, and has to answer with 2xx or 3xx; empty only connects
+    description: >-
+      Path for HTTP health checks, which each node of service and paths must answer with 2xx or 3xx. If empty, a
+      check only connects
   checkHost:
     type: string
     pattern: "^(|[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?)$"
     expected: a host name, with or without a port
     default: ""
-    description: "The Host header for checkPath. Default: the service's name"
+    description: "Host header of the health checks for checkPath. Default: the name of the checked service"
   checkInterval:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 1s
     default: 1s
     description: >-
-      Three checks that fail take a node out, one that succeeds brings it back; while all have failed, all are used
+      Time between health checks. A node is skipped after three failed checks, and used again after one successful
+      check. If all nodes fail, all are used
   connectTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 1s
     default: 1s
-    description: How long a connection to a node may take
+    description: How long to wait for a connection to a backend before the attempt fails
   readTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 30s
     default: 30s
-    description: How long a node may be silent while it answers
+    description: How long to wait for more of a backend's response before the attempt fails
   lostTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
-    expected: a time such as 2s
-    default: 2s
+    expected: a time such as 4s
+    default: 4s
     description: >-
-      A node whose host acknowledges nothing for so long (TCP_USER_TIMEOUT, with a probe each second) is lost: requests that wait for it are
-      tried on another; however slow its answers, a host that is there acknowledges
+      How long a backend's host may leave TCP keepalive probes unanswered before the requests that it has received
+      are retried on another node. A slow application doesn't trigger this. Values below 4s count as 4s, and values
+      above 2m as 2m
   #include shared/balancers/client-parameters.yaml
   #include shared/balancers/release-parameters.yaml
   shutdownTimeout:
@@ -84,19 +90,23 @@ parameters:
     pattern: "^[1-9][0-9]{0,5}(ms|s|m|h)$"
     expected: a time such as 5m
     default: 5m
-    description: After a reload the former process finishes its requests and waits for its idle clients, for so long
+    description: >-
+      How long open connections, such as WebSockets and TCP sessions, may continue after a reload before they are
+      closed
   maxConnections:
     type: integer
     minimum: 16
     maximum: 1000000
     default: 4000
-    description: Connections of clients at the same time; more than the host has file descriptors for, twice this, are refused
+    description: Maximum number of concurrent client connections. The host must allow twice as many file descriptors
   maxBodySize:
     type: string
     pattern: "^[0-9]+[kKmMgG]?$"
     expected: a size such as 512k or 10m
     default: 1m
-    description: Largest request body, by the length that the request announces; 0 for any
+    description: >-
+      Maximum size of a request body according to its Content-Length, such as 10m. Larger requests get a 413. "0"
+      means no limit
   tlsCertificate:
     type: string
     basic: true
@@ -105,15 +115,16 @@ parameters:
     refersTo: certificate
     default: ""
     description: >-
-      Certificate with its chain for HTTPS: the path of a file that holds the key as well (or has it beside it as FILE.key), the path of a directory of such
-      files, of which each client gets the one for the name it asks for, or a text; without it there is no HTTPS
+      Default certificate for HTTPS: { certificate: NAME }, PEM text, or a path on the host. A file must include the
+      chain and the key, or have the key next to it as FILE.key. From a directory, each client gets the certificate
+      for the name that it requests
   tlsKey:
     type: string
     secret: true
     pattern: "^(|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a private key in PEM (a secret)
     default: ""
-    description: The text of the private key (a secret), when tlsCertificate is a text
+    description: Private key as PEM text, from a secret. Only needed if tlsCertificate is PEM text
   #include shared/balancers/port-parameters.yaml
   #include shared/web/proxy-parameters.yaml
   threads:
@@ -121,11 +132,12 @@ parameters:
     minimum: 0
     maximum: 64
     default: 0
-    description: Threads; 0 for as many as the host has cores
+    description: Number of HAProxy threads. 0 starts one for each processor core
   extraConfig:
     type: string
     default: ""
-    description: Lines for the frontend, passed on as they are; haproxy itself judges them before anything is touched
+    description: >-
+      Additional lines for HAProxy's HTTP frontend. HAProxy validates them before the configuration is replaced
   #include shared/balancers/routing-parameters.yaml
   #include shared/web/protection-parameters.yaml slowBody="take to send a body, or its first 30 KiB"
 

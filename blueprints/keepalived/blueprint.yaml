@@ -15,38 +15,40 @@ parameters:
       pattern: "^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}|[0-9a-f]{0,4}(:[0-9a-f]{0,4}){2,7})$"
       expected: an IP address without a prefix length, such as 192.0.2.10
     examples: [[192.0.2.10]]
-    description: Unused IPv4 or IPv6 addresses. One node holds all of them
+    description: Floating IPv4 or IPv6 addresses, which no other host may use. One node at a time holds all of them
   service:
     type: string
     pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
     expected: a service's name
     examples: [edge]
-    description: The service with the blueprint haproxy or nginx-lb on the same nodes
+    description: >-
+      Name of the load balancer (haproxy or nginx-lb) that serves the addresses. It must run on the same nodes
   adminPort:
     type: integer
     minimum: 1
     maximum: 65535
     default: 9180
-    description: The adminPort of that service
+    description: TCP port where the load balancer's health is checked. It must equal the load balancer's adminPort
   interface:
     type: string
     pattern: "^[A-Za-z0-9_.-]{0,15}$"
     expected: an interface's name, such as eth0
     default: ""
-    description: Network interface for the addresses; empty to find it by each address's network
+    description: >-
+      Network interface to add the addresses to. If empty, Shoal uses the interface of each address's network
   advertMs:
     type: integer
     minimum: 100
     maximum: 10000
     multipleOf: 10
     default: 250
-    description: Milliseconds between VRRP adverts. Another node takes over after three missing ones
+    description: Milliseconds between VRRP advertisements. Another node takes over after it has missed three
   drainSeconds:
     type: integer
     minimum: 2
     maximum: 40
     default: 20
-    description: How long open connections may continue on the former holder after a planned move
+    description: Seconds that open connections may continue on the previous node after a planned move of the addresses
   routerId:
     type: integer
     minimum: 1

@@ -16,12 +16,13 @@ parameters:
     basic: true
     enum: [all, node]
     default: all
-    description: Listen on all addresses of the host, or only on the node's own (its gossip address)
+    description: >-
+      Addresses to listen on: all addresses of the host, or only the address that the node uses in the cluster
   endpoints:
     type: array
     basic: true
     default: []
-    description: What the gateway offers; each endpoint asks one or several backends
+    description: API endpoints that the gateway serves. Each one calls one or more backends
     items:
       type: object
       required: [path, backends]
@@ -31,15 +32,15 @@ parameters:
           type: string
           pattern: '^(?!/__)(?=/)[^*?&%]*(/\*)?$'
           expected: a path such as /users/{id} that has no ?, & or %, and doesn't begin with /__
-          description: Path that clients ask for; {name} stands for any segment
+          description: Path that clients request. A placeholder such as {id} matches one segment
         method:
           type: string
           enum: [GET, POST, PUT, PATCH, DELETE]
-          description: Default GET
+          description: "HTTP method of the endpoint. Default: GET"
         backends:
           type: array
           minItems: 1
-          description: What is asked for an answer; several answers are merged
+          description: Backends to call for each request. The responses of several backends are merged into one
           items:
             type: object
             required: [urlPattern]
@@ -56,50 +57,48 @@ parameters:
                     pattern: '^(https?://)?[^\s/]+$',
                     expected: "an address such as http://10.0.0.5:8080",
                   }
-                description: Addresses that are asked in turn; default, the parameter `hosts`
+                description: "Addresses of the backend's servers, used round robin. Default: the gateway's hosts"
               method:
-                {
-                  type: string,
-                  enum: [GET, POST, PUT, PATCH, DELETE],
-                  description: "Default: the endpoint's",
-                }
+                type: string
+                enum: [GET, POST, PUT, PATCH, DELETE]
+                description: "HTTP method of the call to the backend. Default: the endpoint's method"
               encoding:
                 type: string
                 enum: [json, safejson, fast-json, xml, rss, string, no-op, yaml]
                 description: "Format of the backend's response. Default: json"
               group:
-                { type: string, description: Name below which this backend's answer stands in the merged one }
+                type: string
+                description: Key under which this backend's response is nested in the merged response
               allow:
-                {
-                  type: array,
-                  items: { type: string },
-                  description: Only these fields of the answer are kept,
-                }
+                type: array
+                items: { type: string }
+                description: Fields of the backend's response to keep. All others are removed
               deny:
-                { type: array, items: { type: string }, description: These fields of the answer are left out }
+                type: array
+                items: { type: string }
+                description: Fields to remove from the backend's response
               maxRate:
-                { type: number, minimum: 0, description: "Calls of this backend a second, over all gateways" }
-              extra: { type: object, description: "More members of the backend's extra_config" }
+                type: number
+                minimum: 0
+                description: Maximum number of calls per second to this backend, from all gateways together
+              extra:
+                type: object
+                description: Additional KrakenD settings for the backend's extra_config
         timeout:
-          {
-            type: string,
-            pattern: "^[0-9]+(ms|s|m)$",
-            expected: "a length of time such as 800ms",
-            description: "Longest time for an answer; default, the parameter `timeout`",
-          }
+          type: string
+          pattern: "^[0-9]+(ms|s|m)$"
+          expected: "a length of time such as 800ms"
+          description: "How long the endpoint may take to respond. Default: the gateway's timeout"
         cacheTtl:
-          {
-            type: string,
-            pattern: "^[0-9]+(s|m|h)$",
-            expected: "a length of time such as 60s",
-            description: How long clients may cache the answer,
-          }
+          type: string
+          pattern: "^[0-9]+(s|m|h)$"
+          expected: "a length of time such as 60s"
+          description: How long clients may cache the response
         outputEncoding:
-          {
-            type: string,
-            enum: [json, negotiate, string, no-op, json-collection, xml],
-            description: "Default json; no-op passes the backend's answer on as it is",
-          }
+          type: string
+          enum: [json, negotiate, string, no-op, json-collection, xml]
+          description: >-
+            Format of the response to the client. no-op passes the backend's response on unchanged. Default: json
         inputHeaders:
           {
             type: array,
@@ -113,24 +112,35 @@ parameters:
             description: Query parameters that are passed on to backends; none are by default,
           }
         concurrentCalls:
-          {
-            type: integer,
-            minimum: 1,
-            maximum: 5,
-            description: Equal calls that are made at once; the first answer counts,
-          }
+          type: integer
+          minimum: 1
+          maximum: 5
+          description: >-
+            Number of identical calls to send to each backend in parallel. The first successful response is used
         rateLimit:
           type: object
           additionalProperties: false
-          description: "Over all gateways; default, the parameter `rateLimit`"
+          description: "Rate limit of this endpoint, for all gateways together. Default: the gateway's rateLimit"
           properties:
-            maxRate: { type: number, minimum: 0, description: "Requests a second; 0: no limit" }
+            maxRate:
+              type: number
+              minimum: 0
+              description: Maximum number of requests per second from all clients together. 0 means no limit
             clientMaxRate:
-              { type: number, minimum: 0, description: "Requests a second of each client; 0: no limit" }
+              type: number
+              minimum: 0
+              description: Maximum number of requests per second from one client. 0 means no limit
             strategy:
-              { type: string, enum: [ip, header, param], description: "What tells clients apart; default ip" }
-            key: { type: string, description: Header or path parameter for `strategy` }
-        extra: { type: object, description: "More members of the endpoint's extra_config" }
+              type: string
+              enum: [ip, header, param]
+              description: >-
+                How clientMaxRate identifies a client: by its IP address, a header or a path parameter. Default: ip
+            key:
+              type: string
+              description: Name of the header or path parameter that identifies a client
+        extra:
+          type: object
+          description: Additional KrakenD settings for the endpoint's extra_config
   hosts:
     type: array
     basic: true
@@ -139,11 +149,13 @@ parameters:
       pattern: '^(https?://)?[^\s/]+$'
       expected: an address such as http://10.0.0.5:8080
     default: []
-    description: Backends' addresses for endpoints that don't name their own
+    description: Default server addresses, for backends that have no hosts of their own
   configuration:
     type: object
     default: {}
-    description: Root members of KrakenD's own configuration. They win over what the other parameters make; `endpoints` and `extra_config` are added to theirs
+    description: >-
+      Settings in KrakenD's own format, such as a whole krakend.json. They override the other parameters, except
+      that `endpoints` and `extra_config` are added to the generated ones
     # KrakenD ignores names of its first versions: a field in `blacklist` would be delivered.
     properties:
       version:
@@ -225,19 +237,29 @@ parameters:
     pattern: "^[0-9]+(ms|s|m)$"
     expected: a length of time such as 2s
     default: 2s
-    description: Longest time for the answer of an endpoint
+    description: How long an endpoint may take to respond, unless it has its own timeout
   rateLimit:
     type: object
     additionalProperties: false
     properties:
-      maxRate: { type: number, minimum: 0, description: "Requests a second; 0: no limit" }
+      maxRate:
+        type: number
+        minimum: 0
+        description: Maximum number of requests per second from all clients together. 0 means no limit
       clientMaxRate:
-        { type: number, minimum: 0, description: "Requests a second of each client; 0: no limit" }
+        type: number
+        minimum: 0
+        description: Maximum number of requests per second from one client. 0 means no limit
       strategy:
-        { type: string, enum: [ip, header, param], description: "What tells clients apart; default ip" }
-      key: { type: string, description: Header or path parameter for `strategy` }
+        type: string
+        enum: [ip, header, param]
+        description: >-
+          How clientMaxRate identifies a client: by its IP address, a header or a path parameter. Default: ip
+      key:
+        type: string
+        description: Name of the header or path parameter that identifies a client
     default: {}
-    description: Limit of each endpoint that has none of its own, over all gateways; each gateway gets its share
+    description: Rate limit for each endpoint that has none of its own. It is divided equally among the gateways
   trustedProxies:
     type: array
     items:
@@ -247,29 +269,35 @@ parameters:
     uniqueItems: true
     default: []
     description: >-
-      Addresses and networks of proxies before this service, besides its load balancers in this cluster: what they say of the client is believed, what others say is
-      replaced (X-Forwarded-For, -Proto, -Host, -Port)
+      IP addresses and networks of proxies in front of this service, such as a CDN, whose X-Forwarded headers are
+      trusted to identify the client. The service's load balancers in this cluster are always trusted
   gateways:
     type: integer
     minimum: 0
     maximum: 1000
     default: 0
-    description: Number of gateways that share the rate limits; 0 follows the nodes that run this service, minutes after they changed and one node after another
+    description: >-
+      Number of gateways that the rate limits are divided by. With 0, Shoal counts the service's nodes, and restarts
+      them one by one some minutes after that number changes
   tls:
     type: object
     dependentRequired: { certificate: [key] }
     additionalProperties: false
     properties:
       certificate:
-        { type: string, pattern: "^/", expected: an absolute path, description: PEM file on the host }
+        type: string
+        pattern: "^/"
+        expected: an absolute path
+        description: Path of the certificate's PEM file on the host
       key:
-        {
-          type: string,
-          pattern: "^/",
-          expected: an absolute path,
-          description: PEM file on the host that the user krakend may read,
-        }
-      minVersion: { type: string, enum: [TLS12, TLS13], description: Default TLS13 }
+        type: string
+        pattern: "^/"
+        expected: an absolute path
+        description: Path of the private key's PEM file on the host. The user krakend must be able to read it
+      minVersion:
+        type: string
+        enum: [TLS12, TLS13]
+        description: "Oldest TLS version that clients can use. Default: TLS13"
     default: {}
     description: Serve TLS with this certificate and key; they are read when the gateway starts
   healthPath:
@@ -282,63 +310,76 @@ parameters:
     maxItems: 4
     items: { type: string, pattern: '^/\S*$', expected: a path }
     default: []
-    description: Paths that must answer well after a change, beside the health page, before it counts as good
+    description: >-
+      Paths that Shoal requests after each change, in addition to healthPath. If one fails, the change is rolled
+      back
   maxShutdown:
     type: integer
     minimum: 1
     maximum: 60
     default: 15
-    description: Seconds that requests under way get when the gateway is stopped
+    description: Seconds that requests in progress have to finish when the gateway stops
   logLevel:
     type: string
     enum: [DEBUG, INFO, WARNING, ERROR, CRITICAL]
     default: INFO
-    description: Least level of KrakenD's own log lines
+    description: Minimum severity of the lines in KrakenD's own log
   metricsPort:
     type: integer
     minimum: 0
     maximum: 65535
     default: 8090
-    description: Port on the loopback address for KrakenD's own statistics (/__stats), read every ten seconds; 0 leaves them off
+    description: >-
+      TCP port on 127.0.0.1 where the agent reads KrakenD's statistics (/__stats) every ten seconds. 0 turns them
+      off
   schema:
     type: string
     pattern: '^(/[^\s]+)?$'
     expected: an absolute path
     default: ""
-    description: KrakenD's JSON Schema on the host; with it, unknown keys are refused as well
+    description: Path of KrakenD's JSON Schema on the host. If set, a configuration with unknown keys is refused
   testRoutes:
     type: boolean
     default: true
-    description: Let the check register all routes too, which finds conflicting ones and takes a second; this runs in a network namespace of its own
+    description: >-
+      Check each new configuration for conflicting routes. This takes about a second, and runs in a separate network
+      namespace
   version:
     type: string
     pattern: "^([0-9A-Za-z][0-9A-Za-z.+:~-]*)?$"
     expected: a Debian package's version
     default: ""
-    description: Version of the package krakend; empty takes what is installed, or the newest
+    description: >-
+      Version of the package krakend to install. If empty, an installed version stays, and other hosts get the
+      newest
   #include shared/systemd/own-unit-parameter.yaml name="krakend"
   limitNoFile:
     type: integer
     minimum: 1024
     maximum: 1048576
     default: 65536
-    description: Files and connections that the process may have open
+    description: Maximum number of open files and connections (systemd's LimitNOFILE)
   environment:
     type: object
     additionalProperties: { type: string, pattern: '^[^\u0000]*$', expected: a text without NUL }
     propertyNames: { pattern: "^[A-Z_][A-Z0-9_]*$" }
     default: {}
-    description: More environment variables of the process; they can be secrets
+    description: Additional environment variables for KrakenD. Their values can be secrets
   signingKey:
     type: string
     pattern: "^$"
     expected: "{ signingKey: NAME, public: true }"
     default: ""
-    description: Public keys to keep in jwks.json next to krakend.json, for `jwk_local_path`; a change restarts the gateway
+    description: >-
+      Signing key whose public keys are written to jwks.json next to krakend.json, for `jwk_local_path`. A change of
+      the keys restarts the gateway
   protection:
     type: object
     properties:
-      mode: { type: string, enum: ["off", enforce], description: "KrakenD has no dry run. Default: off" }
+      mode:
+        type: string
+        enum: ["off", enforce]
+        description: "Whether headerTimeout and maxHeaderSize are enforced. KrakenD has no dry run. Default: off"
       headerTimeout:
         type: string
         pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"

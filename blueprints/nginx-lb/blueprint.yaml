@@ -10,71 +10,74 @@ parameters:
     type: string
     pattern: "^[^;{}]+$"
     default: _
-    description: Host names that are served, as in nginx's server_name
+    description: Host names to serve, in the syntax of nginx's server_name
   sticky:
     type: string
     enum: [none, ip, cookie]
     default: none
     description: >-
-      Whether a client stays on one node: no, by its address, or by a cookie that it is given. Both are consistent hashes, so a
-      node that leaves or comes back moves few clients; those of a node that is out go to others
+      Session affinity for the parameters service and paths: keep each client on one node, by its IP address or by a
+      cookie. Both use consistent hashing, so few clients move when a node joins or leaves
   stickyCookie:
     type: string
     pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"
     expected: letters, digits and '_', beginning with a letter
     default: shoal_client
-    description: Name of the cookie
+    description: Name of the cookie for session affinity, if sticky is cookie
   retryOn:
     type: array
     items: { type: integer, enum: [403, 404, 429, 500, 502, 503, 504] }
     uniqueItems: true
     default: [502, 503, 504]
     description: >-
-      Statuses for which an idempotent request is tried on another node, besides refused, broken and silent connections. Requests such as POST are
-      tried again only when they never reached the node
+      Status codes after which an idempotent request is retried on another node. Connection errors and timeouts are
+      always retried. A POST is only retried if it never reached a node
   tries:
     type: integer
     minimum: 1
     maximum: 100
     default: 3
-    description: Nodes that one request is tried on, at most
+    description: Maximum number of attempts for one request, including the first
   triesTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 10s
     default: 10s
-    description: After that long a request isn't tried on another node
+    description: Time after which a failed request is no longer retried on another node
   maxFails:
     type: integer
     minimum: 0
     maximum: 1000
     default: 2
-    description: So many failures within failTimeout take a node out for failTimeout; 0 never does. While all are out, all are used (but with sticky)
+    description: >-
+      Number of failures within failTimeout after which a node is skipped. 0 never skips a node. If all nodes are
+      skipped, all are used, unless sticky is set
   failTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 5s
     default: 5s
-    description: See maxFails
+    description: Period in which failures count towards maxFails, and for which the node is then skipped
   connectTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 1s
     default: 1s
-    description: How long a connection to a node may take
+    description: How long to wait for a connection to a backend before the attempt fails
   readTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 30s
     default: 30s
     description: >-
-      How long a node may be silent while it answers. A node that loses its power with a request under way keeps that request waiting for so long
+      How long to wait for more of a backend's response before the attempt fails. If a backend's host loses power,
+      its open requests wait this long
   sendTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 30s
     default: 30s
-    description: How long a node may take nothing of a request
+    description: How long a backend may stall while it receives a request before the attempt fails
   #include shared/balancers/client-parameters.yaml
   #include shared/balancers/release-parameters.yaml
   shutdownTimeout:
@@ -82,19 +85,21 @@ parameters:
     pattern: "^[1-9][0-9]{0,5}(ms|s|m|h)$"
     expected: a time such as 5m
     default: 5m
-    description: After each change the former worker processes finish their requests, for so long
+    description: >-
+      How long open connections, such as WebSockets and TCP sessions, may continue after a reload before they are
+      closed
   keepalive:
     type: integer
     minimum: 1
     maximum: 10000
     default: 32
-    description: Idle connections to the nodes that each worker process keeps
+    description: Number of idle connections to a backend that each worker process keeps open for reuse
   maxBodySize:
     type: string
     pattern: "^[0-9]+[kKmMgG]?$"
     expected: a size such as 512k or 10m
     default: 1m
-    description: Largest request body; 0 for any
+    description: Maximum size of a request body, such as 10m. Larger requests get a 413. "0" means no limit
   tlsCertificate:
     type: string
     basic: true
@@ -102,57 +107,71 @@ parameters:
     expected: a path, or a certificate in PEM
     refersTo: certificate
     default: ""
-    description: Certificate with its chain for HTTPS, its path on the host or its text; without it there is no HTTPS
+    description: >-
+      Default certificate for HTTPS, with its chain: { certificate: NAME }, PEM text, or the path of a file on the
+      host
   tlsKey:
     type: string
     secret: true
     pattern: "^(|/[^;{}'\"]+|[\\s\\S]*-----BEGIN [\\s\\S]+)$"
     expected: a path, or a private key in PEM (a secret)
     default: ""
-    description: The certificate's private key, its path on the host or its text (a secret); empty if tlsCertificate includes it
+    description: >-
+      Private key of tlsCertificate, as a path on the host or as PEM text from a secret. Leave it empty if the
+      certificate's file includes the key
   tlsCertificates:
     type: array
     items:
       type: object
       properties:
         serverName:
-          {
-            type: string,
-            pattern: '^[^;{}''"]+$',
-            expected: "host names, such as shop.example *.shop.example",
-          }
-        certificate: { type: string, pattern: '^/[^;{}''"]+$', expected: a path }
-        key: { type: string, pattern: '^/[^;{}''"]+$', expected: a path }
+          type: string
+          pattern: '^[^;{}''"]+$'
+          expected: "host names, such as shop.example *.shop.example"
+          description: Host names that get this certificate, separated by spaces
+        certificate:
+          type: string
+          pattern: '^/[^;{}''"]+$'
+          expected: a path
+          description: Path of the PEM file with the certificate and its chain
+        key:
+          type: string
+          pattern: '^/[^;{}''"]+$'
+          expected: a path
+          description: Path of the PEM file with the private key
       required: [serverName, certificate, key]
       additionalProperties: false
     default: []
     description: >-
-      Further certificates, as paths on the host. A client that asks for one of the names in serverName gets that certificate, any other gets tlsCertificate or,
-      without it, the first of these
+      Additional certificate files, chosen by the host name that the client requests. Other names get
+      tlsCertificate, or else the first entry
   #include shared/balancers/port-parameters.yaml
   workerProcesses:
     type: string
     pattern: "^(auto|[1-9][0-9]{0,2})$"
     expected: auto, or a number in quotes
     default: auto
-    description: Number of worker processes
+    description: Number of nginx worker processes. auto starts one for each processor core
   workerConnections:
     type: integer
     minimum: 16
     maximum: 1000000
     default: 4096
-    description: Connections that each worker may hold, those to nodes included
+    description: Maximum number of connections for each worker process, including those to backends
   user:
     type: string
     pattern: "^[a-z_][a-z0-9_-]*$"
     default: www-data
-    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user). On Red Hat's family, www-data means nginx
+    description: >-
+      System user of the worker processes. On Red Hat systems, www-data stands for nginx. Without systemd, they run
+      as the agent's user
   extraConfig:
     type: string
     default: ""
-    description: Directives for the server block, passed on as they are; nginx itself judges them before anything is touched
+    description: >-
+      Additional directives for nginx's server blocks. nginx validates them before the configuration is replaced
   #include shared/balancers/routing-parameters.yaml
-  #include shared/web/protection-parameters.yaml slowBody="be silent while it sends a body"
+  #include shared/web/protection-parameters.yaml slowBody="pause while it sends a request body"
 
 adapter: nginx-lb
 

@@ -17,18 +17,18 @@ parameters:
     type: string
     pattern: "^[^;{}]+$"
     default: _
-    description: Host names that are served, as in nginx's server_name
+    description: Host names to serve, in the syntax of nginx's server_name
   body:
     type: string
     basic: true
     default: ""
-    description: Content of the page at /, when neither root nor upstreams are given
+    description: Content of a single page to serve at /. Only used without root, upload and upstreams
   root:
     type: string
     basic: true
     pattern: "^(/[^;{}]*)?$"
     default: ""
-    description: Directory whose files are served; empty serves body
+    description: Directory on the host whose files are served. If empty, nginx serves upload or body
   #include shared/uploads/parameter.yaml insteadOf="root, body"
   assetPaths:
     type: array
@@ -40,7 +40,9 @@ parameters:
     maxItems: 20
     default: []
     examples: [[assets]]
-    description: Directories of the upload with hashed files. Those of the previous release stay available in them
+    description: >-
+      Directories of the upload whose files have a hash in their names. The previous release's files stay available
+      there, for pages that are still open
   upstreams:
     type: array
     basic: true
@@ -49,55 +51,63 @@ parameters:
       pattern: '^[^;{}\s]+:[0-9]+$'
       expected: an address with a port, such as 10.0.0.5:8080
     default: []
-    description: Addresses (host:port) that requests are passed to, in turn; they come before root and body
+    description: Servers (host:port) to proxy requests to, round robin. If set, root and body aren't served
   memberPort:
     type: integer
     minimum: 0
     maximum: 65535
     default: 0
-    description: When not 0, requests are passed to this port of every living member of the cluster as well
+    description: >-
+      Proxy requests to this TCP port on every live member of the cluster, in addition to upstreams. 0 turns this
+      off
   readTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
     expected: a time such as 60s
     default: 60s
-    description: How long a backend may be silent while it answers. Websockets and event streams may be silent for an hour
+    description: >-
+      How long to wait for more of a backend's response before the request fails. WebSockets and event streams may
+      pause for an hour
   #include shared/web/proxy-parameters.yaml
   workerProcesses:
     type: string
     pattern: "^(auto|[1-9][0-9]{0,2})$"
     expected: auto, or a number in quotes
     default: auto
-    description: Number of worker processes
+    description: Number of nginx worker processes. auto starts one for each processor core
   workerConnections:
     type: integer
     minimum: 16
     maximum: 1000000
     default: 1024
-    description: Connections that each worker may hold
+    description: Maximum number of connections for each worker process, including those to backends
   clientMaxBodySize:
     type: string
     pattern: "^[0-9]+[kKmMgG]?$"
     expected: a size such as 512k or 10m
     default: 1m
-    description: Largest request body
+    description: Maximum size of a request body, such as 10m. Larger requests get a 413
   user:
     type: string
     pattern: "^[a-z_][a-z0-9_-]*$"
     default: www-data
-    description: User of the worker processes (under systemd; a child process of the agent stays the agent's user). On Red Hat's family, www-data means nginx
+    description: >-
+      System user of the worker processes. On Red Hat systems, www-data stands for nginx. Without systemd, they run
+      as the agent's user
   keepExistingSites:
     type: boolean
     default: false
     description: >-
-      Under systemd, keep serving the virtual hosts that this host's nginx has in /etc/nginx/sites-enabled and /etc/nginx/conf.d. On a shared port they get
-      the requests for their own server names, and this service gets all others, or only those for its serverName if that is set
+      Keep serving the host's own virtual hosts from /etc/nginx/sites-enabled and /etc/nginx/conf.d. On a shared
+      port, they get the requests for their names. This service gets the rest, or only those for serverName if you
+      set it. Needs systemd
   #include shared/systemd/own-unit-parameter.yaml name="nginx"
   extraConfig:
     type: string
     default: ""
-    description: Directives for the server block, passed on as they are; nginx itself judges them before anything is touched
-  #include shared/web/protection-parameters.yaml slowBody="be silent while it sends a body"
+    description: >-
+      Additional directives for nginx's server blocks. nginx validates them before the configuration is replaced
+  #include shared/web/protection-parameters.yaml slowBody="pause while it sends a request body"
 
 adapter: nginx
 checks: checks.liquid

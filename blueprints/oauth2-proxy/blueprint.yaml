@@ -11,12 +11,14 @@ parameters:
     pattern: "^([A-Za-z0-9][A-Za-z0-9-]{0,62})?$"
     expected: a service's name
     default: ""
-    description: A service with the blueprint keycloak, in which Shoal creates the client. For another provider, set issuer
+    description: >-
+      Name of the Keycloak service where users log in. Shoal creates a client there. For another provider, set
+      issuer instead
   realm:
     type: string
     basic: true
     default: ""
-    description: One of that service's realms
+    description: Keycloak realm that has the users. Required with keycloak
   issuer:
     type: string
     basic: true
@@ -24,20 +26,20 @@ parameters:
     expected: a URL with https, such as https://accounts.google.com
     default: ""
     examples: ["https://accounts.google.com"]
-    description: Another provider, exactly as its tokens name it
+    description: Issuer URL of an OpenID Connect provider, exactly as in its tokens. Use it instead of keycloak
   clientId:
     type: string
     basic: true
     default: ""
     examples: [wiki]
-    description: The client that you registered at issuer
+    description: ID of the client that you registered at the provider. Required with issuer
   clientSecret:
     type: string
     basic: true
     secret: true
     default: ""
     examples: [example]
-    description: Its secret. With keycloak, Shoal creates one
+    description: Secret of the client that you registered at the provider. With keycloak, Shoal creates one
   emailDomains:
     type: array
     basic: true
@@ -49,18 +51,20 @@ parameters:
       expected: a domain in lower case such as example.com, .example.com for all below it, or "*"
     default: []
     examples: [[example.com]]
-    description: Required with issuer. Only users with an address in these domains get in; "*" for every account of the provider
+    description: Email domains whose users may log in. "*" admits every account of the provider. Required with issuer
   scopes:
     type: array
     uniqueItems: true
     items: { type: string, pattern: '^\S+$', expected: one scope without spaces }
     default: [email, profile]
-    description: What issuer is asked for besides openid. Some providers need groups, or offline_access to refresh sessions
+    description: >-
+      OAuth scopes to request in addition to openid. Some providers need groups, or offline_access to refresh
+      sessions
   groupsClaim:
     type: string
     minLength: 1
     default: groups
-    description: The claim in which issuer lists a user's groups
+    description: Name of the token claim that lists a user's groups
   endpoints:
     type: object
     properties:
@@ -68,65 +72,78 @@ parameters:
         type: string
         pattern: '^https://\S+$'
         expected: a URL with https
-        description: As in the provider's /.well-known/openid-configuration
+        description: URL of this endpoint, as listed in the provider's /.well-known/openid-configuration
       token: *endpoint
       jwks: *endpoint
       userinfo: *endpoint
     additionalProperties: false
     default: {}
-    description: Those of issuer. Without them, the service only starts while it can reach the provider
+    description: >-
+      URLs of the provider's endpoints. Without them, oauth2-proxy looks them up at each start, and can't start
+      while the provider is unreachable
   logoutUrl:
     type: string
     pattern: '^(https://\S+)?$'
     expected: a URL with https
     default: ""
-    description: Called at /oauth2/sign_out to end the session at issuer too. {id_token} stands for the user's token
+    description: >-
+      Provider's URL to call when a user signs out at /oauth2/sign_out, to end the session there too. {id_token} is
+      replaced by the user's ID token
   ca:
     type: string
     pattern: '^(|[\s\S]*-----BEGIN CERTIFICATE[\s\S]+)$'
     expected: certificates in PEM
     default: ""
-    description: Authorities to trust for the provider, besides the system's
+    description: CA certificates (PEM) to trust for connections to the provider, in addition to the system's
   certificate:
     type: string
     default: ""
-    description: Any certificate from the cluster's CA, to trust that CA for the provider. With keycloak, Shoal creates one
+    description: >-
+      If the provider's certificate is from the cluster's CA, name any certificate of that CA here to trust it. With
+      keycloak, Shoal creates one
   cookieSecret:
     type: string
     secret: true
     default: ""
     examples: [sixteen-letters!]
-    description: Encrypts the sessions; 16, 24 or 32 characters. If empty, Shoal creates one. A new value ends all sessions
+    description: >-
+      Key that encrypts the session cookies, of 16, 24 or 32 characters. If empty, Shoal creates one. Changing it
+      logs all users out
   refreshAfter:
     type: string
     pattern: "^[1-9][0-9]{0,2}[sm]$"
     expected: a time such as 1m
     default: 1m
-    description: How old a session can be before the provider is asked for the user and the groups again
+    description: Age after which a session is refreshed at the provider, which also updates the user's groups
   url:
     type: string
     pattern: '^https?://\S+\.(conda|tar\.gz)$'
     expected: the URL of a .conda or .tar.gz file
     default: https://github.com/oauth2-proxy/oauth2-proxy/releases/download/v7.15.6/oauth2-proxy-v7.15.6.linux-amd64.tar.gz
-    description: A release of oauth2-proxy 7.15 or newer for the nodes' processor, a mirror of it, or a package from conda-forge
+    description: >-
+      Download URL of oauth2-proxy 7.15 or newer for the nodes' architecture: a release archive, a mirror of it, or
+      a package from conda-forge
   sha256:
     type: string
     pattern: "^([0-9a-f]{64})?$"
     expected: 64 hexadecimal digits
     default: ""
-    description: Checksum of the download. Leave it empty for the default release, also from a mirror
+    description: >-
+      SHA-256 checksum of the download. Leave it empty for the default release, even if that comes from a mirror
   binary:
     type: string
     pattern: "^(/[A-Za-z0-9_./-]+)?$"
     expected: an absolute path
     default: ""
-    description: The program on each node, instead of a download; not below /home, /root or /tmp
+    description: >-
+      Path of an oauth2-proxy that is already installed on each node, instead of a download. It can't be below
+      /home, /root or /tmp
   listenPort:
     type: integer
     minimum: 1024
     maximum: 65535
     default: 4180
-    description: TCP port for load balancers, on the node's address
+    description: TCP port that the load balancers connect to, on the node's address
   metricsPort:
     type: integer
     minimum: 1024

@@ -12,20 +12,20 @@ tlsProtocols:
   minItems: 1
   uniqueItems: true
   default: [TLSv1.2, TLSv1.3]
-  description: Versions of TLS
+  description: TLS versions that clients can use
 tlsRedirect:
   type: boolean
   default: true
-  description: With HTTPS, HTTP only leads there
+  description: Redirect HTTP to HTTPS with status 308, for host names that have a certificate
 healthPath:
   type: string
   pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"
   expected: a path such as /healthz
   default: /healthz
-  description: Path that this load balancer always answers with 200; empty for none
+  description: Path that the load balancer itself answers with 200, even while it is drained. Empty turns it off
 adminPort:
   type: integer
   minimum: 1
   maximum: 65535
   default: 9180
-  description: TCP port for the agent on this host, which asks there for health and figures
+  description: TCP port where the agent reads the load balancer's health and metrics. Only the host itself can use it

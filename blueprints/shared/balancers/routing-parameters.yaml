@@ -14,13 +14,19 @@ backends:
         pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
         expected: a service's name
         refersTo: service
-        description: Service of the spec whose nodes get the requests
-      port: { type: integer, minimum: 1, maximum: 65535, description: TCP port of the service on its nodes }
+        description: Name of the service whose nodes receive the traffic
+      port:
+        type: integer
+        minimum: 1
+        maximum: 65535
+        description: TCP port that the service listens on
       weights:
         type: object
         propertyNames: { title: Node }
         additionalProperties: { type: integer, title: Weight, minimum: 1, maximum: 100 }
-        description: Weights by node name. Other nodes have weight 1
+        description: >-
+          Relative share of the traffic by node name. A node with weight 3 gets three times as much as one that
+          isn't listed
       servers:
         type: array
         minItems: 1
@@ -33,30 +39,35 @@ backends:
               type: string
               pattern: "^([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$"
               expected: host:port, such as 10.0.0.5:8080 or legacy.example:443
-              description: Host name or IP address, and port
-            weight: { type: integer, minimum: 1, maximum: 100, description: "Default: 1" }
+              description: Host name or IP address of the server, with its port
+            weight:
+              type: integer
+              minimum: 1
+              maximum: 100
+              description: "Relative share of the traffic that this server gets. Default: 1"
           required: [address]
           additionalProperties: false
         description: Servers outside the cluster, instead of a service
       sticky:
         type: string
         enum: [none, ip, cookie]
-        description: "Keep each client on one server, by its address or by a cookie. Default: none"
+        description: >-
+          Session affinity: keep each client on one server, by its IP address or by a cookie. Default: none
       stickyCookie:
         type: string
         pattern: "^[A-Za-z][A-Za-z0-9_]{0,62}$"
         expected: letters, digits and '_', beginning with a letter
-        description: "Name of the cookie. Default: shoal_ and the backend's name"
+        description: "Name of the cookie for session affinity. Default: shoal_ followed by the backend's name"
       readTimeout:
         type: string
         pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
         expected: a time such as 30s
-        description: Replaces the parameter readTimeout for this backend
+        description: "How long to wait for more of this backend's response. Default: the load balancer's readTimeout"
       hostHeader:
         type: string
         pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?$"
         expected: a host name, with or without a port
-        description: "The Host header that the servers get. Default: the client's"
+        description: "Host header to send to the servers. Default: the one that the client sent"
       tls:
         type: object
         properties:
@@ -64,17 +75,19 @@ backends:
             type: string
             pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}$"
             expected: a host name
-            description: The name that the servers' certificates must have
+            description: Host name that the servers' certificates must be valid for
           ca:
             type: string
             pattern: "^(system|cluster|/[A-Za-z0-9/._@+-]+)$"
             expected: system, cluster, or the path of a PEM file
-            description: "Who signed them: system (default), cluster (needs clientCertificate), or the path of a PEM file"
+            description: >-
+              CA that issued the servers' certificates: system (default) for the host's trust store, cluster for the
+              cluster's CA (needs clientCertificate), or the path of a PEM file
           clientCertificate:
             type: string
             pattern: &pem "^/[A-Za-z0-9/._@+-]+$"
             expected: &certificate "{ certificate: NAME }, or the path of a PEM file with chain and key"
-            description: The certificate that the load balancer presents
+            description: Client certificate that the load balancer presents to the servers
         required: [serverName]
         additionalProperties: false
         description: Connect to the servers with TLS, and verify their certificates
@@ -82,34 +95,47 @@ backends:
         type: string
         pattern: "^/[A-Za-z0-9/._~?&=%-]*$"
         expected: a path such as /healthz
-        description: Only haproxy. Each server must answer this path with 2xx or 3xx
+        description: >-
+          Path for HTTP health checks, which each server must answer with 2xx or 3xx. Without it, a check only
+          connects. Only for haproxy
       checkHost:
         type: string
         pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,252}(:[0-9]{1,5})?$"
         expected: a host name, with or without a port
-        description: "The Host header for checkPath. Default: hostHeader, tls.serverName, or the name of the backend's first virtual host"
+        description: >-
+          Host header of the health checks. Default: hostHeader, tls.serverName, or the name of the backend's first
+          virtual host
       primaryOnly:
         type: boolean
-        description: Only haproxy, for tcp. Servers that fail checkPath are standbys, and never get connections
+        description: >-
+          Treat servers that fail checkPath as standbys, which get no connections and raise no alert. Only for TCP
+          services on haproxy
       checkPort:
         type: integer
         minimum: 1
         maximum: 65535
-        description: Only haproxy. The port for checks, if it isn't the one for requests
+        description: TCP port for health checks, if it differs from the port for traffic. Only for haproxy
       mirror:
         type: object
         properties:
-          backend: { type: string, keyOf: backends, description: The backend that gets the copies }
-          percent: { type: integer, minimum: 1, maximum: 100, description: "Default: 100" }
+          backend:
+            type: string
+            keyOf: backends
+            description: Name of the backend that receives the copied requests
+          percent:
+            type: integer
+            minimum: 1
+            maximum: 100
+            description: "Percentage of the requests to copy. Default: 100"
           methods:
             type: array
             minItems: 1
             uniqueItems: true
             items: { type: string, enum: [GET, HEAD, OPTIONS, POST, PUT, PATCH, DELETE] }
-            description: "Default: GET and HEAD"
+            description: "HTTP methods of the requests to copy. Default: GET and HEAD"
         required: [backend]
         additionalProperties: false
-        description: Only nginx-lb. Send copies of requests to another backend, and discard its answers
+        description: Send copies of requests to another backend, and discard its responses. Only for nginx-lb
     additionalProperties: false
   default: {}
   description: Named groups of servers that virtual hosts and TCP services send traffic to
@@ -139,8 +165,10 @@ sites:
         certificateFor: hosts
         fallback: tlsCertificate
         basic: true
-        description: "The certificate for these names. Default: tlsCertificate"
-      tlsRedirect: { type: boolean, description: Replaces the parameter tlsRedirect for this virtual host }
+        description: "Certificate for HTTPS on these host names. Default: the load balancer's tlsCertificate"
+      tlsRedirect:
+        type: boolean
+        description: "Redirect HTTP to HTTPS on this virtual host. Default: the load balancer's tlsRedirect"
       backend: &backend
         type: string
         basic: true
@@ -151,11 +179,13 @@ sites:
         minProperties: 1
         propertyNames: { title: Backend }
         additionalProperties: { type: integer, title: Percent, minimum: 0, maximum: 100 }
-        description: Divide the requests between backends, in percent
+        description: Percentage of the requests that each backend gets, instead of a single backend
       splitBy: &splitBy
         type: string
         enum: [request, ip]
-        description: "ip keeps each client address on one side of a split. Default: request"
+        description: >-
+          How split chooses a backend: anew for each request, or by ip, so that a client always gets the same one.
+          Default: request
       redirect: &redirect
         type: string
         pattern: "^(https?://[A-Za-z0-9]|/)[A-Za-z0-9/._~:?#@!&()*+,;=%-]*$"
@@ -164,7 +194,7 @@ sites:
       redirectStatus: &redirectStatus
         type: integer
         enum: [301, 302, 303, 307, 308]
-        description: "Default: 302"
+        description: "HTTP status code of the redirect. Default: 302"
       keepPath: &keepPath
         type: boolean
         description: Append the request's path and query to the redirect
@@ -172,7 +202,9 @@ sites:
         type: string
         pattern: *pem
         expected: the path of a PEM file
-        description: Replaces the parameter clientCa for this virtual host
+        description: >-
+          Path of a PEM file with the CAs that issue client certificates for this virtual host. Default: the load
+          balancer's clientCa
       #include shared/balancers/rule-parameters.yaml
       routes:
         type: array
@@ -187,8 +219,10 @@ sites:
               basic: true
               pattern: "^(/|(/[A-Za-z0-9._~-]+)+/?)$"
               expected: a path such as /api
-              description: "Matches this path and all below it. Default: /"
-            exact: { type: boolean, description: Match only the path itself }
+              description: "Path that the route matches, including all paths below it. Default: /"
+            exact:
+              type: boolean
+              description: Match only the path itself, and no paths below it
             headers:
               type: object
               minProperties: 1
@@ -199,7 +233,7 @@ sites:
                 type: string
                 pattern: "^[A-Za-z0-9._~:/=+,;@*-]([A-Za-z0-9 ._~:/=+,;@*-]{0,200}[A-Za-z0-9._~:/=+,;@*-])?$"
                 expected: text in quotes, from letters, digits, spaces and ._~:/=+,;@*-
-              description: Headers that the request must have, with exactly these values
+              description: Match only requests that have all of these headers, with exactly these values
             backend: *backend
             split: *split
             splitBy: *splitBy
@@ -207,14 +241,16 @@ sites:
               type: string
               pattern: "^(/[A-Za-z0-9._~-]*)+$"
               expected: a path such as /v2 or /
-              description: Replaces the matched path in the request to the backend
+              description: >-
+                Path that replaces the matched prefix. With path /api and rewrite /v2, the backend gets /api/users
+                as /v2/users
             redirect: *redirect
             redirectStatus: *redirectStatus
             keepPath: *keepPath
             public:
               type: boolean
               group: rule
-              description: "Leave out the virtual host's access rules, except deny"
+              description: Exempt this route from its virtual host's access rules, except deny
             allow: *allow
             deny: *deny
             passwords: *passwords
@@ -231,7 +267,9 @@ sites:
             stream: *stream
             maintenance: *maintenance
           additionalProperties: false
-        description: The first route that matches is used. If none does, the virtual host's own backend, split or redirect
+        description: >-
+          Routes by path or header. The first one that matches is used. Other requests go to the virtual host's own
+          backend, split or redirect
     required: [hosts]
     additionalProperties: false
   default: []
@@ -241,21 +279,29 @@ clientCa:
   pattern: "^(|/[A-Za-z0-9/._@+-]+|[\\s\\S]*-----BEGIN CERTIFICATE[\\s\\S]+)$"
   expected: certificates in PEM, or the path of a PEM file
   default: ""
-  description: The authorities that sign clients' certificates, for the rule clientCertificates
+  description: >-
+    CAs that issue client certificates, as PEM text or the path of a PEM file. The access rule clientCertificates
+    needs them
 tcp:
   type: array
   maxItems: 100
   items:
     type: object
     properties:
-      listenPort: { type: integer, minimum: 1, maximum: 65535, description: TCP port of the load balancer }
+      listenPort:
+        type: integer
+        minimum: 1
+        maximum: 65535
+        description: TCP port that the load balancer listens on
       backend: *backend
       tls:
         type: string
         pattern: *pem
         expected: *certificate
         basic: true
-        description: End TLS here with this certificate. Without it, all bytes pass through, also TLS
+        description: >-
+          Certificate with which the load balancer terminates TLS on this port. Without it, all bytes pass through
+          unchanged
       routes:
         type: array
         minItems: 1
@@ -265,8 +311,11 @@ tcp:
           properties: { hosts: *hosts, backend: *backend }
           required: [hosts, backend]
           additionalProperties: false
-        description: Backends by the server name in the TLS handshake (SNI). Other names go to backend
-      proxyProtocol: { type: boolean, description: "Like the parameter proxyProtocol, for this port" }
+        description: >-
+          Choose the backend by the server name in the TLS handshake (SNI). Other names go to this port's backend
+      proxyProtocol:
+        type: boolean
+        description: Expect a PROXY protocol header on connections from trustedProxies to this port
       sendProxyProtocol:
         type: boolean
         description: Send the client's address to the backend by PROXY protocol version 1
@@ -274,24 +323,28 @@ tcp:
         type: string
         pattern: "^[1-9][0-9]{0,4}(s|m|h)$"
         expected: a time such as 1h
-        description: "Close connections that are silent for this long. Default: 1h"
+        description: "How long a connection may be idle before it is closed. Default: 1h"
     required: [listenPort]
     additionalProperties: false
   default: []
-  description: Other TCP services, one entry for each port
+  description: TCP ports to forward to backends, for protocols other than HTTP
 proxyProtocol:
   type: boolean
   default: false
-  description: Connections from trustedProxies to listenPort and tlsPort begin with a PROXY protocol header (version 1 or 2)
+  description: >-
+    Expect a PROXY protocol header (version 1 or 2) on connections from trustedProxies to listenPort and tlsPort
 readyPath:
   type: string
   pattern: "^(|(/[A-Za-z0-9._~-]+)+)$"
   expected: a path such as /readyz
   default: ""
-  description: Path that answers 503 while this load balancer is drained, and 200 otherwise; empty for none
+  description: >-
+    Path for the health checks of an outer load balancer. It answers 503 while this load balancer is drained, and
+    200 otherwise. Empty turns it off
 healthPort:
   type: integer
   minimum: 0
   maximum: 65535
   default: 0
-  description: Another TCP port that serves only healthPath and readyPath, without TLS and PROXY protocol; 0 for none
+  description: >-
+    Additional TCP port that serves only healthPath and readyPath, without TLS or PROXY protocol. 0 turns it off

@@ -9,7 +9,7 @@ allow: &allow
     type: string
     pattern: "^(?:(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?=[0-9])|(?![0-9.]))){4}(?:/(?:3[0-2]|[12]?[0-9]))?|(?=[0-9A-Fa-f:]*::|(?:[0-9A-Fa-f]+:){7}[0-9A-Fa-f])(?!.*::.*::|.*:::)(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}(?:/(?:12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$"
     expected: an address or a network such as 10.0.0.0/8
-  description: Only clients from these addresses and networks get in
+  description: IP addresses and networks that have access. All other clients get a 403
 deny: &deny
   type: array
   group: rule
@@ -28,7 +28,7 @@ passwords: &passwords
     pattern: "^[A-Za-z0-9][A-Za-z0-9._@-]{0,62}$"
     expected: a user name from letters, digits and ._@-
   additionalProperties: { type: string, title: Password, minLength: 1, maxLength: 200, secret: true }
-  description: Ask for one of these user names and its password
+  description: Require HTTP Basic authentication with one of these user names and its password
 clientCertificates: &clientCertificates
   type: array
   group: rule
@@ -39,12 +39,15 @@ clientCertificates: &clientCertificates
     type: string
     pattern: "^(\\*|[A-Za-z0-9]([A-Za-z0-9 ._@-]{0,62}[A-Za-z0-9._@-])?)$"
     expected: a common name from letters, digits, spaces and ._@-, or "*"
-  description: Require a certificate from clientCa with one of these common names; "*" for any
+  description: Require a client certificate from clientCa with one of these common names. "*" accepts any name
 login: &login
   type: object
   group: rule
   properties:
-    backend: { type: string, keyOf: backends, description: A backend that runs oauth2-proxy }
+    backend:
+      type: string
+      keyOf: backends
+      description: Name of the backend that runs oauth2-proxy
     groups:
       type: array
       minItems: 1
@@ -62,22 +65,26 @@ forwardAuth: &forwardAuth
   type: object
   group: rule
   properties:
-    backend: { type: string, keyOf: backends, description: The backend that decides }
+    backend:
+      type: string
+      keyOf: backends
+      description: Name of the backend that runs the authentication server
     path:
       type: string
       pattern: "^/[A-Za-z0-9/._~?&=%:,-]{0,500}$"
       expected: a path such as /verify
-      description: "What it is asked for. Default: /"
+      description: "Path to request from the authentication server. Default: /"
     copyHeaders:
       type: array
       minItems: 1
       maxItems: 16
       uniqueItems: true
       items: &header { type: string, pattern: "^[A-Za-z][A-Za-z0-9-]{0,62}$", expected: a header's name }
-      description: Headers of its answer that the application gets
+      description: Headers to copy from the authentication server's response into the request to the application
   required: [backend]
   additionalProperties: false
-  description: Ask another server whether each request may pass
+  description: >-
+    Require approval by an authentication server for each request. Routes that only redirect skip this check
 requestHeaders: &requestHeaders
   type: object
   group: rule
@@ -90,7 +97,7 @@ requestHeaders: &requestHeaders
     maxLength: 2000
     pattern: "^[ -~]*$"
     expected: one line of ASCII text, without a line break
-  description: Headers to set in requests to the backend. An empty value removes one
+  description: Headers to set in requests to the backend. An empty value removes the header
 responseHeaders: &responseHeaders
   type: object
   group: rule
@@ -98,23 +105,25 @@ responseHeaders: &responseHeaders
   maxProperties: 32
   propertyNames: *headerName
   additionalProperties: *headerValue
-  description: Headers to set in answers. An empty value removes one
+  description: Headers to set in responses to the client. An empty value removes the header
 hsts: &hsts
   type: object
   group: rule
   properties:
     days:
-      {
-        type: integer,
-        minimum: 0,
-        maximum: 3650,
-        description: How long browsers remember it; 0 makes them forget,
-      }
-    subdomains: { type: boolean, description: Also for all names below this one }
-    preload: { type: boolean, description: Agree to be on browsers' preload list }
+      type: integer
+      minimum: 0
+      maximum: 3650
+      description: Number of days for which browsers use only HTTPS. 0 makes them forget the policy
+    subdomains:
+      type: boolean
+      description: Apply the HSTS policy to all subdomains too
+    preload:
+      type: boolean
+      description: Allow browsers to add this host name to their built-in HSTS preload list
   required: [days]
   additionalProperties: false
-  description: Make browsers use only HTTPS for this host name
+  description: Send Strict-Transport-Security (HSTS), which makes browsers use only HTTPS for this host name
 cors: &cors
   type: object
   group: rule
@@ -128,56 +137,63 @@ cors: &cors
         type: string
         pattern: "^(\\*|https?://[a-z0-9][a-z0-9.-]{0,252}(:[0-9]{1,5})?)$"
         expected: an origin such as https://shop.example, in lower case and without a path, or "*"
-      description: The sites whose scripts can read the answers
+      description: Origins whose scripts may read the responses, such as https://app.example. "*" allows all
     methods:
       type: array
       minItems: 1
       uniqueItems: true
       items: { type: string, enum: [GET, HEAD, POST, PUT, PATCH, DELETE] }
-      description: "Default: all of these"
+      description: "HTTP methods that scripts may use. Default: GET, HEAD, POST, PUT, PATCH and DELETE"
     headers:
       type: array
       minItems: 1
       maxItems: 32
       items: *header
-      description: "Headers that scripts can send. Default: any"
+      description: "Request headers that scripts may send. Default: any"
     exposeHeaders:
       type: array
       minItems: 1
       maxItems: 32
       items: *header
-      description: Headers that scripts can read
-    credentials: { type: boolean, description: Allow requests with cookies }
+      description: Additional response headers that scripts may read
+    credentials:
+      type: boolean
+      description: Allow cross-origin requests with cookies or other credentials
   required: [origins]
   additionalProperties: false
-  description: Allow requests from the scripts of other sites
-compress: &compress { type: boolean, group: rule, description: Compress text answers with gzip }
+  description: Allow cross-origin requests (CORS) from scripts on other sites
+compress: &compress
+  type: boolean
+  group: rule
+  description: Compress text responses with gzip
 maxBodySize: &maxBodySize
   type: string
   group: rule
   pattern: "^[0-9]{1,9}[kKmMgG]?$"
   expected: a size such as 512k or 10m
-  description: Largest request body; "0" for any
+  description: Maximum size of a request body, such as 10m. Larger requests get a 413. "0" means no limit
 readTimeout: &readTimeout
   type: string
   group: rule
   pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
   expected: a time such as 30s
-  description: How long the backend can be silent
+  description: How long to wait for more of the backend's response before the request fails
 stream: &stream
   type: boolean
   group: rule
-  description: Pass answers on without buffering, and let them be silent for an hour
+  description: Pass responses on without buffering, and allow pauses of up to an hour, as event streams need
 maintenance: &maintenance
   type: object
   group: rule
   properties:
-    enabled: { type: boolean, description: Show the page }
+    enabled:
+      type: boolean
+      description: Show the maintenance page
     message:
       type: string
       minLength: 1
       maxLength: 500
-      description: The page's text
+      description: Text that visitors see on the maintenance page
     except:
       type: array
       minItems: 1
@@ -187,4 +203,4 @@ maintenance: &maintenance
       description: Clients from these addresses and networks still reach the backend
   required: [enabled]
   additionalProperties: false
-  description: Answer with a maintenance page and 503
+  description: Answer requests with a maintenance page and status 503

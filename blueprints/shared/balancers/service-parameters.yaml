@@ -6,39 +6,46 @@ service:
   expected: a service's name, as in the spec
   refersTo: service
   default: ""
-  description: Service of the spec that gets all requests that belong to no virtual host; without it they get a 404
+  description: Service that receives all requests that match no virtual host. Without it, those requests get a 404
 backendPort:
   type: integer
   minimum: 0
   maximum: 65535
   default: 0
   formerName: port
-  description: "TCP port that this service listens on, on each of its nodes. Default: its parameter listenPort or port"
+  description: "TCP port of the service that the parameter service names. Default: that service's listenPort or port"
 paths:
   type: array
   items:
     type: object
     properties:
       path:
-        {
-          type: string,
-          pattern: "^(/[A-Za-z0-9._~-]+)+$",
-          expected: a path such as /api without a slash at its end,
-        }
+        type: string
+        pattern: "^(/[A-Za-z0-9._~-]+)+$"
+        expected: a path such as /api without a slash at its end
+        description: Path to match, including all paths below it
       service:
-        {
-          type: string,
-          pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$",
-          expected: a service's name,
-          refersTo: service,
-        }
-      port: { type: integer, minimum: 1, maximum: 65535 }
-      rewrite: { type: string, pattern: "^(/[A-Za-z0-9._~-]*)+$", expected: a path such as /v2 or / }
+        type: string
+        pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
+        expected: a service's name
+        refersTo: service
+        description: Service that receives the requests for this path
+      port:
+        type: integer
+        minimum: 1
+        maximum: 65535
+        description: TCP port that the service listens on
+      rewrite:
+        type: string
+        pattern: "^(/[A-Za-z0-9._~-]*)+$"
+        expected: a path such as /v2 or /
+        description: Path that replaces the matched prefix in the request to the service
     required: [path, service, port]
     additionalProperties: false
   default: []
   description: >-
-    Paths that go to other services: the path itself and all below it, the longest first; rewrite takes the path's place in what the service is asked for
+    Path prefixes that go to other services, for requests that match no virtual host. The longest matching prefix
+    wins
 listenPort:
   type: integer
   basic: true

@@ -1,4 +1,6 @@
 ownUnit:
   type: boolean
   default: false
-  description: Under systemd, run as shoal-<<name>>-SERVICE instead of the package's unit, so that a host can have several
+  description: >-
+    Run in the systemd unit shoal-<<name>>-SERVICE instead of the package's unit, so that one host can run several
+    such services

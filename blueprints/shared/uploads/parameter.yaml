@@ -4,4 +4,6 @@ upload:
   pattern: '^(\w[\w.-]*@sha256:[0-9a-f]{64})?$'
   expected: a reference as shoal upload add prints it
   default: ""
-  description: The release that shoal deploy has uploaded. A spec that names no source keeps the current one
+  description: >-
+    Reference to an uploaded release, which shoal deploy sets for you. If you apply a spec that names no upload or
+    other source, the service keeps its current upload

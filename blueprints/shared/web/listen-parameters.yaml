@@ -3,8 +3,9 @@ listenOn:
   basic: true
   enum: [all, node]
   default: all
-  description: Listen on all addresses of the host, or only on the node's own (its gossip address)
+  description: >-
+    Addresses to listen on: all addresses of the host, or only the address that the node uses in the cluster
 ipv6:
   type: boolean
   default: false
-  description: With listenOn all, listen on all IPv6 addresses as well
+  description: Listen on all IPv6 addresses too. Only applies if listenOn is all

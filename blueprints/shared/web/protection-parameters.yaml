@@ -5,31 +5,49 @@ protection:
     mode:
       type: string
       enum: ["off", dry-run, enforce]
-      description: "dry-run refuses nothing, and marks requests over a limit in the access log. Default: dry-run"
+      description: >-
+        What happens to requests over a limit: enforce refuses them, and dry-run only marks them in the access log.
+        Default: dry-run
     client:
       type: object
       properties:
-        requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 50" }
+        requestsPerSecond:
+          type: integer
+          minimum: 1
+          maximum: 100000
+          description: "Sustained number of requests per second that one client may send. Default: 50"
         burst:
           type: integer
           minimum: 1
           maximum: 100000
-          description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-        connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 200" }
+          description: "Number of requests that one client may send at once. Default: 4 times requestsPerSecond"
+        connections:
+          type: integer
+          minimum: 1
+          maximum: 65535
+          description: "Maximum number of concurrent connections from one client. Default: 200"
       additionalProperties: false
-      description: Limits for each IPv4 address or IPv6 /64
+      description: Limits for each client, which is an IPv4 address or an IPv6 /64
     network:
       type: object
       properties:
-        requestsPerSecond: { type: integer, minimum: 1, maximum: 100000, description: "Default: 250" }
+        requestsPerSecond:
+          type: integer
+          minimum: 1
+          maximum: 100000
+          description: "Sustained number of requests per second that one network may send. Default: 250"
         burst:
           type: integer
           minimum: 1
           maximum: 100000
-          description: "Requests that may come at once. Default: 4 times requestsPerSecond"
-        connections: { type: integer, minimum: 1, maximum: 65535, description: "Default: 1000" }
+          description: "Number of requests that one network may send at once. Default: 4 times requestsPerSecond"
+        connections:
+          type: integer
+          minimum: 1
+          maximum: 65535
+          description: "Maximum number of concurrent connections from one network. Default: 1000"
       additionalProperties: false
-      description: Limits for each IPv4 /24 or IPv6 /48
+      description: Limits for all clients of a network together, which is an IPv4 /24 or an IPv6 /48
     headerTimeout:
       type: string
       pattern: "^[1-9][0-9]{0,3}(ms|s|m)$"
@@ -53,7 +71,7 @@ protection:
         expected: an address or a network such as 10.0.0.0/8
       uniqueItems: true
       maxItems: 1000
-      description: Addresses and networks without limits on requests and connections
+      description: IP addresses and networks that are exempt from the limits on requests and connections
   additionalProperties: false
   default: {}
-  description: Limits against floods and slow clients. Each node counts for itself
+  description: Rate limits and timeouts against floods and slow clients. Each node counts requests separately

@@ -7,5 +7,5 @@ trustedProxies:
   uniqueItems: true
   default: []
   description: >-
-    Addresses and networks of proxies before this service, besides its load balancers in this cluster: what they say of the client is believed, what others say is
-    replaced (X-Forwarded-For, -Proto, -Host, -Port)
+    IP addresses and networks of proxies in front of this service, such as a CDN, whose X-Forwarded headers are
+    trusted to identify the client. The service's load balancers in this cluster are always trusted
