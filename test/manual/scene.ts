@@ -34,9 +34,9 @@ const defaults: Scene = {
   needsHosts: {},
 };
 
-/** The scene of a page such as `docs/guides/https.md`. */
+/** The scene of a page such as `docs/guides/https.md`. A README has its folder's name. */
 export function sceneOf(page: string): Scene {
-  const file = join(root, 'test/manual/scenes', `${basename(page, '.md')}.yaml`);
+  const file = join(root, 'test/manual/scenes', `${basename(page.replace('/README.md', ''), '.md')}.yaml`);
   const scene: Scene = { ...defaults, ...(existsSync(file) ? parse(readFileSync(file, 'utf8')) : {}) };
   const unknown = Object.keys(scene).find((key) => !(key in defaults));
   if (unknown !== undefined) throw new Error(`${file} has the unknown key "${unknown}"`);

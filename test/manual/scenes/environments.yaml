@@ -1,0 +1,2 @@
+nodes: []
+setup: cp -r "$REPOSITORY/examples/environments/." .

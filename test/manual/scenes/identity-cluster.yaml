@@ -1,0 +1,3 @@
+nodes: [node1, node2, node3]
+setup: |
+  cp "$REPOSITORY/examples/identity-cluster/cluster.yaml" .
