@@ -53,10 +53,7 @@ export class ControlStream {
   constructor(options: ControlStreamOptions) {
     this.#options = options;
     const welcomeTimer = setTimeout(
-      () =>
-        this.close(
-          new ShoalError('controller-silent', 'the controller accepted the connection but did not answer'),
-        ),
+      () => this.close(new ShoalError('controller-silent', 'the controller did not answer in time')),
       options.welcomeMs ?? welcomeMs,
     );
     this.#ended = new Promise((resolve) => {
