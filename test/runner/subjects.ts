@@ -142,7 +142,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('base/etcd/ base/election/ serve/front/ base/peers/ base/roster/ recovery/moving/'),
       controller('fleet/takeover/'),
-      docs('guides/controllers.md'),
+      docs('guides/controllers guides/etcd.md'),
     ],
     [lab('controllers/ git/git-leader.'), integration('controllers- election. takeover.')],
   ),
@@ -155,7 +155,8 @@ export const subjects: readonly Subject[] = [
       agent('upkeep/names/ trust/enroll/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
       blueprints('shared/adopted/ adopted-'),
-      docs('guides/hosts.md guides/adopt.md guides/offline.md guides/networks.md reference/systems.md'),
+      docs('guides/hosts.md guides/adopt.md guides/offline.md guides/red-hat.md'),
+      docs('guides/hosts-file.md guides/change-nodes.md guides/remove-hosts.md'),
     ],
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
@@ -237,15 +238,18 @@ export const subjects: readonly Subject[] = [
 
   // Operating
   subject(
-    [docs('guides/backups.md')],
+    [docs('guides/backups.md guides/restore.md guides/move-controller.md guides/recover-controller.md')],
     [lab('operate/operate-backup. operate/operate-restore. operate/operate-move.')],
   ),
   subject(
     [docs('guides/troubleshooting.md')],
     [lab('operate/operate-doctor. operate/operate-disk. operate/operate-restore. people/people-login.')],
   ),
-  subject([docs('guides/hosts.md')], [lab('operate/operate-remove. operate/operate-restore.')]),
-  subject([docs('guides/maintenance.md')], [lab('operate/operate-system-update.')]),
+  subject(
+    [docs('guides/remove-hosts.md guides/replace-host.md')],
+    [lab('operate/operate-remove. operate/operate-restore.')],
+  ),
+  subject([docs('guides/system-updates.md')], [lab('operate/operate-system-update.')]),
   subject(
     [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
     [lab('systems/systems-firewall')],
@@ -267,12 +271,15 @@ export const subjects: readonly Subject[] = [
     [
       blueprints('oauth2-proxy/ app/ files/ dns-failover/ shared/systemd/ shared/python/ shared/uploads/'),
       controller('changes/uploads/'),
-      docs('guides/networks.md'),
+      docs('guides/http-proxy.md'),
       ['packages/hosts/', 'blueprint-kit/'],
     ],
     [lab('systems/systems-proxy.')],
   ),
-  subject([docs('guides/upgrade.md')], [lab('operate/alone/operate-upgrade. console/console-upgrade.')]),
+  subject(
+    [docs('guides/upgrade.md guides/signed-packages.md')],
+    [lab('operate/alone/operate-upgrade. console/console-upgrade.')],
+  ),
   subject(
     [controller('recovery/'), cli('tasks/doctor/')],
     [

@@ -18,7 +18,7 @@ export async function moveToEtcd({ controller, lab }: Cluster, others: readonly 
   await controller.exec('cat >> /etc/shoal/controller.yaml', { input: store });
   await controller.exec(procedure('Move to etcd', {}, page)('migrate'), patient);
   await answers(controller);
-  const commands = procedure('Add or remove a controller', { 'c1.example.com': controller.name }, page);
+  const commands = procedure('Add a controller', { '10.0.0.1': controller.address }, page);
   const blueprints = await controller.exec('tar -c --ignore-failed-read /etc/shoal/blueprints | base64');
   for (const host of others) {
     await host.exec('base64 -d | tar -x -C /', { input: blueprints.stdout });

@@ -77,7 +77,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/git', GitPage, 'guides/git.md'],
   ['/blueprints', BlueprintsPage, 'reference/blueprints.md'],
   ['/blueprints/:name', BlueprintPage, 'reference/parameters.md'],
-  ['/maintenance', MaintenancePage, 'guides/maintenance.md'],
+  ['/maintenance', MaintenancePage, 'guides/system-updates.md'],
   ['/secrets', SecretsPage, 'guides/secrets.md'],
   ['/protection', ProtectionPage, 'guides/floods.md'],
   ['/certificates', CertificatesPage, 'guides/https.md'],

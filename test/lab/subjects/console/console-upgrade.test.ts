@@ -15,7 +15,7 @@ import { buildsMount, makeBuilds, nextVersion } from '../../cluster/upgrade-buil
 // Root trusts a key once. From then on, packages come from a browser or from another computer.
 
 const slow = { timeout: 400_000 };
-const commands = procedure('Sign the packages', { '1.2.0': nextVersion, 'sudo ': '' }, 'guides/upgrade.md');
+const commands = procedure('Sign the packages', { '0.3.0': nextVersion }, 'guides/signed-packages.md');
 const index = '/var/lib/shoal/packages/index.json';
 
 /** Skips the controller's own checks: its user sends a package straight to root's helper. Returns the answer. */
@@ -35,7 +35,9 @@ async function trustKey(t: Test, cluster: Cluster): Promise<void> {
     shoal upgrade key create ../other.pem
     shoal upgrade sign shoal-agent_*.deb --key ../other.pem; mv *.sig ../other.sig`);
   t.match(await sendToHelper(cluster, '/root/other.sig'), 'trusts no signing key');
-  await controller.exec(`set -e; cd /root/signed\n${commands('trust')}`, { timeoutMs: 240_000 });
+  await controller.exec(`set -e; cd /root/signed\n${commands('key create')}${commands('trust')}`, {
+    timeoutMs: 240_000,
+  });
   t.match(await sendToHelper(cluster, '/root/other.sig'), 'no valid signature');
   t.match(await sendToHelper(cluster, '/root/signed/shoal_*.sig'), 'signature of another package');
   const writable = 'find /etc/shoal /var/lib/shoal/packages -writable';

@@ -84,7 +84,7 @@ t.test('etcd over its quota', async (t) => {
   }, /database space exceeded/);
   await answers('/status', /"text":"etcd is over its space quota/);
   await applies('refused', /etcd is over its space quota and refuses all changes.*alarm disarm/);
-  const remedy = procedure('When etcd has a problem', {}, 'guides/controllers.md')('defrag');
+  const remedy = procedure('Free space', {}, 'guides/etcd.md')('defrag');
   await promisify(execFile)('sh', ['-c', remedy], {
     env: {
       PATH: process.env['PATH'],

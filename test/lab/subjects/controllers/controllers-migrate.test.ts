@@ -198,16 +198,15 @@ async function thereAndBack(t: Test): Promise<void> {
   );
   t.ok(count(original, /^log.search.lines/) > 10 && count(original, /^stat.query.series/) > 10);
 
-  const moveIn = procedure(
-    'Move to etcd',
-    { 'https://etcd1:2379, https://etcd2:2379, https://etcd3:2379': etcd.endpoints.join() },
-    page,
+  // An existing etcd with a password. controllers-etcd-setup runs the guide's own settings, with its certificates.
+  await appendFile(
+    c1.configFile,
+    `store:\n  etcd:\n    endpoints: [${etcd.endpoints}]\n    user: root\n    passwordFile: ${passwordFile}\n`,
   );
-  await appendFile(c1.configFile, `${moveIn('store:')}    user: root\n    passwordFile: ${passwordFile}\n`);
-  await migrate(t, c1, moveIn('migrate'));
+  await migrate(t, c1, procedure('Move to etcd', {}, page)('migrate'));
   await journey.expect(t, 'on etcd', original, [c1]);
 
-  const add = procedure('Add or remove a controller', { 'c1.example.com': c1.address }, page);
+  const add = procedure('Add a controller', { '10.0.0.1': c1.address }, page);
   for (const added of [c2, c3]) {
     await added.install();
     await added.start();
@@ -257,7 +256,11 @@ async function thereAndBack(t: Test): Promise<void> {
   const earlier = await journey.read(c3);
   journey.period = recently;
 
-  await migrate(t, c1, procedure('Move back', {}, page)('migrate'));
+  await migrate(
+    t,
+    c1,
+    procedure('Return to one controller', {}, 'guides/controllers-maintenance.md')('migrate'),
+  );
   await Promise.all([c2.stop(), c3.stop(), ...etcd.members.map((member) => member.kill())]);
   await journey.expect(t, 'back, new history', recent, [c1]);
   journey.period = then;

@@ -7,9 +7,13 @@ import { procedure } from '../../cluster/procedure.js';
 import { buildsMount, makeBuilds, nextVersion } from '../../cluster/upgrade-builds.js';
 import type { Host } from '../../machine/host.js';
 
-// Three controllers and their agents are upgraded as docs/guides/controllers.md says.
+// Three controllers and their agents are upgraded as docs/guides/controllers-maintenance.md says.
 
-const commands = procedure('Upgrade', { 'shoal upgrade': 'shoal upgrade --yes' }, 'guides/controllers.md');
+const commands = procedure(
+  'Upgrade',
+  { 'shoal upgrade': 'shoal upgrade --yes' },
+  'guides/controllers-maintenance.md',
+);
 const patient = { timeoutMs: 300_000 };
 
 let builds: string;

@@ -65,7 +65,7 @@ t.test('bare hosts pass, also with noexec /tmp, and nothing changes on them', as
   const before = await Promise.all([four, five, six].map(snapshot));
   const started = performance.now();
   const { stdout } = await cluster.controller.exec(
-    procedure('The check', {}, 'guides/hosts.md')('host check'),
+    procedure('Check hosts without adding them', {}, 'guides/hosts.md')('host check'),
   );
   t.comment(`three hosts in ${Math.round(performance.now() - started)} ms`);
   for (const name of names) t.match(stdout, new RegExp(`^${name}( +ok){11} +Debian 1[23]`, 'm'));

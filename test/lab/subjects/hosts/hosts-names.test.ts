@@ -6,7 +6,7 @@ import { procedure } from '../../cluster/procedure.js';
 import type { Host } from '../../machine/host.js';
 
 const spec = `cluster: shoal
-${procedure('Node names in /etc/hosts', {}, 'guides/networks.md')('hostsFile')}
+${procedure('Turn it on', {}, 'guides/hosts-file.md')('hostsFile')}
 rollout: { strategy: all-at-once, gate: { observe: 0s } }
 services:
   web:
@@ -111,7 +111,7 @@ t.test('a server and its load balancer are renamed under traffic', async (t) => 
   await resolves(lb, 'web1', web1.address);
   await underTraffic(t, async () => {
     await hasLogs('web1');
-    await timed(t, procedure('Rename a node', {}, 'guides/networks.md')('rename'));
+    await timed(t, procedure('Rename a node', { 'web-1': 'web1' }, 'guides/change-nodes.md')('rename'));
     await rolledOut();
     await timed(t, 'shoal node rename lb1 edge');
     await rolledOut();
@@ -125,8 +125,8 @@ t.test('a server is readdressed under traffic, unless the address is unusable', 
   const [good, blocked] = [otherAddress(77), otherAddress(78)];
   const step = procedure(
     "Change a node's address",
-    { web1: 'shop-1', '10.1.0.7': good },
-    'guides/networks.md',
+    { 'web-1': 'shop-1', '10.1.0.7': good },
+    'guides/change-nodes.md',
   );
   const refusal = async () =>
     (await cluster.shoal(['node', 'readdress', 'shop-1', blocked], { check: false })).stderr;

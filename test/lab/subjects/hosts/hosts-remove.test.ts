@@ -98,9 +98,9 @@ t.test('nothing is removed without the right machine, rights and confirmation', 
 t.test('a removed host has the files, users and units that it had before', async (t) => {
   const bare = cluster.lab.host('bare');
   await bare.exec("echo 'ssh-ed25519 AAAA shoal-addition-1f' >> /home/ops/.ssh/authorized_keys");
-  const command = procedure('Remove', { 'web-4': 'bare' }, 'guides/hosts.md')('host remove');
+  const command = procedure('Remove one host', { 'web-4': 'bare' }, 'guides/remove-hosts.md')('host remove');
   const started = performance.now();
-  const { stdout } = await cluster.controller.exec(`${command.trim()} --yes`, patient);
+  const { stdout } = await cluster.controller.exec(command, patient);
   t.comment(`removed in ${((performance.now() - started) / 1000).toFixed(1)} s`);
   t.equal(stdout, 'bare: removed. Nothing of the agent is left.\n');
   const after = await inventory(bare);

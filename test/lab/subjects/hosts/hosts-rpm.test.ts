@@ -58,7 +58,7 @@ const service = (blueprint: string, params: object) => ({ blueprint, nodes: 'all
 const tool = (params: object) => apply({ tool: service('tool', params) });
 
 t.test("the controller's package starts it, keeps an edited configuration, and can be purged", async (t) => {
-  await sh(procedure('Install', {}, 'reference/systems.md')('shoal-controller'));
+  await sh(procedure('Install', {}, 'guides/red-hat.md')('shoal-controller'));
   await lab.waitFor(() => sh('shoal status'), { what: 'the controller', timeoutMs: 120_000 });
   t.equal(await sh('systemctl is-enabled shoal-controller'), 'enabled');
   t.equal(await sh('rpm --verify shoal-controller'), '');
@@ -74,21 +74,21 @@ t.test("the controller's package starts it, keeps an edited configuration, and c
   await sh("echo '# mine' >> /etc/shoal/controller.yaml");
   await makeRpms(`${rpms}/next`, ['shoal', 'shoal-controller'], '99.0.0');
   t.match(await sh('! shoal upgrade add next/*.rpm 2>&1'), 'dnf upgrade');
-  await sh(`cd next\n${procedure('Upgrade and remove', {}, 'reference/systems.md')('dnf')}`);
+  await sh(`cd next\n${procedure('Upgrade and remove', {}, 'guides/red-hat.md')('dnf')}`);
   await lab.waitFor(() => sh('shoal status'), { what: 'the new controller', timeoutMs: 120_000 });
   t.not(await host.mainPid('shoal-controller'), before, 'an upgrade restarts it');
   t.equal(await sh('systemctl is-enabled shoal-controller'), 'enabled');
   t.match(await host.read('/etc/shoal/controller.yaml'), '# mine');
 
   await sh(
-    procedure('Upgrade and remove', { 'shoal-agent': 'shoal-controller' }, 'reference/systems.md')('purge'),
+    procedure('Upgrade and remove', { 'shoal-agent': 'shoal-controller' }, 'guides/red-hat.md')('purge'),
   );
   t.equal(await leftovers(), '');
 });
 
 t.test('a controller on Debian adds the host', async (t) => {
   await controller.exec(
-    `cd /opt/shoal-rpms\n${procedure('Install', {}, 'reference/systems.md')('package add')}`,
+    `cd /opt/shoal-rpms\n${procedure('Install', {}, 'guides/red-hat.md')('package add')}`,
     slow,
   );
   await cluster.shoal(['host', 'add', 'el', '--ssh', 'ops@el'], slow);

@@ -11,9 +11,10 @@ t.afterEach(async (t) => {
   if (!t.passing()) console.error(await cluster.journals());
 });
 
-const [backUp, restore] = [
+const [backUp, schedule, restore] = [
   procedure('Back up', {}, 'guides/backups.md'),
-  procedure('Restore', {}, 'guides/backups.md')('shoal restore'),
+  procedure('Schedule backups', {}, 'guides/backups.md'),
+  procedure('Restore', {}, 'guides/restore.md')('shoal restore'),
 ];
 const run = (script: string) => controller.exec(`cd /root\n${script}`, { timeoutMs: 180_000 });
 const secrets = async () => (await cluster.ask<SecretView[]>('secret', 'ls')).map(({ name }) => name);
@@ -29,7 +30,7 @@ t.test('a running controller is backed up and restored, and the restore is undon
   t.comment((await run(restore)).stdout);
   t.comment(`restored in ${Date.now() - started} ms`);
   t.same(await secrets(), ['first']);
-  await run(procedure('Undo a restore or an upgrade', {}, 'guides/backups.md')('replaced'));
+  await run(procedure('Undo a restore', {}, 'guides/restore.md')('replaced'));
   t.same(await secrets(), ['first', 'second']);
   t.equal((await run('find /var/lib/shoal/controller ! -user shoal -o ! -group shoal')).stdout, '');
   await nodeIsBack();
@@ -37,12 +38,12 @@ t.test('a running controller is backed up and restored, and the restore is undon
 
 t.test('the schedule reports a missing folder, and works once it exists', async (t) => {
   await run(
-    `cat >> /etc/shoal/controller.yaml <<'END'\n${backUp('folder:')}END\nsystemctl restart shoal-controller`,
+    `cat >> /etc/shoal/controller.yaml <<'END'\n${schedule('folder:')}END\nsystemctl restart shoal-controller`,
   );
   await statusShows('the failure', ({ notices }) => notices.some(({ code }) => code === 'backup-failed'));
   t.comment((await run('shoal status')).stdout);
   const started = Date.now();
-  await run(backUp('install -d'));
+  await run(schedule('install -d'));
   await statusShows('a scheduled backup', ({ backup }) => (backup?.lastGoodAt ?? 0) > started);
   t.match((await run('shoal backup')).stdout, 'Saved and checked: /var/backups/shoal/');
   t.equal((await cluster.ask<BackupFileView[]>('backup', 'ls')).length, 2);

@@ -90,12 +90,18 @@ t.test("an agent stops cleanly after the controller's host has vanished", async 
 
 t.test('restored on another address, with an outdated gossip key, it gets all agents back', async (t) => {
   await spare.write('/etc/shoal/controller.yaml', 'grpc: {advertise: [controller]}\n');
-  await run(spare, procedure('Restore', {}, 'guides/backups.md')('shoal restore cluster.age'));
+  await run(
+    spare,
+    procedure('2. Restore the backup', {}, 'guides/recover-controller.md')('shoal restore cluster.age'),
+  );
   await notice(spare, 'controller-not-taken-over');
   let began = performance.now();
   const back = connected(spare, 2).then(() => t.comment(`running agents were back after ${since(began)}`));
   const [{ stdout, stderr }] = await Promise.all([
-    run(spare, procedure('Move the controller', {}, 'guides/backups.md')('take-over')),
+    run(
+      spare,
+      procedure('3. Call the nodes to the new address', {}, 'guides/recover-controller.md')('take-over'),
+    ),
     back,
   ]);
   t.comment(`${stderr}${stdout}`);
@@ -128,10 +134,10 @@ t.test('the old host returns and goes on standby', async (t) => {
 
 t.test('the operator chooses the old controller', async (t) => {
   const { controller } = cluster;
-  await run(controller, procedure('Two controllers', {}, 'guides/backups.md')('take-over'));
+  await run(controller, procedure('Two controllers', {}, 'guides/move-controller.md')('take-over'));
   await connected(controller, 3);
   await notice(spare, 'controller-standby');
-  await run(spare, procedure('Two controllers', {}, 'guides/backups.md')('disable'));
+  await run(spare, procedure('Two controllers', {}, 'guides/move-controller.md')('disable'));
   await run(controller, 'shoal recovery adopt --yes');
   await gossipHasControllerAt(controller.address);
   t.match((await cluster.lab.fetch(`http://${node1.address}:8080/`)).body, 'two', 'the newer change stays');

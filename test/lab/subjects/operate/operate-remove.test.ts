@@ -36,7 +36,7 @@ t.test('without Shoal, services keep serving, also after a reboot', async (t) =>
   const { lab, controller, nodes } = cluster;
   const page = async () => (await controller.exec('curl -ksS https://lb1/', { check: false })).stdout;
   await lab.waitFor(async () => (await page()).includes('served'), { what: 'the shop' });
-  const commands = procedure('Remove everything', {}, 'guides/hosts.md');
+  const commands = procedure('Remove everything', {}, 'guides/remove-hosts.md');
   const { stdout } = await lab.host('lb1').exec(commands('shoal-agent'), { timeoutMs: 120_000 });
   t.match(stdout, 'Kept /var/lib/shoal/agent/services');
   await lab.host('web1').exec(commands('shoal-agent'), { timeoutMs: 120_000 });

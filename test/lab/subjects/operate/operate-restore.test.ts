@@ -8,7 +8,7 @@ import type { Host } from '../../machine/host.js';
 // A backup that is three revisions old is restored, once by `shoal restore` and once as a plain copy.
 
 const data = '/var/lib/shoal/controller';
-const decide = procedure('When nodes are ahead of the controller', {}, 'guides/backups.md');
+const decide = procedure('When nodes are ahead of the controller', {}, 'guides/restore.md');
 let cluster: Cluster;
 let late: Host;
 let spare: Host;
@@ -89,7 +89,7 @@ t.test(
   async (t) => {
     const before = await traces();
     await late.exec('systemctl stop shoal-agent');
-    await run(procedure('Restore', {}, 'guides/backups.md')('shoal restore cluster.age'));
+    await run(procedure('Restore', {}, 'guides/restore.md')('shoal restore cluster.age'));
     const restoredAt = Date.now();
     await connected(1);
     t.comment(`the operator was asked ${Date.now() - restoredAt} ms after the restore`);
@@ -153,16 +153,16 @@ t.test('a host is replaced', async (t) => {
   await run('shoal node rm node3 --keep-gossip-key');
   await late.powerCut();
   const removed = await cluster.controller.exec(
-    procedure('Replace a host', { web1: 'node2' }, 'guides/hosts.md')('node rm'),
+    procedure('Remove the old node', { 'web-1': 'node2' }, 'guides/replace-host.md')('node rm'),
   );
   t.match(removed.stderr, 'warning: The spec names node2 in services.web.nodes');
   t.match(await run('shoal plan cluster.yaml || true'), 'node "node2" was removed from the cluster');
-  const TOKEN = removed.stdout.trim().split('\n').at(-1) ?? '';
+  const TOKEN = (await cluster.shoal(['token', 'create'])).stdout.trim();
   await spare.exec(
     procedure(
-      'Replace a host',
-      { web1: 'node2', 'controller.example.com': 'controller', TOKEN },
-      'guides/hosts.md',
+      'Add the new host without SSH',
+      { 'web-1': 'node2', 'controller.example': 'controller', TOKEN },
+      'guides/replace-host.md',
     )('agent.yaml'),
   );
   const startedAt = Date.now();

@@ -41,7 +41,8 @@ steps:
 process: { unit: pin.service, command: [/bin/sleep, infinity] }
 `;
 const installed = ['lab-feature', 'lab-kernel', 'lab-pinned', 'lab-plugin'];
-const steps = procedure("Update the hosts' systems", {}, 'guides/maintenance.md');
+const steps = (heading: string, names: Record<string, string> = {}) =>
+  procedure(heading, names, 'guides/system-updates.md')('system-update');
 const repository = t.testdir();
 const metrics =
   'curl -s -H "authorization: Bearer $(cat /var/lib/shoal/controller/metrics-token)" 127.0.0.1:9897/metrics';
@@ -115,7 +116,7 @@ t.test('five hosts are updated and rebooted under load, and no request fails', a
   t.teardown(() => stopped ?? load.stop());
   const killController = () => controller.exec('systemctl kill --signal=KILL shoal-controller');
   const boots = names.map((name) => bootAgain(lab.host(name), name === 'web3' ? killController : undefined));
-  const { code } = await shell(steps('--dry-run'));
+  const { code } = await shell(steps('Update all hosts'));
   stopped = load.stop();
   const report = await stopped;
   t.comment(describeLoad(report));
@@ -137,7 +138,13 @@ t.test('five hosts are updated and rebooted under load, and no request fails', a
 
 t.test('a load balancer is updated once an operator has drained it', async (t) => {
   const boot = bootAgain(cluster.lab.host('lb1'));
-  if (t.match(await shell(steps('drain lb1')), { code: 0, text: /lb1 +done .*rebooted/ })) await boot;
+  if (
+    t.match(await shell(steps('Update a host that was skipped', { 'lb-1': 'lb1' })), {
+      code: 0,
+      text: /lb1 +done .*rebooted/,
+    })
+  )
+    await boot;
 });
 
 t.test('a broken repository and a failing package stop the run, and the host keeps serving', async (t) => {
@@ -183,7 +190,10 @@ t.test('a host that never returns from its reboot stops the run, and stays drain
   await web1.boot();
   await allOk();
   t.same(await drained(), ['web1']);
-  t.match(await shell(steps('undrain web1')), { code: 0, text: /finished: 5 unchanged/ });
+  t.match(await shell(steps('If an update fails', { 'web-1': 'web1' })), {
+    code: 0,
+    text: /finished: 5 unchanged/,
+  });
 });
 
 t.test('a host needs a reboot while its processes use a replaced library', async (t) => {

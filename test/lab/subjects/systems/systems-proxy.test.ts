@@ -86,7 +86,7 @@ const apply = (services: object) =>
   );
 const addHost = () =>
   controller.exec(
-    `cd /root\n${procedure('Nodes behind a proxy', {}, 'guides/networks.md')('host add')}`,
+    `cd /root\n${procedure('Set the proxy', { 'web-1': 'web1', 'proxy.example': 'proxy.example.com' }, 'guides/http-proxy.md')('host add')}`,
     long,
   );
 const environmentOf = async (unit: string) =>

@@ -125,7 +125,10 @@ test('a vendor creates a key, signs, verifies, and revokes', async (t) => {
 });
 
 test('the exit codes of verify match the documentation', async (t) => {
-  const page = await readFile(join(import.meta.dirname, '../../../../../docs/guides/licensing.md'), 'utf8');
+  const page = await readFile(
+    join(import.meta.dirname, '../../../../../docs/guides/issue-licenses.md'),
+    'utf8',
+  );
   const table = /exit code of `verify`.*?\n\n/s.exec(page)?.[0] ?? '';
   const documented = [...table.matchAll(/^\| (\d) \| (.*) \|$/gm)].flatMap(([, exit, what = '']) =>
     [...what.matchAll(/`([a-z-]+)`/g)].map(([, reason]) => [reason, Number(exit)]),

@@ -30,17 +30,17 @@ const password = 'seven herrings in a row';
 const home = await temporaryDirectory(t);
 const etcd = (await startEtcd(t)).settings();
 const authority = await CertificateAuthority.create({ clusterName: 'balancer', now: Date.now() });
-const documented = procedure(
-  'One address for people',
-  {
-    'https://shoal.example.com': url,
-    '10.0.0.2': '127.0.0.1',
-    '10.0.0.1': `${network}.`,
-    'bind :443': `bind ${front}:8443`,
-    '/etc/ssl/shoal': home,
-  },
-  'guides/controllers.md',
-);
+const guide = 'guides/controllers-address.md';
+const documentedSettings = procedure(
+  'Configure the controllers',
+  { 'https://shoal.example': url, '10.0.0.9': '127.0.0.1' },
+  guide,
+)('publicUrl');
+const documentedProxy = procedure(
+  'Configure HAProxy',
+  { '10.0.0.': `${network}.`, 'bind :443': `bind ${front}:8443`, '/etc/ssl/shoal': home },
+  guide,
+)('roundrobin');
 const shoal = (line: string, env?: NodeJS.ProcessEnv) => onLaptop(t, home, line, env);
 const write = (name: string, text: string) => writeFile(join(home, name), text);
 
@@ -74,7 +74,7 @@ async function startController(index: number): Promise<Started> {
     dataDir: join(home, name),
     store: { etcd },
     blueprints: [join(home, 'blueprints')],
-    http: { ...parse(documented('publicUrl')).http, ...tls, listen: `${host}:9897` },
+    http: { ...parse(documentedSettings).http, ...tls, listen: `${host}:9897` },
     grpc: { listen: `${host}:9898` },
     gossip: { listen: `${host}:9896` },
   };
@@ -97,7 +97,7 @@ async function startBalancer(): Promise<void> {
     'cluster-ca.crt',
     JSON.parse(await readFile(join(home, 'c1/admin-credentials.json'), 'utf8')).caPem,
   );
-  await write('haproxy.cfg', `global\n    maxconn 200\n${documented('roundrobin')}`);
+  await write('haproxy.cfg', `global\n    maxconn 200\n${documentedProxy}`);
   const proxy = spawn('haproxy', ['-db', '-f', join(home, 'haproxy.cfg')], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });

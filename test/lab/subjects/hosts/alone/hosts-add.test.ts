@@ -11,7 +11,7 @@ const spec = `cluster: shoal
 services:
   web: { blueprint: nginx, nodes: all, params: { port: 80, body: hello } }
 `;
-const command = `cd /root\n${procedure('Add hosts', {}, 'guides/hosts.md')('--file hosts.csv')}`;
+const command = `cd /root\n${procedure('Add many hosts', {}, 'guides/hosts.md')('--file hosts.csv')}`;
 const long = { timeoutMs: 600_000, check: false };
 
 const cluster = await createCluster({

@@ -14,7 +14,9 @@ import type { CommandResult } from '../../../machine/command.js';
 const nodeCount = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 500);
 const backends = Array.from({ length: nodeCount - 1 }, (_, index) => `web${index + 1}`);
-const commands = procedure('Upgrade Shoal', { '1.2.0': nextVersion }, 'guides/upgrade.md');
+const documented = (heading: string) => procedure(heading, { '0.3.0': nextVersion }, 'guides/upgrade.md');
+const stage = documented('Stage now, and upgrade later')('shoal upgrade add');
+const upgrade = documented('Upgrade the controller and the agents')('--yes');
 
 const spec = `
 cluster: shoal
@@ -92,7 +94,7 @@ t.teardown(async () => {
 });
 
 t.test('a broken build is rolled back on every host that got it', async (t) => {
-  await inBuild('broken', commands('shoal upgrade add'));
+  await inBuild('broken', stage);
   const { nodes } = await cluster.ask<UpgradePlanView>('upgrade', '--dry-run');
   await cluster.lab.host(nodes[0]?.node ?? '').write('/etc/first-host', '');
   const command = `shoal upgrade --yes --timeout 50s --batch ${Math.floor(nodeCount / 3)}`;
@@ -110,19 +112,19 @@ t.test('a broken build is rolled back on every host that got it', async (t) => {
 });
 
 t.test('once a key is trusted, unsigned packages are refused', async (t) => {
-  const signing = procedure('Sign the packages', { '1.2.0': nextVersion, 'sudo ': '' }, 'guides/upgrade.md');
+  const signing = procedure('Sign the packages', { '0.3.0': nextVersion }, 'guides/signed-packages.md');
   await inBuild(
     'good',
-    `mkdir /root/signed && cp *.deb /root/signed && cd /root/signed\n${signing('trust')}`,
+    `mkdir /root/signed && cp *.deb /root/signed && cd /root/signed\n${signing('key create')}${signing('trust')}`,
   );
-  const { code, stderr } = await inBuild('good', commands('--yes'), false);
+  const { code, stderr } = await inBuild('good', upgrade, false);
   t.not(code, 0);
   t.match(stderr, "isn't signed, and this host only accepts signed packages");
   await allRun(t, version);
 });
 
 t.test('the cluster is upgraded to a higher version, and the agents take the key', async (t) => {
-  const { code, stdout, stderr } = await underLoad(t, 'good', `cd /root/signed\n${commands('--yes')}`);
+  const { code, stdout, stderr } = await underLoad(t, 'good', `cd /root/signed\n${upgrade}`);
   t.equal(code, 0, stderr + stdout);
   await allRun(t, nextVersion);
   const trusted = (await cluster.controller.read('/root/signed/release.pem.pub')).split('\n')[1] ?? 'no key';

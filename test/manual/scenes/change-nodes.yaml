@@ -1,0 +1,9 @@
+setup: |
+  cat > cluster.yaml <<END
+  cluster: shoal
+  services:
+    shop: { blueprint: nginx, nodes: [web-1, web-2, web-3], params: { listenPort: 8080 } }
+  END
+  shoal apply cluster.yaml
+skip:
+  readdress: needs a second address; the lab's hosts-names runs it

@@ -1,0 +1,3 @@
+skip:
+  Start the members: needs three hosts; the lab's controllers-etcd-setup runs it
+  Check the members: needs three hosts; the lab's controllers-etcd-setup runs it

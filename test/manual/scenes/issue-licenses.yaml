@@ -1,0 +1,2 @@
+skip:
+  npm run package: builds the packages

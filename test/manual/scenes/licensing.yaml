@@ -1,0 +1,2 @@
+license: false
+setup: cp /run/shoal.license .

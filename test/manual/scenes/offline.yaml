@@ -1,0 +1,2 @@
+skip:
+  shoal package: needs a package mirror; the lab's hosts-offline runs it

@@ -1,0 +1,2 @@
+skip:
+  --local: runs on a node

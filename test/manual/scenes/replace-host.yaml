@@ -1,0 +1,7 @@
+setup: |
+  cat > cluster.yaml <<END
+  cluster: shoal
+  services:
+    shop: { blueprint: nginx, nodes: [web-1, web-2, web-3], params: { listenPort: 8080 } }
+  END
+  shoal apply cluster.yaml

@@ -1,0 +1,2 @@
+skip:
+  upgrade sign: needs packages; the lab's operate-upgrade runs it

@@ -1,0 +1,2 @@
+skip:
+  system-update: needs pending updates; the lab's operate-system-update runs it
