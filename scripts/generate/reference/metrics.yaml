@@ -167,7 +167,7 @@
   metrics:
     shoal_nodes{status}: Nodes by status, as in `shoal node ls`.
     shoal_links: Connected agents.
-    shoal_controller_term: Rises with each [takeover](docs/guides/backups.md#move-the-controller) and each election.
+    shoal_controller_term: Rises with each [takeover](docs/guides/move-controller.md) and each election.
     shoal_controller_standby: 1 while another controller manages the cluster.
     shoal_controller_duplicates: Other controllers of this cluster that are running on standby.
     shoal_controller_on_hold: 1 while the controller changes nothing on any node; `shoal status` shows why.
@@ -231,7 +231,7 @@
 
 - heading: "### On etcd"
   text: |
-    Scrape [each controller](docs/guides/controllers.md#watch-the-controllers). Only the leader reports the metrics above. All report
+    Scrape [each controller](docs/guides/controllers-maintenance.md#watch-the-controllers). Only the leader reports the metrics above. All report
     those of their process, and these:
   metrics:
     shoal_controller_is_leader: 1 on the leader.

@@ -69,7 +69,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/audit', AuditPage, 'guides/audit.md'],
   ['/apply', ApplyPage, 'guides/rollouts.md#make-a-change'],
   ['/cli-login', CliLoginPage, 'guides/people.md#log-in-from-the-command-line'],
-  ['/recovery', RecoveryPage, 'guides/backups.md#when-nodes-are-ahead-of-the-controller'],
+  ['/recovery', RecoveryPage, 'guides/restore.md#when-nodes-are-ahead-of-the-controller'],
   ['/revisions', RevisionsPage, 'guides/rollouts.md'],
   ['/revisions/:number', RevisionPage, 'guides/rollouts.md#undo-a-change'],
   ['/rollouts', RevisionsPage, 'guides/rollouts.md'],
