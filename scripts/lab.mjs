@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { installPackages } from './programs/debian-packages.mjs';
+import { lock } from './shared/lock.mjs';
 
 const root = join(import.meta.dirname, '..');
 const needed = [
@@ -91,6 +92,9 @@ const slowParts = {
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };
 
+await lock('prepare the lab', {
+  onWait: () => console.error('Waiting while another run prepares the lab ...'),
+});
 const problem = missingPrerequisite();
 if (problem !== undefined) {
   const inCi = process.env.CI === 'true';

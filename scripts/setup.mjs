@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { placeLicenseKeys } from './package/license-keys.mjs';
 import { digestOf } from './shared/digest.mjs';
+import { lock } from './shared/lock.mjs';
 import { note, run, step } from './shared/steps.mjs';
 import { isCompiledByTypeScript, transpile } from './shared/transpile.mjs';
 
@@ -45,6 +46,7 @@ function compile() {
   return isCompiledByTypeScript(root) ? program(tsc, '-b', 'packages/cli') : transpile(root);
 }
 
+await lock(`build ${root}`, { onWait: () => note('Waiting for another build in this checkout ...') });
 if (!has('--installed')) {
   await finish(
     once(

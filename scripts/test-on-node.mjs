@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import process from 'node:process';
 import { fetchNode } from './package/node-runtime.mjs';
+import { endDescendantsOnExit } from './shared/descendants.mjs';
 
 const root = new URL('..', import.meta.url).pathname;
 const versions = process.argv.slice(2).filter((arg) => /^\d+(\.\d+)*$/.test(arg));
@@ -17,6 +18,7 @@ function run(command, args, env = process.env) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+endDescendantsOnExit();
 run(process.execPath, ['scripts/setup.mjs', '--test']);
 for (const version of versions) {
   const node = join(fetchNode(version), 'bin/node');

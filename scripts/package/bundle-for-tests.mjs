@@ -21,4 +21,7 @@ if (!programFile().startsWith(directory)) {
   renameSync(join(directory, 'shoal.cjs'), join(directory, 'shoal-program.cjs'));
   addStarter(directory);
 }
-copyFileSync(licenseKeysFile(), join(directory, 'trusted-license-keys.json'));
+// The programs of another run may be reading it.
+const keys = join(directory, 'trusted-license-keys.json');
+copyFileSync(licenseKeysFile(), `${keys}.new`);
+renameSync(`${keys}.new`, keys);

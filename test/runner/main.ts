@@ -1,12 +1,13 @@
 // The command behind `npm test` and its relatives. scripts/test.mjs compiles it first.
 import { spawnSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { catalog, filesNamed, formatDurations, type Kind, parseDurations, type TestFile } from './catalog.js';
 import { findChange } from './change.js';
 import { importGraph } from './imports.js';
 import { machineShare, planJobs } from './jobs.js';
+import { beginRun } from './other-runs.js';
 import type { Outcome } from './outcome.js';
 import { summaryLines } from './report.js';
 import { root, sourceFiles } from './repository.js';
@@ -93,7 +94,7 @@ async function main(): Promise<void> {
       parallelism,
     ),
   );
-  rmSync(join(root, '.tap/fixtures'), { recursive: true, force: true });
+  await beginRun();
   const outcomes = await runFiles(jobs, { seconds: seconds - elapsed(), figures: words.length > 0 });
   if (hasLab) (await import('../lab/machine/run-record.js')).sweepDeadRuns();
   if (flags.record) {

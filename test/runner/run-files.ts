@@ -1,4 +1,5 @@
 import { type Job, runJobs } from './jobs.js';
+import { withFilesLocked } from './other-runs.js';
 import type { Outcome } from './outcome.js';
 import { failureLines, formatSeconds, totals } from './report.js';
 import { runJob } from './run-job.js';
@@ -42,7 +43,11 @@ export async function runFiles(jobs: readonly Job[], { seconds, figures }: RunOp
     }
     for (const line of failureLines(result)) console.log(line);
   };
-  await runJobs(jobs, run, (job) => !stop.signal.aborted && elapsed() + job.seconds <= seconds);
+  const runLocked = (job: Job): Promise<void> => {
+    const paths = job.files.map(({ path }) => path);
+    return withFilesLocked(paths, stop.signal, () => run(job));
+  };
+  await runJobs(jobs, runLocked, (job) => !stop.signal.aborted && elapsed() + job.seconds <= seconds);
   clearInterval(ticks);
   if (stop.signal.aborted) process.exitCode = 1;
   return outcomes;

@@ -4,6 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { compiledPath } from './catalog.js';
 import type { Job } from './jobs.js';
+import { logFolder } from './other-runs.js';
 import { type Outcome, readOutcomes } from './outcome.js';
 import { root } from './repository.js';
 
@@ -25,7 +26,7 @@ const graceMs = 30_000;
  */
 export async function runJob(job: Job, timeout: number, signal: AbortSignal): Promise<JobResult> {
   const paths = job.files.map(({ path }) => path);
-  const log = `.tap/logs/${paths[0]?.replaceAll('/', '-')}.tap`;
+  const log = `${logFolder}/${paths[0]?.replaceAll('/', '-')}.tap`;
   const [out, err] = [join(root, log), join(root, `${log}.stderr`)];
   mkdirSync(dirname(out), { recursive: true });
   const descriptors = [openSync(out, 'w'), openSync(err, 'w')];

@@ -573,7 +573,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
   subject([below('test/lab/machine/')('base.ts host.ts machine.ts fabric.ts')], [['test/lab/machine/lab.']]),
-  subject([['test/runner/', 'scripts/test.mjs']], [lab('tests/'), ['test/runner/']]),
+  subject([['test/runner/', 'scripts/test.mjs', 'scripts/shared/']], [lab('tests/'), ['test/runner/']]),
   subject(
     [
       [
