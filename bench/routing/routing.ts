@@ -13,23 +13,21 @@ import {
   generated,
   measure,
   type Plan,
+  type Round,
 } from './contender.js';
 import { haproxyByHand } from './haproxy-by-hand.js';
 import { nginxAsBackends, nginxByHand } from './nginx-by-hand.js';
 import { figuresOf, interleaved } from './rounds.js';
 import { ruleCosts } from './rule-costs.js';
 import { ruleBackend } from './rule-servers.js';
-import { type Job, listenPort, paramsOf, ports, probesOf, services } from './sites.js';
+import { type Job, listenPort, type Probe, paramsOf, ports, probesOf, services } from './sites.js';
 
 const network = `127.97.${process.pid % 250}`;
 const nodes = [`${network}.1`, `${network}.2`];
 const outside = `${network}.3`;
 const nginx = 'nginx -e error.log -p "$PWD/" -c';
 
-/** The last version of both blueprints without rules. */
-const before = '1.4.0';
-
-/** Whether the blueprints' configurations are as fast as earlier and hand-written ones, and what rules cost. */
+/** Whether the blueprints' configurations are as fast as hand-written ones, and what virtual hosts and rules cost. */
 export async function compareRouting(options: BenchOptions): Promise<Measurement> {
   const plan = {
     rounds: options.trials ?? 8,
@@ -49,6 +47,8 @@ export async function compareRouting(options: BenchOptions): Promise<Measurement
       }
     }
     for (const balancer of balancers) {
+      options.progress(`${balancer}, virtual hosts ...`);
+      figures.push(...(await virtualHostCosts(balancer, plan)));
       options.progress(`${balancer}, rules ...`);
       figures.push(...(await ruleCosts(balancer, { network, outside }, plan)));
     }
@@ -80,7 +80,6 @@ type Configure = (balancer: Balancer, job: Job) => Promise<Manifest>;
 /** The contenders, by the names in ratios. The first is compared with the others, and most closely with its neighbor. */
 const configurations: Readonly<Record<string, Configure>> = {
   now: (balancer, job) => generated(balancer, paramsOf(job)),
-  [`version ${before}`]: (balancer, job) => generated(`${balancer}@${before}`, paramsOf(job)),
   'without counting clients': (balancer, job) =>
     generated(balancer, { ...paramsOf(job), protection: { mode: 'off' } }),
   'by hand with the same features': byHand(true),
@@ -98,39 +97,78 @@ function byHand(withExtras: boolean): Configure {
 }
 
 /** The figures for virtual hosts without rules. */
-async function compare(
-  balancer: Balancer,
-  sites: number,
-  { rounds, seconds, cores }: Plan,
-): Promise<Figure[]> {
+async function compare(balancer: Balancer, sites: number, plan: Plan): Promise<Figure[]> {
   const more = Array.from({ length: sites - 10 }, (_, index) => `site${index + 11}`);
-  const probes = probesOf(more);
-  const contenders = await Promise.all(
-    Object.values(configurations).map(async (manifest, index) => {
-      const host = await HostUnderTrial.start(`${network}.${8 + index}`, nodes, services);
-      return { manifest, host };
-    }),
+  const contenders = Object.values(configurations).map((configure) => ({
+    manifest: (address: string) => configure(balancer, { address, nodes, outside, more }),
+    probes: probesOf(more),
+  }));
+  const [ours = [], ...others] = await measureAll(contenders, plan);
+  const peers = Object.keys(configurations)
+    .slice(1)
+    .map((name, index) => [name, others[index]]);
+  return figuresOf(`${balancer}, ${sites} sites`, ours, Object.fromEntries(peers));
+}
+
+/** Compares 100 virtual hosts with 10, for the same kind of request. This separates the cost of names from that of backends. */
+async function virtualHostCosts(balancer: Balancer, plan: Plan): Promise<Figure[]> {
+  const contender = (count: number, prefix: string, pools: number): Contender => {
+    const names = Array.from({ length: count }, (_, index) => `site${index}`);
+    const sites = names.map((name, index) => ({
+      hosts: [`${prefix}.${name}.example`],
+      backend: `pool${index % pools}`,
+    }));
+    const backends = Object.fromEntries(
+      sites.map(({ backend }) => [backend, { service: 'shop', port: ports.web }]),
+    );
+    return {
+      manifest: () => generated(balancer, { backends, sites, listenPort, listenOn: 'node' }),
+      probes: names.map((name) => ({ host: `www.${name}.example`, path: '/', expect: /^200 / })),
+    };
+  };
+  const cases = {
+    '100 names, 10 backends': contender(100, 'www', 10),
+    '100 wildcards, 10 backends': contender(100, '*', 10),
+    '100 names, 100 backends': contender(100, 'www', 100),
+  };
+  const [few = [], ...many] = await measureAll([contender(10, 'www', 10), ...Object.values(cases)], plan);
+  return Object.keys(cases).flatMap((name, index) =>
+    figuresOf(`${balancer}, ${name}`, many[index] ?? [], { '10 names, 10 backends': few }),
+  );
+}
+
+/** A load balancer at some address, and the requests for it. */
+interface Contender {
+  manifest(address: string): Promise<Manifest>;
+  readonly probes: readonly Probe[];
+}
+
+/** Runs the load balancers side by side, and returns the rounds of each. */
+async function measureAll(
+  contenders: readonly Contender[],
+  { rounds, seconds, cores }: Plan,
+): Promise<Round[][]> {
+  const running = await Promise.all(
+    contenders.map(async (contender, index) => ({
+      ...contender,
+      host: await HostUnderTrial.start(`${network}.${8 + index}`, nodes, services),
+    })),
   );
   try {
     await Promise.all(
-      contenders.map(async ({ manifest, host }) => {
-        const job = { address: host.address, nodes, outside, more };
-        await host.converge(confined(await manifest(balancer, job), cores.balancer));
+      running.map(async ({ manifest, host, probes }) => {
+        await host.converge(confined(await manifest(host.address), cores.balancer));
         await checkAnswers(host, probes);
       }),
     );
-    const measurements = contenders.map(
-      ({ host }) =>
-        () =>
-          measure(host, probes, seconds, cores.others),
-    );
+    const measurements = running.map(({ host, probes }) => async () => {
+      // While the others were measured, it closed its idle connections to the backends. This opens them again.
+      await measure(host, probes, seconds, cores.others);
+      return measure(host, probes, seconds, cores.others);
+    });
     // These ratios are close to 1, so they need more rounds than those of rules.
-    const [ours = [], ...others] = await interleaved(measurements, rounds * 2);
-    const peers = Object.keys(configurations)
-      .slice(1)
-      .map((name, index) => [name, others[index]]);
-    return figuresOf(`${balancer}, ${sites} sites`, ours, Object.fromEntries(peers));
+    return await interleaved(measurements, rounds * 2);
   } finally {
-    await Promise.all(contenders.map(({ host }) => host.stop()));
+    await Promise.all(running.map(({ host }) => host.stop()));
   }
 }

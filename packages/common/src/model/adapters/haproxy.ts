@@ -22,15 +22,16 @@ export function haproxyModel(params: BalancerParams): object {
   const policies = named.flatMap(({ routes }) =>
     routes.flatMap(({ policy, tag }) => (policy && needsLines(policy) ? policyModel(policy, tag) : [])),
   );
-  const wildcards = named.flatMap((one) =>
-    one.site.hosts.filter(isWildcard).map((host) => hostRule(host, keyOf(one))),
+  const wildcardLabels = named.flatMap(({ site }) =>
+    site.hosts.filter(isWildcard).map((host) => host.split('.').length),
   );
   return {
     ...shared,
     ...poolsModel(params),
     paths,
     maxBodyBytes: bytesOf(params.maxBodySize ?? '0'),
-    wildcards: wildcards.sort(ascending(({ rank, to, name }) => `${rank}/${to}/${name}`)),
+    keepaliveProbes: keepaliveProbes(params.lostTimeout ?? '4s'),
+    wildcardLabels: [...new Set(wildcardLabels)].sort((one, other) => one - other),
     redirectsToHttps: named.some((site) => site.redirectsToHttps),
     sites: named.map((site) => siteModel(site, params)),
     headerRoutes: routes.filter(({ hasHeaders }) => hasHeaders),
@@ -47,6 +48,11 @@ const isWildcard = (host: string): boolean => host.includes('*');
 const keyOf = ({ number, redirectsToHttps }: NamedSite): string => `:${number}${redirectsToHttps ? 's' : ''}`;
 const poolOf = ({ inForce }: CompiledRoute, backend: string): string =>
   `${inForce.compress ? 'gzip.' : ''}${backend}_pool`;
+
+/** One a second, after a second of silence. With fewer than three, a lost packet or two would end a connection. */
+function keepaliveProbes(lostTimeout: string): number {
+  return Math.min(Math.max(Math.ceil(parseDuration(lostTimeout) / 1000), 4), 120) - 1;
+}
 
 function ascending<T>(key: (item: T) => string): (one: T, other: T) => number {
   return (one, other) => (key(one) < key(other) ? -1 : 1);
@@ -80,7 +86,7 @@ function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): obj
     return maxBodyBytes > 0 || forwardsAuth ? { index, tag, maxBodyBytes, forwardsAuth } : [];
   });
   const key = keyOf(named);
-  const hosts = site.hosts.flatMap((host) => (isWildcard(host) ? [] : `${host.toLowerCase()} ${key}`));
+  const hosts = site.hosts.map((host) => `${host.toLowerCase().replace(/^\*\.(.+)/, '$1:below')} ${key}`);
   const map = [...hosts, ...routeEntries(named)];
   return { number, key, uses, checks, map, spellings: chunks(spellings, spellingsPerLine) };
 }

@@ -56,6 +56,7 @@ const parameters = {
   healthPath: text,
   readyPath: text,
   maxBodySize: text,
+  lostTimeout: { type: 'string', pattern: '^[0-9]+(ms|s|m)$' },
   extraConfig: {},
   service: text,
   backendPort: number,

@@ -43,6 +43,10 @@ for (const [index, balancer] of balancers.entries()) {
       );
       t.equal(await by('http://a.b.shop.example/'), 'outside');
       t.equal(await by('http://a.eu.shop.example/'), 'canary', 'the longer wildcard wins');
+      t.equal(await by('http://a.b.c.eu.shop.example/'), 'canary');
+      t.equal(await by('http://eu.shop.example/'), 'outside', "a wildcard doesn't match its own domain");
+      for (const host of ['a.myshop.example', 'a.exact.example', 'example'])
+        t.match(await edge.ask(`http://${host}/`), { status: 404 }, host);
       t.match(await edge.ask('http://own.eu.shop.example/'), {
         status: 503,
         headers: { 'retry-after': '5' },
