@@ -1,9 +1,22 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { needs } from '@shoal/common/testing/needs';
 import type { Test } from 'tap';
+import { manual } from '../integration/manual-pages.js';
 import { root } from '../runner/repository.js';
 import type { Outcome } from './follow.js';
+
+/** Tests the guides and examples with matching names, without hosts. */
+export function testPages(t: Test, names: RegExp): void {
+  t.setTimeout(1_800_000);
+  const options = { skip: needs('mount', 'network-namespace', 'iproute2', 'openssl'), timeout: 600_000 };
+  for (const { path, blocks } of manual) {
+    const [, name = ''] = /^(?:docs\/guides|examples)\/(.+)/.exec(path) ?? [];
+    if (names.test(name) && blocks.some(({ language }) => language === 'console'))
+      t.test(path, options, (t) => testPage(t, path));
+  }
+}
 
 /** Follows a page with `try.js`. Each command is an assertion, and those that can't run are listed with the reason. */
 export async function testPage(t: Test, page: string, ...flags: string[]): Promise<void> {

@@ -1,0 +1,4 @@
+import t from 'tap';
+import { testPages } from '../manual/test-pages.js';
+
+testPages(t, /^[l-q]/);
