@@ -1,4 +1,4 @@
-// Plans and applies cluster.yaml, follows its rollout, and searches the logs. See docs/reference/api.md.
+// Plans and applies cluster.yaml, follows its rollout, and searches the logs. See docs/reference/api-clients.md.
 package main
 
 import (

@@ -12,16 +12,13 @@ import { run } from '../lab/machine/command.js';
 const example = join(import.meta.dirname, '../../../examples/api-client');
 const specOf = (name: string) => `cluster: shoal\nservices:\n  ${name}: { blueprint: nginx, nodes: all }\n`;
 
-t.test('programs use the API as docs/reference/api.md describes', async (t) => {
+t.test('programs use the API as docs/guides/api.md describes', async (t) => {
   const directory = await temporaryDirectory(t);
   const logger = createLogger({ name: 'test', level: 'silent' });
   const { addresses, credentialsFile } = await controllerFor(t, { directory, network: '127.94.1', logger });
   const url = { 'https://shoal.example.com': `http://${addresses.http}` };
-  const block = procedure(
-    'API tokens',
-    { ...url, 'controller.example.com:9898': addresses.grpc },
-    'reference/api.md',
-  );
+  const local = { '127.0.0.1:9897': addresses.http };
+  const firstCall = procedure('Make a first call', local, 'guides/api.md');
   const shell = async (script: string, env: NodeJS.ProcessEnv, cwd = directory) => {
     const start = `cd '${cwd}'; shoal() { '${process.execPath}' '${programFile()}' "$@"; }`;
     const base = { PATH: process.env['PATH'], HOME: directory, npm_config_update_notifier: 'false' };
@@ -30,16 +27,21 @@ t.test('programs use the API as docs/reference/api.md describes', async (t) => {
     ).stdout;
   };
   const admin = { SHOAL_CREDENTIALS: credentialsFile };
-  const program = { SHOAL_TOKEN: await shell(`${block('api-token create')}printf %s "$SHOAL_TOKEN"`, admin) };
+  const token = await shell(`${firstCall('api-token create')}printf %s "$token"`, admin);
+  const program = { SHOAL_TOKEN: token };
 
-  await t.test('with curl', { skip: needs('curl', 'jq') }, async (t) => {
+  await t.test('with curl', { skip: needs('curl', 'jq', 'openssl') }, async (t) => {
     await writeFile(join(directory, 'cluster.yaml'), specOf('web'));
-    const output = await shell(block('curl'), program);
-    t.match(output, /"name":"token:deploy".*"revisions":\[\].*"revision":1.*data: /s);
+    const apply = procedure('Apply a spec', local, 'guides/api.md');
+    const retry = procedure('Retry a change safely', local, 'guides/api.md');
+    const script = firstCall('curl') + apply('spec/apply') + apply('rollout/watch') + retry('curl');
+    t.match(await shell(script, { token }), /"name": "token:deploy".*\n1\nsucceeded\n.*"revision":1/s);
   });
 
   await t.test('with the shoal command', async (t) => {
-    t.match(await shell(block('shoal whoami'), program), 'token:deploy');
+    const server = { 'controller.example:9898': addresses.grpc };
+    const script = procedure('Call from another host', server, 'guides/api.md')('shoal whoami');
+    t.match(await shell(script, { token }), 'token:deploy');
   });
 
   await t.test('with a generated client', { skip: needs('curl', 'jq') }, async (t) => {
@@ -59,7 +61,7 @@ t.test('programs use the API as docs/reference/api.md describes', async (t) => {
       // @ts-expect-error
       (await createClient<paths>().GET('/api/v1/status')).data?.noSuchField;`,
     );
-    const script = procedure('A TypeScript client', url, 'reference/api.md')('npm run build');
+    const script = procedure('A TypeScript client', url, 'reference/api-clients.md')('npm run build');
     t.match(await shell(script, program, copy), 'revision 2 by token:deploy');
     const env = { SHOAL_URL: `http://${addresses.http}`, SHOAL_TOKEN: program.SHOAL_TOKEN.slice(0, -1) };
     await t.rejects(shell('node dist/apply.js', env, copy), /api-token-malformed/);
@@ -73,8 +75,11 @@ t.test('programs use the API as docs/reference/api.md describes', async (t) => {
       /deploy +active +operator .* never .*\nThe old value of deploy works until .* from 127\./,
     );
     t.equal(await shell('shoal api-token revoke deploy', admin), 'revoked deploy\n');
-    await t.test('curl is refused', { skip: needs('curl') }, async (t) => {
-      await t.rejects(shell(block('curl'), program), /error: 401/);
+    await t.test('curl is refused', { skip: needs('curl', 'jq') }, async (t) => {
+      await t.rejects(
+        shell(firstCall('curl').replace('curl', 'set -o pipefail; curl -f'), { token }),
+        /error: 401/,
+      );
     });
   });
 });

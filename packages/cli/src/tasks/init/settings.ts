@@ -98,7 +98,9 @@ export function settingLines(questions: readonly Question[]): string[] {
       .find(({ key, value }) => when?.({ [key]: value }));
     const required = cause ? ` (required with ${cause.key}=${cause.value})` : ' (required)';
     const need = suggested ? ` (default: ${suggested})` : isRequired ? required : '';
-    const text = new Help().boxWrap(`${label}${need}\n${hint}`.trim(), 70);
+    // Hints are written for forms, in which a list has several lines.
+    const advice = hint.replace(/(One|A path) on each line/, 'Separated by commas');
+    const text = new Help().boxWrap(`${label}${need}\n${advice}`.trim(), 70);
     return `  ${usageOf(question).padEnd(25)}  ${text.replaceAll('\n', '\n'.padEnd(30))}`;
   });
 }

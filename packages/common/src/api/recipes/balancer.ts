@@ -98,7 +98,7 @@ export function balancerQuestions(around: RecipeContext, nodes: NodeSelector): Q
       key: 'certificate',
       label: 'Certificate',
       kind: 'certificate',
-      hint: 'Browsers warn about the cluster’s CA until you import it. The certificate’s page has it.',
+      hint: 'A stored certificate, or by default a new one from the cluster’s CA. Browsers warn about that CA until you import it from the certificate’s page in the console.',
       at: /\/(tls|tlsCertificate)(\/|$)/,
     },
     { ...port(443, 8443), key: 'tlsPort', label: 'HTTPS port', hint: '', at: /-lb\/params\/tlsPort/ },
