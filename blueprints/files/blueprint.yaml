@@ -11,13 +11,14 @@ parameters:
     type: string
     certificateFor: hostname
     examples: [{ certificate: files }]
-    description: A certificate from the cluster's CA for hostname, which no other service has
+    description: >-
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: files.internal
-    description: The name in the certificate. The nodes recognize each other by it
+    description: Host name in the service's certificate, by which its nodes recognize each other
   folders:
     type: object
     minProperties: 1
@@ -32,29 +33,31 @@ parameters:
           type: string
           pattern: '^(/(?!\.\.?(/|$))[A-Za-z0-9_@+=,.-]+)+$'
           expected: an absolute path such as /srv/pages, without spaces or a slash at the end
-          description: Where the folder is on each node
+          description: Absolute path of the folder on each node
         owner:
           type: string
           pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,31}$"
           expected: a user's name
-          description: "A user that exists on each node. Default: root"
+          description: "User who owns the folder. The user must exist on each node. Default: root"
         group:
           type: string
           pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,31}$"
           expected: a group's name
-          description: "Default: the owner's group"
+          description: "Group that owns the folder. Default: the owner's group"
         mode:
           type: string
           pattern: "^[02]7[0-7]{2}$"
           expected: a mode in quotes, such as "0750"
-          description: "Permissions of the folder itself. Default: 0755"
+          description: "Octal permissions of the folder itself, not of its files. Default: 0755"
         files:
           type: object
           propertyNames:
             pattern: '^(?!(.*/)?\.\.?(/|$))[^/\x00-\x1f]+(/[^/\x00-\x1f]+)*$'
             expected: a relative path without "..", such as css/site.css
           additionalProperties: { type: string }
-          description: Texts by relative path. They replace files of the archive
+          description: >-
+            Text files of a versioned folder, as contents by relative path. They replace the archive's files of the
+            same path
         archive:
           type: object
           properties:
@@ -62,29 +65,34 @@ parameters:
               type: string
               pattern: '^(https?://[^\s/@]+|file://)/\S*$'
               expected: an http, https or file URL without user and password
-              description: A tar or zip archive
+              description: URL of the tar or zip archive
             sha256:
               type: string
               pattern: "^[0-9a-f]{64}$"
               expected: 64 characters from 0-9 and a-f
-              description: Its checksum
+              description: SHA-256 checksum of the archive, as sha256sum prints it
             strip:
-              {
-                type: integer,
-                minimum: 0,
-                maximum: 20,
-                description: "Leading directories to remove. Default: 0",
-              }
+              type: integer
+              minimum: 0
+              maximum: 20
+              description: "Number of leading directories to remove from each path in the archive. Default: 0"
           required: [url, sha256]
           additionalProperties: false
-          description: An archive with the folder's content
-        shared: { type: boolean, description: "The folder can be written on any node. Default: false" }
+          description: Archive that each node downloads and unpacks as the content of a versioned folder
+        shared:
+          type: boolean
+          description: >-
+            Let programs write to the folder on any node, and copy their changes to the others. If false, the folder is
+            versioned, and gets its content from files and archive. Default: false
         merge:
           type: boolean
-          description: "A node that joins a shared folder can bring its own files. Default: false"
+          description: >-
+            Accept a new node whose shared folder already has files, and copy those to all nodes. Default: false
         mayBeEmptied:
           type: boolean
-          description: "Deleting all files of a shared folder at once needs no confirmation. Default: false"
+          description: >-
+            Replicate the deletion of all files of a shared folder without waiting for a confirmation, as a queue
+            needs. Default: false
       required: [path]
       additionalProperties: false
     examples:
@@ -94,51 +102,55 @@ parameters:
           uploads: { path: /srv/uploads, shared: true },
         },
       ]
-    description: Folders by name. Removing one here keeps its files
+    description: Folders to keep the same on all nodes, by name. Removing an entry keeps the folder's files
   keepDeleted:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 30d
     default: 30d
-    description: How long deleted and overwritten files of shared folders can be restored
+    description: Time for which nodes keep deleted and overwritten files of shared folders, so that you can restore them
   maxLag:
     type: string
     pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
     expected: 10s to 999s, or 1m to 59m
     default: 20s
-    description: A node that receives nothing for this long is unhealthy
+    description: Time without contact with the other nodes after which a node is unhealthy
   backupDirectory:
     type: string
     pattern: '^(/(?!\.\.?(/|$))[A-Za-z0-9_@+=,.-]+)+$'
     expected: an absolute path such as /mnt/backups, without spaces or a slash at the end
     default: /var/backups/shoal-files
-    description: Where each node writes its backups. It should be on other storage
+    description: Folder for the backups of shared folders, preferably on other storage
   backupEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 12h
     default: 1d
-    description: Time between backups
+    description: Time between scheduled backups. Each node makes its own
   backupsKept:
-    { type: integer, minimum: 1, maximum: 1000, default: 7, description: Backups that each node keeps }
+    type: integer
+    minimum: 1
+    maximum: 1000
+    default: 7
+    description: Number of backups that each node keeps. Older ones are deleted
   listenPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 22000, description: TCP port of Syncthing }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 22000
+    description: TCP port on which Syncthing copies files between the nodes
   healthPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8384,
-      description: TCP port of /health and /metrics,
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8384
+    description: TCP port for health checks and metrics over HTTP (/health and /metrics)
   peerPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8385,
-      description: TCP port for calls between the nodes,
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8385
+    description: TCP port on which the service's nodes check and coordinate with each other
 
 variables:
   unit: files-{{ service.name }}

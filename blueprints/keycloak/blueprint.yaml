@@ -12,18 +12,18 @@ parameters:
     pattern: "^https://[a-z0-9][a-z0-9.-]{0,252}(:[0-9]{1,5})?$"
     expected: a URL with https and without a path, such as https://id.example.com
     examples: ["https://id.example.com"]
-    description: Where browsers and applications reach Keycloak. It is the issuer in tokens
+    description: URL at which browsers and applications reach Keycloak. Each realm's issuer begins with it
   certificate:
     type: string
     certificateFor: internalName
     examples: [{ certificate: keycloak }]
-    description: A certificate from the cluster's CA for internalName
+    description: TLS certificate that Keycloak presents to load balancers, issued by the cluster's CA for internalName
   internalName:
     type: string
     pattern: &host "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: keycloak.internal
-    description: The name that load balancers verify
+    description: Host name in Keycloak's certificate, which load balancers verify
   database:
     type: object
     properties:
@@ -31,41 +31,56 @@ parameters:
         type: string
         pattern: *host
         expected: a host name in lower case
-        description: "The name in the database's certificate. Default: postgresql.internal"
+        description: "Host name of the database server, as in its certificate. Default: postgresql.internal"
       address:
         type: string
         pattern: "^[0-9A-Fa-f:.]+$"
         expected: an IP address
-        description: "Where that name leads, if DNS doesn't know it. For a database in the cluster: { host: SERVICE, via: proxy }, with port 9893"
-      port: { type: integer, minimum: 1, maximum: 65535, description: "Default: 5432" }
+        description: >-
+          IP address of the database server, if DNS can't resolve host. For a database in the cluster, use { host:
+          SERVICE, via: proxy } with port 9893
+      port:
+        type: integer
+        minimum: 1
+        maximum: 65535
+        description: "TCP port of the database server. Default: 5432"
       name:
         type: string
         pattern: "^[A-Za-z0-9_-]{1,63}$"
         expected: a name of up to 63 letters, digits, '_' and '-'
-        description: "Default: keycloak"
-      user: { type: string, minLength: 1, description: "Default: the database's name" }
+        description: "Name of the database. Default: keycloak"
+      user:
+        type: string
+        minLength: 1
+        description: "User with which Keycloak logs in to the database. Default: the database's name"
       ca:
         type: string
         pattern: "^(cluster|none|/[A-Za-z0-9_./-]+)$"
         expected: cluster, none or the path of a PEM file
-        description: "What its certificate must lead to; with none, it isn't verified. Default: cluster"
+        description: >-
+          CA that verifies the database's certificate: cluster, the path of a PEM file, or none to skip verification.
+          Default: cluster
     additionalProperties: false
     default: {}
-    description: The PostgreSQL database
+    description: Connection to the PostgreSQL database in which Keycloak stores its data
   databasePassword:
-    { type: string, minLength: 1, secret: true, examples: [example], description: Password of its user }
+    type: string
+    minLength: 1
+    secret: true
+    examples: [example]
+    description: Password with which Keycloak logs in to the database
   adminPassword:
     type: string
     minLength: 1
     secret: true
     examples: [example]
-    description: The first password of the user admin. It has no effect on a database that has data
+    description: Initial password of Keycloak's temporary administrator, admin. Ignored once the database has data
   automationSecret:
     type: string
     minLength: 16
     secret: true
     examples: [sixteen-characters]
-    description: The secret of the client "shoal", with which the nodes use the admin API
+    description: Secret of the Keycloak client "shoal", with which the nodes call the admin API. Use a random value
   realms:
     type: object
     maxProperties: 100
@@ -77,9 +92,16 @@ parameters:
       properties:
         definition:
           type: [object, string]
-          description: Settings, clients and more, as in a realm file. A mapping, or JSON text
-        overwrite: { type: boolean, description: Also replace values that were changed in Keycloak }
-        signingKey: { type: string, description: "The keys that sign its tokens: { signingKey: NAME }" }
+          description: >-
+            The realm's settings, clients and users, in the format of Keycloak's realm files. A mapping, or JSON text
+        overwrite:
+          type: boolean
+          description: >-
+            Let the spec win if a value was changed both in the spec and in Keycloak. If false, such a rollout is
+            refused
+        signingKey:
+          type: string
+          description: "Set of rotating keys that sign the realm's tokens, as { signingKey: NAME }"
         directory:
           type: object
           properties:
@@ -87,67 +109,93 @@ parameters:
               type: string
               pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
               expected: a service's name
-              description: A service with the blueprint openldap
+              description: Name of the directory's service. It must have the blueprint openldap
             suffix:
               type: string
               pattern: "^[A-Za-z]+=.+$"
               expected: a name such as dc=example,dc=org
-              description: The users are below this entry
+              description: DN of the entry below which Keycloak searches for users
             groupsBase:
               type: string
               pattern: "^[A-Za-z]+=.+$"
               expected: a name such as ou=groups,dc=example,dc=org
-              description: "The groups are below this entry. Default: suffix"
-            password: { type: string, minLength: 1, secret: true, description: Its readerPassword }
-            tlsPort: { type: integer, minimum: 1, maximum: 65535, description: "Default: 636" }
+              description: "DN of the entry below which Keycloak searches for groups. Default: suffix"
+            password:
+              type: string
+              minLength: 1
+              secret: true
+              description: Password of the LDAP account cn=reader. Must equal the directory's readerPassword
+            tlsPort:
+              type: integer
+              minimum: 1
+              maximum: 65535
+              description: "TCP port of the directory's servers for ldaps. Default: 636"
             settings:
               type: object
               additionalProperties: { type: [string, number, boolean] }
-              description: More settings of Keycloak's LDAP provider, such as customUserSearchFilter
+              description: Additional settings for Keycloak's LDAP provider, such as customUserSearchFilter
           required: [service, suffix, password]
           additionalProperties: false
-          description: The directory from which its users and groups come
+          description: LDAP directory from which the realm reads its users and groups
       additionalProperties: false
     default: {}
     examples: [{ shop: { definition: { displayName: Shop } } }]
-    description: Realms by name. Removing one here keeps it in Keycloak
+    description: Realms to create and keep up to date, by name. Removing an entry doesn't delete the realm in Keycloak
   logins:
     type: array
     items:
       type: object
       properties:
-        realm: { type: string, pattern: *realm, expected: a realm's name, description: The client's realm }
-        clientId: { type: string, minLength: 1, description: Its ID }
-        secret: { type: string, minLength: 1, secret: true, description: Its secret }
-        redirectUris: { type: array, items: { type: string }, description: Its callbacks }
+        realm:
+          type: string
+          pattern: *realm
+          expected: a realm's name
+          description: Realm in which to create the client
+        clientId:
+          type: string
+          minLength: 1
+          description: Client ID with which oauth2-proxy identifies itself
+        secret:
+          type: string
+          minLength: 1
+          secret: true
+          description: Client secret with which oauth2-proxy authenticates
+        redirectUris:
+          type: array
+          items: { type: string }
+          description: URLs to which Keycloak may redirect browsers after a login
       required: [realm, clientId, secret, redirectUris]
       additionalProperties: false
     default: []
-    description: Clients for oauth2-proxy. Shoal adds one for each service that names this one in keycloak
+    description: >-
+      OpenID Connect clients for oauth2-proxy. Shoal fills this in for each service whose parameter keycloak names this
+      service
   version:
     type: string
     pattern: "^26\\.([7-9]|[1-9][0-9])\\.[0-9]+$"
     expected: a version from 26.7.0 to 26.x
     default: 26.7.4
-    description: Keycloak's version
+    description: Version of Keycloak to download and run
   sha256:
     type: string
     pattern: "^([0-9a-f]{64})?$"
     expected: 64 hexadecimal digits
     default: ""
-    description: Checksum of its archive. The blueprint knows those of 26.7.2 to 26.7.4
+    description: SHA-256 checksum of Keycloak's archive. Required for versions other than 26.7.2 to 26.7.4
   downloadFrom:
     type: string
     pattern: "^https?://\\S+[^/]$"
     expected: the URL of a Maven repository, without a slash at its end
     default: https://repo.maven.apache.org/maven2
-    description: Maven Central, or your mirror of it
+    description: URL of the Maven repository from which nodes download Keycloak, such as your mirror of Maven Central
   extensions:
     type: string
     pattern: &path "^(/[A-Za-z0-9_./-]+)?$"
     expected: an absolute path
     default: ""
-    description: A directory on each node with the folders providers and themes. Change the path to roll out new content
+    description: >-
+      Path of a directory on each node that holds your folders providers and themes. To roll out new content, use a new
+      path
   settings:
     type: object
     propertyNames:
@@ -156,60 +204,72 @@ parameters:
     additionalProperties: { type: [string, number, boolean] }
     default: {}
     examples: [{ log-level: warn }]
-    description: More server options. A change restarts the nodes, one at a time
+    description: >-
+      Additional server options for Keycloak, by name without the leading dashes. A change restarts the servers, one at
+      a time
   heapMegabytes:
     type: integer
     minimum: 256
     maximum: 1000000
     default: 768
-    description: Java's largest heap. The host needs 512 MiB more
+    description: Maximum size of Java's heap, in MiB. The host needs 512 MiB more memory than this
   javaHome:
     type: string
     pattern: *path
     expected: an absolute path
     default: ""
-    description: Java 17 or newer. If empty, the system's default Java is installed, or OpenJDK 21 or 17 if that is too old
+    description: >-
+      Path of an installation of Java 17 or newer. If empty, Shoal installs the system's default Java, or OpenJDK 21 or
+      17 if the default is too old
   javaOptions:
     type: array
     items: { type: string, pattern: "^-[^\\s'\"\\\\]+$", expected: one option without spaces and quotes }
     default: []
-    description: More options for Java
+    description: Additional command-line options for the Java virtual machine
   failoverAfter:
     type: string
     pattern: "^([6-9]|[1-9][0-9]|[1-2][0-9]{2})s$"
     expected: 6s to 299s
     default: 10s
-    description: How long a node can be silent before the others continue without it
+    description: Time for which a Keycloak node can be unresponsive before the others continue without it
   adopt:
     type: string
     pattern: "^([A-Za-z0-9][A-Za-z0-9:_.@-]*\\.service)?$"
     expected: a systemd unit such as keycloak.service
     default: ""
-    description: A stand-alone Keycloak on this service's only node. It is stopped, and its data is copied
+    description: >-
+      systemd unit of an existing Keycloak to take over. Shoal stops it, and copies its data. Its host must be the
+      service's only node
   trustedProxies:
     type: array
     items: { type: string, pattern: "^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$", expected: an IP address or a network }
     default: []
-    description: Load balancers outside of the cluster whose X-Forwarded headers count
-  listenPort: { type: integer, minimum: 1024, maximum: 65535, default: 8443, description: TCP port of HTTPS }
+    description: Addresses or networks of load balancers outside the cluster whose X-Forwarded headers Keycloak trusts
+  listenPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8443
+    description: TCP port on which Keycloak accepts HTTPS requests
   managementPort:
     type: integer
     minimum: 1024
     maximum: 65535
     default: 9000
-    description: TCP port of Keycloak's /health/ready and /metrics
+    description: >-
+      TCP port of Keycloak's own health check and metrics (/health/ready and /metrics). It has no authentication
   healthPort:
     type: integer
     minimum: 1024
     maximum: 65535
     default: 9001
-    description: TCP port of the blueprint's monitor
+    description: TCP port on which Shoal's monitor reports the node's health and metrics. It has no authentication
   cachePort:
     type: integer
     minimum: 1024
     maximum: 15535
     default: 7800
-    description: TCP port of the cache cluster. It also uses the port 50000 above
+    description: TCP port on which the Keycloak nodes share their caches. They also use this port plus 50000
 
 variables:
   hasDirectory: "{% for realm in params.realms %}{% if realm[1].directory %}yes{% break %}{% endif %}{% endfor %}"

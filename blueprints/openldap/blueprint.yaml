@@ -11,50 +11,55 @@ parameters:
     type: string
     certificateFor: hostname
     examples: [{ certificate: openldap }]
-    description: A certificate from the cluster's CA for hostname, which no other service has
+    description: >-
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: openldap.internal
-    description: The name in the certificate. The nodes recognize each other by it, and clients can verify it
+    description: >-
+      Host name in the service's certificate, by which its nodes recognize each other. Clients can verify it too
   suffix:
     type: string
     pattern: "^(dc|o|ou)=[A-Za-z0-9._-]+( [A-Za-z0-9._-]+)*(,(dc|o|ou|c|l|st)=[A-Za-z0-9._-]+( [A-Za-z0-9._-]+)*)*$"
     expected: a name such as dc=example,dc=org or o=gluu, without spaces after commas
     examples: ["dc=example,dc=org"]
-    description: The name of the top entry. It can't be changed later
+    description: DN of the directory's top entry (the base DN). It can't be changed later
   adminPassword:
     type: string
     pattern: "^[^\\r\\n]+$"
     expected: one line of text
     secret: true
     examples: [example]
-    description: Password of cn=admin,SUFFIX
+    description: Password of the directory's administrator, cn=admin,SUFFIX
   readerPassword:
     type: string
     pattern: "^[^\\r\\n]*$"
     expected: one line of text
     secret: true
     default: ""
-    description: Password of cn=reader, an account for applications that has no entry. If empty, it doesn't exist
+    description: >-
+      Password of cn=reader, an account with which applications read the directory. If empty, the account doesn't exist
   secondReaderPassword:
     type: string
     pattern: "^[^\\r\\n]*$"
     expected: one line of text
     secret: true
     default: ""
-    description: Another password of cn=reader, while applications change to a new one
+    description: Additional password of cn=reader. Set it while you move applications to a new password
   replication:
     type: boolean
     default: true
-    description: Set it to false in perNode to freeze a server's data. That server is closed to clients
+    description: >-
+      Whether a server replicates with the others. Set it to false under perNode to freeze one server's data. That
+      server then refuses clients
   standardSchemas:
     type: array
     items: { enum: [collective, corba, cosine, duaconf, dyngroup, inetorgperson, java, misc, nis, openldap] }
     uniqueItems: true
     default: [cosine, nis, inetorgperson]
-    description: OpenLDAP's own schemas to load after core, in this order
+    description: Schemas that come with OpenLDAP, to load in this order. The schema core is always loaded first
   schemas:
     type: object
     propertyNames:
@@ -66,29 +71,42 @@ parameters:
   memberOf:
     type: boolean
     default: false
-    description: Provide the attribute memberOf, from the groups of the classes groupOfNames and groupOfUniqueNames
+    description: >-
+      Compute each entry's attribute memberOf from the groups (groupOfNames and groupOfUniqueNames) that list it
   passwordPolicy:
     type: object
     properties:
-      minLength: { type: integer, minimum: 1, maximum: 1000, description: Fewest bytes in a new password }
+      minLength:
+        type: integer
+        minimum: 1
+        maximum: 1000
+        description: Minimum length of a new password, in bytes
       history:
-        { type: integer, minimum: 1, maximum: 100, description: Former passwords that can't be used again }
+        type: integer
+        minimum: 1
+        maximum: 100
+        description: Number of previous passwords that a user can't use again
       maxFailures:
-        { type: integer, minimum: 1, maximum: 1000, description: Wrong passwords in a row that lock a user }
+        type: integer
+        minimum: 1
+        maximum: 1000
+        description: Number of consecutive wrong passwords after which a user is locked out
       lockFor:
         type: string
         pattern: "^[1-9][0-9]{0,3}[smhd]$"
         expected: a time such as 30s or 1h
-        description: "How long that lock lasts, and how long a wrong password counts. Default: 15m"
+        description: >-
+          Duration of a lockout, and the time for which a wrong password counts toward maxFailures. Default: 15m
       maxAge:
         type: string
         pattern: "^[1-9][0-9]{0,3}d$"
         expected: days, such as 365d
-        description: Time after which a password expires
+        description: Time from a password's last change until it expires
     additionalProperties: false
     default: {}
     examples: [{ minLength: 12, maxFailures: 10 }]
-    description: Rules for users' passwords. Without any, locks on users have no effect
+    description: >-
+      Rules for users' passwords and lockouts. Without at least one rule, locked and disabled users can log in
   indexes:
     type: object
     propertyNames: { pattern: "^[A-Za-z][A-Za-z0-9-]*$", expected: an attribute's name }
@@ -97,7 +115,9 @@ parameters:
       pattern: "^(eq|pres|sub|approx)(,(eq|pres|sub|approx))*$"
       expected: eq, pres, sub or approx, or several such as "eq,sub"
     default: { cn: "eq,sub", sn: "eq,sub", mail: "eq,sub", uid: eq, member: eq }
-    description: Indexes by attribute. objectClass, entryCSN and entryUUID always have one
+    description: >-
+      Search indexes, as index types by attribute. Your value replaces the default. objectClass, entryCSN and entryUUID
+      are always indexed
   access:
     type: array
     minItems: 1
@@ -105,11 +125,20 @@ parameters:
     default:
       - to attrs=userPassword by self =xw by anonymous auth by * none
       - to * by users read by * none
-    description: Access rules as in slapd.access(5). The administrator can always do everything
+    description: >-
+      Access rules in the syntax of slapd.access(5). Your list replaces the default. The administrator always has full
+      access
   sizeLimit:
-    { type: integer, minimum: 1, default: 500, description: Most entries in a result or in one page of it }
+    type: integer
+    minimum: 1
+    default: 500
+    description: Maximum number of entries in a search result, or in one page of a paged search
   maxGigabytes:
-    { type: integer, minimum: 1, maximum: 10000, default: 16, description: Largest size of the database }
+    type: integer
+    minimum: 1
+    maximum: 10000
+    default: 16
+    description: Maximum size of each server's database, in GiB
   cleaner:
     type: object
     properties:
@@ -117,73 +146,81 @@ parameters:
         type: string
         pattern: "^[A-Za-z][A-Za-z0-9-]*$"
         expected: an attribute's name
-        description: It holds the time at which an entry expires
+        description: Attribute that holds the time at which an entry expires
       filter:
         type: string
         pattern: "^\\(.+\\)$"
         expected: an LDAP filter such as (del=TRUE)
-        description: Only entries that also match this are deleted
+        description: LDAP filter that an expired entry must also match to be deleted
       every:
         type: string
         pattern: "^[1-9][0-9]{0,3}[smhd]$"
         expected: a time such as 30s or 1h
-        description: "Time between runs. Default: 1m"
+        description: "Time between searches for expired entries. Default: 1m"
     additionalProperties: false
     default: {}
     examples: [{ attribute: exp, filter: (del=TRUE) }]
-    description: Delete expired entries. Without it, none are deleted
+    description: Job that regularly deletes expired entries. If empty, no entries are deleted
   maxLag:
     type: string
     pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
     expected: 10s to 999s, or 1m to 59m
     default: 20s
-    description: A server that misses a change for this long is unhealthy
+    description: Replication lag above which a server is unhealthy
   compareEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 6h
     default: 1h
-    description: Time between comparisons of all entries on all servers
+    description: Time between automatic checks that all servers have the same entries
   backupDirectory:
     type: string
     pattern: "^(/[A-Za-z0-9._/-]+)?$"
     expected: an absolute path
     default: ""
-    description: "An existing folder for backups, best on other storage. Default: /var/backups/openldap-SERVICE"
+    description: "Existing folder for backups, preferably on other storage. Default: /var/backups/openldap-SERVICE"
   backupEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 12h
     default: 1d
-    description: Time between the backups of each node
+    description: Time between scheduled backups. Each node makes its own
   backupsKept:
-    {
-      type: integer,
-      minimum: 1,
-      maximum: 1000,
-      default: 7,
-      description: Number of backups that each node keeps,
-    }
-  listenPort: { type: integer, minimum: 1, maximum: 65535, default: 389, description: TCP port for StartTLS }
-  tlsPort: { type: integer, minimum: 1, maximum: 65535, default: 636, description: TCP port for ldaps }
+    type: integer
+    minimum: 1
+    maximum: 1000
+    default: 7
+    description: Number of backups that each node keeps. Older ones are deleted
+  listenPort:
+    type: integer
+    minimum: 1
+    maximum: 65535
+    default: 389
+    description: TCP port for LDAP clients that use StartTLS
+  tlsPort:
+    type: integer
+    minimum: 1
+    maximum: 65535
+    default: 636
+    description: TCP port for LDAP clients that use TLS from the start (ldaps)
   healthPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8389,
-      description: "TCP port of /health, /ready and /metrics",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8389
+    description: TCP port for health checks and metrics over HTTP (/health, /ready and /metrics)
   peerPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8390,
-      description: TCP port for calls between the monitors,
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8390
+    description: TCP port on which the service's nodes check and coordinate with each other
   replicationPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 8391, description: TCP port for replication }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8391
+    description: TCP port on which the servers replicate with each other
 
 variables:
   unit: openldap-{{ service.name }}

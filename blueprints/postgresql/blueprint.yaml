@@ -15,18 +15,21 @@ parameters:
     type: string
     certificateFor: hostname
     examples: [{ certificate: postgresql }]
-    description: A certificate from the cluster's CA for hostname, which no other service has
+    description: >-
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: postgresql.internal
-    description: The name in the certificate. The nodes recognize each other by it, and clients can verify it
+    description: Host name in the service's certificate, which its nodes and clients verify. It can't be changed later
   majorVersion:
     type: integer
     enum: [0, 15, 16, 17, 18]
     default: 0
-    description: Installs this version of PostgreSQL. With 0, a service keeps its version, and a new one gets its first host's
+    description: >-
+      Major version of PostgreSQL to install. With 0, a new service gets its first host's default version, and keeps
+      it. Existing data isn't upgraded
   databases:
     type: object
     maxProperties: 100
@@ -40,12 +43,14 @@ parameters:
           type: string
           minLength: 1
           secret: true
-          description: Password of the user with the database's name
+          description: Password of the database's user, who has the same name as the database
         secondPassword:
           type: string
           minLength: 1
           secret: true
-          description: Password of the user NAME-2, who acts as the first user. Alternate between them to rotate passwords
+          description: >-
+            Password of a second user, DATABASE-2, who has the same rights. To rotate passwords without failed logins,
+            alternate between the two users
         extensions:
           type: array
           maxItems: 50
@@ -53,11 +58,15 @@ parameters:
             type: string
             pattern: "^[a-z][a-z0-9_-]{0,62}$"
             expected: an extension's name, such as pg_trgm
-          description: Extensions to create in it, with those that they need. Removing one here doesn't drop it
+          description: >-
+            PostgreSQL extensions to create in the database, with their dependencies. Removing one from the list
+            doesn't drop it
       required: [password]
       additionalProperties: false
     default: {}
-    description: Databases by name. Each belongs to a user of the same name. Removing one disables that user's login, and keeps its data
+    description: >-
+      Databases to create, by name. Each gets a user of the same name as its owner. Removing an entry disables that
+      user's login, and keeps the data
   clients:
     type: array
     items:
@@ -65,7 +74,7 @@ parameters:
       pattern: "^(all|[0-9A-Fa-f:.]+/[0-9]{1,3})$"
       expected: all, or a network such as 10.0.0.0/8
     default: [all]
-    description: Networks from which these users can connect. TLS is always required
+    description: Networks from which the databases' users can connect, in CIDR notation, or all. TLS is always required
   packages:
     type: array
     items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
@@ -73,9 +82,13 @@ parameters:
     maxItems: 100
     default: []
     examples: [[postgresql-15-postgis-3]]
-    description: Packages with extensions that don't come with PostgreSQL
+    description: Additional apt packages to install on each node, for extensions that don't come with PostgreSQL
   maxConnections:
-    { type: integer, minimum: 20, maximum: 10000, default: 200, description: Most connections to one server }
+    type: integer
+    minimum: 20
+    maximum: 10000
+    default: 200
+    description: Maximum number of simultaneous connections to each server (max_connections)
   settings:
     type: object
     propertyNames:
@@ -87,19 +100,20 @@ parameters:
       expected: a number, true, false, or one line of text
     default: {}
     examples: [{ shared_buffers: 2GB }]
-    description: More settings for postgresql.conf. A change restarts the nodes, one at a time
+    description: Additional settings for postgresql.conf, by name. A change restarts the servers, one at a time
   failoverAfter:
     type: string
     pattern: "^([7-9]|[1-9][0-9]|[1-2][0-9]{2})s$"
     expected: 7s to 299s
     default: 10s
-    description: How long the primary can be silent before a replica replaces it
+    description: >-
+      Time for which the primary can be unresponsive before a replica replaces it. On Debian 13, at least 20s applies
   maxLag:
     type: string
     pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
     expected: 10s to 999s, or 1m to 59m
     default: 30s
-    description: A replica whose data is older than this is unhealthy
+    description: Replication lag above which a replica is unhealthy
   backupRepository:
     type: object
     propertyNames:
@@ -125,21 +139,27 @@ parameters:
       expected: one line of text
     default: {}
     examples: [{ path: /mnt/backups }]
-    description: Where all nodes store backups, as repository options of pgBackRest. Without it there are no backups
+    description: >-
+      Backup storage that all nodes can reach, as pgBackRest's repository options without the prefix repo-. If empty,
+      no backups are made
   backupEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 12h
     default: 1d
-    description: Time between backups
+    description: Time between scheduled backups. Needs backupRepository
   fullBackupEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 7d
     default: 7d
-    description: Time between full backups. The others hold only changes
+    description: Time between full backups. The backups in between are incremental
   fullBackupsKept:
-    { type: integer, minimum: 1, maximum: 1000, default: 2, description: Older backups are deleted }
+    type: integer
+    minimum: 1
+    maximum: 1000
+    default: 2
+    description: Number of full backups to keep. Older ones are deleted, with their incremental backups
   restore:
     type: object
     properties:
@@ -147,49 +167,51 @@ parameters:
         type: string
         pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
         expected: a service's name
-        description: The service that made the backup
+        description: Name of the service that made the backup
       repository:
         type: object
         propertyNames: { pattern: "^[a-z][a-z0-9-]{0,62}$" }
         properties: *credentials
         additionalProperties: { type: [string, integer], pattern: "^[^\\r\\n]+$" }
-        description: Its backupRepository
+        description: Storage that holds the backup, written like the original service's backupRepository
       time:
         type: string
         pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,6})?(Z|[+-][0-9]{2}(:[0-9]{2})?)$"
         expected: a time with its zone, such as 2027-03-01T12:00:00Z
-        description: "Restore the data as it was at this time. Default: the newest"
+        description: "Point in time to restore, with its time zone. Default: the newest data in the repository"
     additionalProperties: false
     default: {}
-    description: Start a new service from a backup. It has no effect on a service that has data
+    description: Backup from which a new service gets its data. Ignored once the service has data
   listenPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 5432, description: TCP port of PostgreSQL }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 5432
+    description: TCP port on which PostgreSQL accepts clients and replicas
   healthPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8009,
-      description: "TCP port of /health, /primary and /metrics",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8009
+    description: TCP port for health checks and metrics over HTTP (/health, /primary and /metrics)
   patroniPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 8008, description: TCP port of Patroni }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8008
+    description: TCP port of the API of Patroni, which manages failover. Only the service's nodes use it
   etcdPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 2479,
-      description: TCP port of the service's own etcd for clients,
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 2479
+    description: Client port (TCP) of the service's own etcd, in which the nodes elect the primary
   etcdPeerPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 2480,
-      description: TCP port of that etcd for its members,
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 2480
+    description: TCP port on which the members of the service's own etcd replicate
 
 variables:
   unit: postgresql-{{ service.name }}

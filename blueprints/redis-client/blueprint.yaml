@@ -10,45 +10,50 @@ parameters:
     pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
     expected: a service's name
     examples: [cache]
-    description: The service with the blueprint redis
+    description: Name of the Redis service to connect to. It must have the blueprint redis
   certificate:
     type: string
     examples: [{ certificate: redis-client }]
-    description: Any certificate from the cluster's CA, except that of the Redis service. Only its CA is used
+    description: >-
+      Any certificate from the cluster's CA, except the Redis service's own. Only its CA is used, to verify the Redis
+      servers
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: redis.internal
-    description: The hostname of the Redis service
+    description: Host name to verify in the Redis servers' certificate. Must equal the Redis service's hostname
   tunnelPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 16379,
-      description: "TCP port on 127.0.0.1 that leads to the primary",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 16379
+    description: >-
+      TCP port on 127.0.0.1 that forwards to the current Redis primary. Applications connect to it without TLS
   healthPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8381,
-      description: "TCP port of /health and /metrics on 127.0.0.1",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8381
+    description: TCP port on 127.0.0.1 for the tunnel's health check and metrics (/health and /metrics)
   redisPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 6379,
-      description: "The listenPort of the Redis service",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 6379
+    description: TCP port of the Redis servers. Must equal the Redis service's listenPort
   sentinelPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 26379, description: "Its sentinelPort" }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 26379
+    description: TCP port of the Sentinels. Must equal the Redis service's sentinelPort
   redisHealthPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 8379, description: "Its healthPort" }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8379
+    description: TCP port of the Redis servers' health checks. Must equal the Redis service's healthPort
 
 variables:
   redis: "{{ params.service }}"

@@ -13,30 +13,34 @@ parameters:
     type: string
     certificateFor: hostname
     examples: [{ certificate: redis }]
-    description: A certificate from the cluster's CA for hostname, which no other service has
+    description: >-
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
     expected: a host name in lower case
     default: redis.internal
-    description: The name in the certificate. The nodes recognize each other by it, and clients can verify it
+    description: Host name in the service's certificate, which its nodes and clients verify. It can't be changed later
   password:
     type: string
     minLength: 1
     secret: true
     examples: [a long random text]
-    description: The applications' password for Redis and Sentinel
+    description: Password with which applications log in to Redis and Sentinel
   secondPassword:
     type: string
     secret: true
     default: ""
-    description: Another password that is accepted, while applications change to a new one
+    description: >-
+      Additional password that Redis and Sentinel accept. Set it while you move applications to a new password
   maxMemory:
     type: string
     pattern: "^([1-9][0-9]?%|[1-9][0-9]{0,5}(mb|gb))$"
     expected: a share of the host's memory such as 25%, or a size such as 512mb or 4gb
     default: 25%
-    description: Memory for data. At this limit writes fail, unless settings has a maxmemory-policy
+    description: >-
+      Memory limit for data, as a size or a percentage of the host's memory. At the limit, writes fail, unless settings
+      has a maxmemory-policy that evicts keys
   settings:
     type: object
     propertyNames:
@@ -48,67 +52,70 @@ parameters:
       expected: a number, true, false, or one line of text
     default: {}
     examples: [{ maxmemory-policy: volatile-lru }]
-    description: More settings for redis.conf. A change restarts the nodes, one at a time
+    description: Additional settings for redis.conf, by name. A change restarts the servers, one at a time
   failoverAfter:
     type: string
     pattern: "^([4-9]|[1-9][0-9])s$"
     expected: 4s to 99s
     default: 5s
-    description: How long the primary can be silent before a replica replaces it
+    description: Time for which the primary can be unresponsive before a replica replaces it
   maxLag:
     type: string
     pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
     expected: 10s to 999s, or 1m to 59m
     default: 15s
-    description: A replica whose data is older than this is unhealthy, and isn't promoted
+    description: Replication lag above which a replica is unhealthy, and isn't promoted to primary
   backupDirectory:
     type: string
     pattern: "^(/[^\\r\\n]*)?$"
     expected: an absolute path
     default: ""
-    description: "A folder on other storage, which the user redis can write to. Default: /var/backups/redis-SERVICE"
+    description: >-
+      Folder for backups, preferably on other storage. The user redis must be able to write to it. Default:
+      /var/backups/redis-SERVICE
   backupEvery:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"
     expected: minutes, hours or days, such as 12h
     default: 1d
-    description: Time between the backups of each node
+    description: Time between scheduled backups. Each node makes its own
   backupsKept:
-    {
-      type: integer,
-      minimum: 1,
-      maximum: 1000,
-      default: 7,
-      description: Older backups of each node are deleted,
-    }
+    type: integer
+    minimum: 1
+    maximum: 1000
+    default: 7
+    description: Number of backups that each node keeps. Older ones are deleted
   listenPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 6379, description: "TCP port of Redis" }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 6379
+    description: TCP port on which Redis accepts clients and replicas, with TLS
   sentinelPort:
-    { type: integer, minimum: 1024, maximum: 65535, default: 26379, description: "TCP port of Sentinel" }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 26379
+    description: TCP port of Redis Sentinel, which manages failover and gives clients the primary's address
   tunnelPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 16379,
-      description: "TCP port on 127.0.0.1 that leads to the primary, for clients without TLS",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 16379
+    description: >-
+      TCP port on 127.0.0.1 that forwards to the current Redis primary. Applications connect to it without TLS
   healthPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8379,
-      description: "TCP port of /health, /primary and /metrics",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8379
+    description: TCP port for health checks and metrics over HTTP (/health, /primary and /metrics)
   peerPort:
-    {
-      type: integer,
-      minimum: 1024,
-      maximum: 65535,
-      default: 8380,
-      description: "TCP port for calls between the nodes",
-    }
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8380
+    description: TCP port on which the service's nodes check and coordinate with each other
 
 variables:
   redis: "{{ service.name }}"
