@@ -97,7 +97,7 @@ parameters:
         overwrite:
           type: boolean
           description: >-
-            Let the spec win if a value was changed both in the spec and in Keycloak. If false, such a rollout is
+            Let a changed definition replace values that were set in Keycloak. If false, a conflicting rollout is
             refused
         signingKey:
           type: string

@@ -166,7 +166,7 @@ export const subjects: readonly Subject[] = [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
       controller('people/api-tokens/ records/audit/ records/idempotency/ base/callers/'),
       cli('tasks/login/'),
-      docs('guides/people.md guides/single-sign-on.md guides/reverse-proxy.md reference/api.md'),
+      docs('guides/cli-login.md guides/single-sign-on.md guides/reverse-proxy.md reference/api.md'),
       ['examples/api-client/'],
     ],
     [
@@ -509,7 +509,7 @@ export const subjects: readonly Subject[] = [
     [
       blueprints('postgresql/ shared/python/'),
       controller('changes/databases/'),
-      docs('guides/postgresql.md'),
+      docs('guides/postgresql-databases.md'),
     ],
     [lab('deploy/deploy-databases.')],
   ),

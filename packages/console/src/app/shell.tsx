@@ -68,7 +68,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/events', EventsPage, 'guides/troubleshooting.md'],
   ['/audit', AuditPage, 'guides/audit.md'],
   ['/apply', ApplyPage, 'guides/rollouts.md#make-a-change'],
-  ['/cli-login', CliLoginPage, 'guides/people.md#log-in-from-the-command-line'],
+  ['/cli-login', CliLoginPage, 'guides/cli-login.md#log-in-from-the-command-line'],
   ['/recovery', RecoveryPage, 'guides/restore.md#when-nodes-are-ahead-of-the-controller'],
   ['/revisions', RevisionsPage, 'guides/rollouts.md'],
   ['/revisions/:number', RevisionPage, 'guides/rollouts.md#undo-a-change'],
@@ -93,7 +93,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/tokens', TokensPage, 'guides/hosts.md#without-ssh'],
   ['/api-tokens', ApiTokensPage, 'reference/api.md#api-tokens'],
   ['/license', LicensePage, 'guides/licensing.md'],
-  ['/account', AccountPage, 'guides/people.md#your-account'],
+  ['/account', AccountPage, 'guides/account.md'],
 ];
 
 /** The frame around every page after the login. It keeps the live connection open. */

@@ -57,7 +57,7 @@ t.test('a database that was removed earlier gets a notice', { bail: true }, asyn
   t.match(await until('the notice', notice), /in: old\. .*shoal service run db disable-login database=old/);
   t.equal(await query('old', 'old'), 'ok');
   await cluster.controller.exec(
-    procedure('Remove a database', { '=app': '=old' }, 'guides/postgresql.md')('shoal'),
+    procedure('After an upgrade from 1.1.0', { '=app': '=old' }, 'guides/postgresql-databases.md')('shoal'),
   );
   t.match(await query('old', 'old'), disabled);
   await until('the end of the notice', async () => (await notice()) === undefined);

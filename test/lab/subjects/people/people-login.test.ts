@@ -39,7 +39,7 @@ const { fingerprint } = await cluster.ask<{ fingerprint: string }>('whoami');
 const manual = procedure(
   'Log in from the command line',
   { 'https://shoal.example.com:9897': url, FINGERPRINT: fingerprint },
-  'guides/people.md',
+  'guides/cli-login.md',
 );
 const lost = procedure('Lost credentials', { NAME: ann.name }, 'guides/troubleshooting.md');
 

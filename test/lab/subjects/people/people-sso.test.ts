@@ -62,7 +62,7 @@ async function runController(t: Test, keycloak: Keycloak, host: string, token?: 
   await writeFile(join(home, token ? 'sso-token' : 'sso-secret'), token ?? secret);
   await writeFile(
     join(home, 'c.yaml'),
-    token ? configured.replace(/( {2}client.*\n)+/, registration) : configured,
+    token ? configured.replace(/( {2}client.*\n)+/, registration.replace(/^(?=.)/gm, '  ')) : configured,
   );
   const controller = onLaptop(t, home, 'controller run --config c.yaml', {
     SHOAL_CONTROLLER_DATA_DIR: join(home, 'data'),

@@ -1,0 +1,2 @@
+skip:
+  psql: runs on a node

@@ -1,0 +1,2 @@
+skip:
+  files-content: runs on a node

@@ -1,0 +1,2 @@
+skip:
+  cat /srv: runs on a node

@@ -1,0 +1,2 @@
+skip:
+  ldappasswd: runs on a node

@@ -1,0 +1,4 @@
+input:
+  shoal secret set: a-typed-value
+skip:
+  ldapwhoami: runs on a node

@@ -1,0 +1,2 @@
+input:
+  shoal secret set: a-typed-value

@@ -1,0 +1,4 @@
+input:
+  shoal secret set: a-typed-value
+skip:
+  redis-cli: runs on a node

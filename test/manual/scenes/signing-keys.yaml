@@ -1,0 +1,2 @@
+needsHosts:
+  shoal key: only real nodes confirm keys

@@ -1,0 +1,1 @@
+setup: echo a-client-secret > /etc/shoal/sso-secret
