@@ -3,7 +3,7 @@ import { commandsOf } from '../manual/blocks.js';
 import { manual, type Page } from './manual-pages.js';
 
 /** Their examples are clicks, and what the console shows then. */
-const inConsole = ['docs/guides/console.md', 'docs/guides/map.md'];
+const inConsole = ['docs/guides/account.md', 'docs/guides/console.md', 'docs/guides/map.md'];
 
 /** The first sections may prepare it, for example with a project's files. */
 function beginsWithOutput({ blocks }: Page): boolean {

@@ -93,7 +93,13 @@ async function fileMistakes(file: string, text: string, page: Page, isWhole: boo
   if (name === 'controller' || name === 'agent') return faults(name, value);
   if (name === 'blueprint') return faults(name, value).filter((fault) => isWhole || fault !== ' required');
   const isInFolder = page.blocks.some((block) => fileOf(block)?.startsWith(join(file, '../services/')));
-  return otherFiles.test(file) || isInFolder ? [] : await specMistakes(text, page, isWhole);
+  // Only manual-examples has a controller that can take the page's own blueprint.
+  const hasOwnBlueprint = allOf(text, /blueprint: ([\w-]+)/g).some((one) =>
+    page.blocks.some((block) => fileOf(block) === `${one}/blueprint.yaml`),
+  );
+  return otherFiles.test(file) || isInFolder || hasOwnBlueprint
+    ? []
+    : await specMistakes(text, page, isWhole);
 }
 
 /** A fragment goes into the nearest whole file above it, after the earlier fragments of its section. */

@@ -160,6 +160,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
+  subject([['docs/guides/', 'examples/', 'test/manual/']], [integration('manual-examples-')]),
   subject([docs('start/tutorial.md')], [lab('hosts/manual-tutorial.')]),
   subject(
     [
