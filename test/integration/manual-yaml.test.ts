@@ -19,6 +19,7 @@ import t from 'tap';
 import { parse } from 'yaml';
 import { type Block, fileOf, placeOf } from '../manual/blocks.js';
 import { withFragment } from '../manual/fragments.js';
+import { sceneOf } from '../manual/scene.js';
 import { root } from '../runner/repository.js';
 import { manual, type Page, parsePage } from './manual-pages.js';
 import { faults } from './schema-faults.js';
@@ -61,13 +62,14 @@ function clusterFor(spec: Spec, page: Page, isWhole: boolean) {
 
 /** With the uploads that the page's `shoal deploy` commands add. */
 function deployed(text: string, page: Page): string {
-  return Object.keys(parse(text).services ?? {})
-    .filter((name) => page.text.includes(`shoal deploy ${name} `))
-    .reduce(
-      (spec, name) =>
-        withFragment(spec, ['services', name, 'params'], `upload: ${name}@sha256:${'a'.repeat(64)}`),
-      text,
-    );
+  const commands = page.text + sceneOf(page.path).setup;
+  const services: Spec['services'] = parse(text).services ?? {};
+  return Object.entries(services)
+    .filter(([name, { params }]) => commands.includes(`shoal deploy ${name} `) && !params?.['url'])
+    .reduce((spec, [name, { blueprint, params }]) => {
+      const file = blueprint === 'app' && !params?.['command'] ? name : `${name}.tar.gz`;
+      return withFragment(spec, ['services', name, 'params'], `upload: ${file}@sha256:${'a'.repeat(64)}`);
+    }, text);
 }
 
 /** What the controller would refuse, or warn of. */
