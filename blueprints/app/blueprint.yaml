@@ -13,7 +13,7 @@ parameters:
     expected: an http or https URL
     default: ""
     examples: ["https://downloads.example/shop-1.0.tar.gz"]
-    description: Where nodes download the program, or an archive with it
+    description: URL from which each node downloads the program, or an archive that contains it. Needs `sha256`
   sha256:
     type: string
     basic: true
@@ -21,36 +21,36 @@ parameters:
     expected: a SHA-256 of 64 hexadecimal digits
     default: ""
     examples: [9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08]
-    description: Checksum of the download
+    description: SHA-256 checksum of the file at `url`, as sha256sum prints it. Nodes refuse a download that doesn't match
   urlHeaders:
     type: object
     propertyNames: { pattern: "^[A-Za-z0-9_-]+$", expected: the name of an HTTP header }
     additionalProperties: { type: string }
     default: {}
     examples: [{ Accept: application/octet-stream }]
-    description: Headers for the request to `url`; they can be secrets. After a redirect, other origins don't get them
+    description: HTTP headers for the request to `url`, such as Authorization. Values can be secrets. They aren't sent after a redirect to another host, port or protocol
   format:
     type: string
     enum: [auto, binary, tar, tar.gz, zip]
     default: auto
-    description: What the download is; auto, by the ending of its name
+    description: File format of the download. With `auto`, the extension of its name decides
   stripDirectory:
     type: boolean
     default: false
-    description: Leave out the top directory of a tar archive, such as shop-1.0/
+    description: Unpack a tar archive without its top directory, such as shop-1.0/
   package:
     type: string
     basic: true
     pattern: "^([A-Za-z0-9][A-Za-z0-9+._-]+)?$"
     expected: a package's name
     default: ""
-    description: A package with the program, or with the runtime for a download
+    description: Name of a system package that contains the program. For runtimes and libraries, use `packages`
   packageVersion:
     type: string
     pattern: "^([0-9A-Za-z][0-9A-Za-z.+:~_^-]*)?$"
     expected: a package's version
     default: ""
-    description: Exactly this version of the package; empty, any
+    description: Exact version of `package` to install. If empty, any version is accepted
   packages:
     type: array
     items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
@@ -58,20 +58,20 @@ parameters:
     maxItems: 100
     default: []
     examples: [[python3-venv, libpq5]]
-    description: Packages that it needs, such as a runtime and libraries
+    description: System packages to install before the program starts, such as its runtime and libraries
   prepare:
     type: array
     items: { type: string, expected: "a text; put numbers in quotes" }
     expected: a list of the program and its arguments, such as [npm, ci]
     default: []
     examples: [[npm, ci]]
-    description: Command that each node runs once in a new release's directory, while the old version serves
+    description: Command that installs dependencies or builds files. Each node runs it once in a new release's directory, while the old version still serves
   prepareTimeout:
     type: string
     pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
     expected: a length of time such as 90s, 5m or 1h
     default: 15m
-    description: Time limit of `prepare`
+    description: How long the `prepare` command may run before the release fails
   assetPaths:
     type: array
     items:
@@ -81,18 +81,18 @@ parameters:
     maxItems: 20
     default: []
     examples: [[dist/assets]]
-    description: Directories with hashed files. Those of the previous release stay available in them
+    description: Directories in the release that contain scripts and styles with hashed names. The previous release's files are copied into them, for pages that are still open
   command:
     type: array
     basic: true
     items: { type: string, expected: "a text; put numbers in quotes" }
     default: []
     examples: [[./bin/shop, serve]]
-    description: Program and arguments. ./ is the directory of the download; empty, the downloaded binary
+    description: The program to start and its arguments, without a shell. Begin with ./ for a file in the release. Can be empty if the release is a single binary
   tasksOnly:
     type: boolean
     default: false
-    description: Run no process of its own, only the service's tasks
+    description: Start no long-running process. The service then only runs its tasks
   environment:
     type: object
     basic: true
@@ -101,7 +101,7 @@ parameters:
     additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
     default: {}
     examples: [{ LOG_LEVEL: info }]
-    description: Environment variables; they can be secrets
+    description: Environment variables of the program, its tasks and `prepare`. Values can be secrets
   files:
     type: object
     propertyNames:
@@ -110,7 +110,7 @@ parameters:
     additionalProperties: { type: string }
     default: {}
     examples: [{ shop.toml: "debug = false\n" }]
-    description: "Files in /run/shoal-app/SERVICE, by name: a text, { secret: NAME }, or { certificate: NAME } for its chain and key"
+    description: "Files to create in /run/shoal-app/SERVICE, by file name. Each is a text, { secret: NAME }, or { certificate: NAME } for a certificate's chain and key"
   port:
     type: integer
     basic: true
@@ -118,38 +118,38 @@ parameters:
     maximum: 65535
     default: 0
     examples: [8080]
-    description: TCP port that the program listens on, which it gets as PORT; 0, none
+    description: TCP port that the program listens on. It gets the number in the variable PORT. Use 0 if it doesn't listen
   surgePort:
     type: integer
     minimum: 0
     maximum: 65535
     default: 0
     examples: [8081]
-    description: A free TCP port for a second copy, which serves while the only instance restarts. With 0, no copy runs
+    description: Free TCP port for a temporary second copy of the program, which serves requests while the service's only instance restarts. With 0, no copy runs
   healthPath:
     type: string
     pattern: '^(/\S*)?$'
     expected: a path such as /healthz
     default: ""
-    description: Path on `port` that answers 2xx or 3xx; empty, the port only has to accept connections
+    description: URL path that the health check requests on `port`. It must answer with 2xx or 3xx. If empty, the port only has to accept connections
   healthHost:
     type: string
     pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"
     expected: a host name such as shop.example
     default: ""
-    description: Host header of the health check; empty, the names of its virtual hosts, then the node's address
+    description: Host header that the health check sends. If empty, it tries the service's host names in the load balancer, and then the node's address
   startTimeout:
     type: string
     pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
     expected: a length of time such as 90s, 5m or 1h
     default: 1m
-    description: A change is rolled back if the program isn't healthy within this time
+    description: How long the program may take to become healthy before the change is rolled back
   user:
     type: string
     pattern: "^([a-z_][a-z0-9_-]{0,31})?$"
     expected: a user's name of up to 32 characters
     default: ""
-    description: The user that runs it, created if missing; empty, app-SERVICE
+    description: Linux user that runs the program, created if it doesn't exist. If empty, the user is app-SERVICE
   writablePaths:
     type: array
     items:
@@ -157,42 +157,42 @@ parameters:
       pattern: '^(/(?!\.\.?(/|$))[\w.@+-]+)+$'
       expected: an absolute path of letters, digits and '_.@+-'
     default: []
-    description: Existing directories that it can write to, besides /var/lib/shoal-app/SERVICE and a /tmp of its own
+    description: Existing directories that the program may write to, besides /var/lib/shoal-app/SERVICE and its private /tmp
   memory:
     type: string
     pattern: "^([1-9][0-9]{0,8}[MG]iB)?$"
     expected: a size such as 512MiB or 2GiB
     default: ""
-    description: Memory limit; empty, none
+    description: Memory limit of each instance, such as 512MiB. If empty, there is no limit
   reloadSignal:
     type: string
     enum: ["", SIGHUP, SIGUSR1, SIGUSR2]
     default: ""
-    description: Signal for shoal service reload; empty, a reload is a restart
+    description: Signal that `shoal service reload` sends to the program. If empty, that command restarts it
   stopSignal:
     type: string
     enum: [SIGTERM, SIGQUIT, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH]
     default: SIGTERM
-    description: Signal for a graceful stop. The main process gets it first
+    description: Signal that asks the program to stop gracefully. Its main process gets the signal before the child processes
   #include shared/systemd/stop-timeout.yaml
   signalAll:
     type: boolean
     default: false
-    description: Send the stop signal to all of its processes at once
+    description: Send the stop signal to all of the program's processes at once. Use this if a wrapper doesn't pass the signal on
   logFormat:
     type: string
     enum: [logfmt, json, combined, plain]
     default: logfmt
-    description: Format of its output. Lines in another format are kept without fields
+    description: Format of the program's output, used to split log lines into searchable fields. Lines in another format are kept as plain text
   statusField:
     type: string
     default: ""
-    description: With `logfmt` and `json`, lines with this field count as requests with that HTTP status
+    description: Name of the log field with the HTTP status, if `logFormat` is `logfmt` or `json`. Lines with this field are counted as requests. If empty, none are
   secondsField:
     type: string
     minLength: 1
     default: duration
-    description: The field with the response time in seconds
+    description: Name of the log field with a request's response time in seconds. Only used with `statusField`
 
 variables:
   unit: shoal-app-{{ service.name }}.service

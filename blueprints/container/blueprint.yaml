@@ -8,27 +8,27 @@ parameters:
     pattern: '^[A-Za-z0-9\[][A-Za-z0-9_.:/@\[\]-]*$'
     expected: an image such as quay.io/keycloak/keycloak:26.0
     examples: ["registry.example/app:1.0"]
-    description: The image, with a tag or a digest
+    description: Name of the container image, with a tag or a digest. Each apply looks up the tag again, and rolls out the image if the tag has moved
   registry:
     type: object
     properties:
-      username: { type: string, description: User name at the registry }
-      password: { type: string, secret: true, description: "Its password or token: { secret: NAME }" }
-      ca: { type: string, description: Certificates (PEM) of further authorities }
-      insecure: { type: boolean, description: "Allow HTTP, and certificates that can't be verified" }
+      username: { type: string, description: User name for the login at the registry }
+      password: { type: string, secret: true, description: "Password or access token for the registry, as { secret: NAME }" }
+      ca: { type: string, description: Additional CA certificates (PEM) to trust for the registry }
+      insecure: { type: boolean, description: "Allow plain HTTP and unverified certificates, even for sending the password" }
     additionalProperties: false
     default: {}
-    description: How to connect to the image's registry
+    description: Login and TLS settings for the image's registry
   entrypoint:
     type: array
     items: { type: string }
     default: []
-    description: Program and its first arguments; empty, the image's
+    description: The program to start and its first arguments. If empty, the image's ENTRYPOINT is used
   command:
     type: array
     items: { type: string }
     default: []
-    description: Arguments of the entrypoint; empty, the image's
+    description: Arguments for the entrypoint. They replace the image's CMD
   environment:
     type: object
     basic: true
@@ -37,14 +37,14 @@ parameters:
     additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
     default: {}
     examples: [{ LOG_LEVEL: info }]
-    description: Environment variables; they can't be secrets
+    description: Environment variables in the container. For secret values, use `secrets` or `secretEnvironment` instead
   secretEnvironment:
     type: object
     secret: true
     propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_.-]*$", expected: the name of an environment variable }
     additionalProperties: { type: string }
     default: {}
-    description: Variables with secrets, for images that can't read files. podman inspect shows them to root
+    description: Environment variables with secret values, for programs that can't read secrets from files. Root on the node can see them with podman inspect
   secrets:
     type: object
     secret: true
@@ -53,7 +53,7 @@ parameters:
       expected: a file name of letters, digits, '_', '.' and '-'
     additionalProperties: { type: string }
     default: {}
-    description: "Files in /run/secrets, by name: { secret: NAME }, or { certificate: NAME } for its chain and key"
+    description: "Files to create in /run/secrets, by file name. Each is { secret: NAME }, or { certificate: NAME } for a certificate's chain and key"
   files:
     type: object
     propertyNames:
@@ -61,7 +61,7 @@ parameters:
       expected: &pathExpected an absolute path without "..", colons and commas
     additionalProperties: { type: string }
     default: {}
-    description: Read-only files, by their path in the container
+    description: Read-only files to create in the container. Each key is an absolute path, and its value is the file's text
   permissions:
     type: object
     propertyNames: { pattern: *path, expected: *pathExpected }
@@ -72,15 +72,15 @@ parameters:
           type: string
           pattern: "^0?[0-7]{3}$"
           expected: octal permissions in quotes, such as "0600"
-          description: "Default: 0444"
+          description: Octal permissions of the file. The default, 0444, lets every user in the container read it
         owner:
           type: string
           pattern: "^[0-9]{1,9}(:[0-9]{1,9})?$"
           expected: UID or UID:GID as numbers in quotes, such as "999:999"
-          description: "Default: root"
+          description: Numeric owner of the file, as UID or UID:GID. The default is root
       additionalProperties: false
     default: {}
-    description: Mode and owner of files and secrets, by their path in the container
+    description: Mode and owner for entries of `files` and `secrets`, by their path in the container
   volumes:
     type: array
     basic: true
@@ -91,171 +91,171 @@ parameters:
           type: string
           pattern: *path
           expected: *pathExpected
-          description: Path in the container
+          description: Path in the container at which the storage is mounted
         name:
           type: string
           pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$"
           expected: a name of letters, digits, '_', '.' and '-'
-          description: A volume on the host that outlives the container and the service
+          description: Name of a podman volume on the node. Its data survives restarts, and stays until the service is purged
         hostPath:
           type: string
           pattern: *path
           expected: *pathExpected
-          description: An existing file or directory of the host
+          description: Existing file or directory on the node to mount
         tmpfs:
           type: string
           pattern: "^[1-9][0-9]{0,8}[KMG]iB$"
           expected: a size such as 64MiB
-          description: Size of a file system in memory
-        readOnly: { type: boolean, description: The container can't write to it }
+          description: Size of a temporary file system in memory, such as 64MiB. Its data is lost at each restart
+        readOnly: { type: boolean, description: Mount the storage read-only }
       required: [path]
       additionalProperties: false
     default: []
     examples: [[{ name: data, path: /data }]]
-    description: Storage, each with `path` and one of `name`, `hostPath` and `tmpfs`
+    description: Storage to mount in the container. Each entry has `path`, and one of `name`, `hostPath` and `tmpfs`
   network:
     type: string
     enum: [host, bridge]
     default: host
-    description: The host's network, or one of its own with published ports
+    description: With `host`, the container shares the node's network. With `bridge`, it has its own, and only `port` and `ports` are forwarded to it
   hostname:
     type: string
     pattern: "^([A-Za-z0-9][A-Za-z0-9.-]{0,62})?$"
     expected: a host name of letters, digits, '.' and '-'
     default: ""
-    description: Host name in the container; empty, the host's, or shoal-SERVICE with the network `bridge`
+    description: Host name inside the container. If empty, it is the node's host name, or shoal-SERVICE with the network `bridge`
   port:
     type: integer
     basic: true
     minimum: 0
     maximum: 65535
     default: 0
-    description: TCP port on the host for requests and the health check; 0, none
+    description: TCP port on the node at which the container gets requests and health checks. Use 0 if it doesn't listen
   address:
     type: string
     pattern: &address "^(node|[0-9A-Fa-f:.]*)$"
     expected: &addressExpected an IP address, or node for the node's own
     default: ""
-    description: With the network `bridge`, where ports are published, or `node`; empty, on all IPv4 addresses
+    description: IP address on which ports are published with the network `bridge`, or `node` for the node's own address. If empty, all IPv4 addresses are used
   containerPort:
     type: integer
     basic: true
     minimum: 0
     maximum: 65535
     default: 0
-    description: With the network `bridge`, the port that the program listens on; 0, the same as `port`
+    description: Port that the program listens on inside the container, with the network `bridge`. With 0, it is the same as `port`
   ports:
     type: array
     items:
       type: object
       properties:
-        port: { type: integer, minimum: 1, maximum: 65535, description: Port on the host }
+        port: { type: integer, minimum: 1, maximum: 65535, description: Port number on the node }
         containerPort:
           {
             type: integer,
             minimum: 1,
             maximum: 65535,
-            description: "Port in the container; default, the same",
+            description: "Port inside the container, with the network `bridge`. The default is the same number as on the node",
           }
         address:
           type: string
           pattern: *address
           expected: *addressExpected
-          description: "Default: the parameter address"
-        protocol: { type: string, enum: [tcp, udp], description: "Default: tcp" }
+          description: IP address on which this port is published, or `node`. The default is the service's parameter `address`
+        protocol: { type: string, enum: [tcp, udp], description: Transport protocol of the port. The default is tcp }
       required: [port]
       additionalProperties: false
     default: []
     examples: [[{ port: 53, protocol: udp }]]
-    description: Further ports
+    description: Ports that the container uses besides `port`. Shoal checks them for conflicts, and forwards them with the network `bridge`
   user:
     type: string
     pattern: '^(\w[\w.-]*(:\w[\w.-]*)?)?$'
     expected: USER or USER:GROUP, such as "1000:1000"
     default: ""
-    description: User in the container; empty, the image's
+    description: User that runs the program in the container, as USER or USER:GROUP. If empty, the image's USER is used
   workingDirectory:
     type: string
     pattern: "^(/.*)?$"
     expected: an absolute path
     default: ""
-    description: Working directory in the container; empty, the image's
+    description: Working directory in the container. If empty, the image's WORKDIR is used
   memory:
     type: string
     pattern: "^([1-9][0-9]{0,8}[MG]iB)?$"
     expected: a size such as 512MiB or 2GiB
     default: ""
-    description: Memory limit; empty, none
+    description: Memory limit of each instance, such as 512MiB. If empty, there is no limit
   cpus:
     type: number
     minimum: 0
     maximum: 4096
     default: 0
-    description: Limit of processor time, in cores; 0, none
+    description: Processor time that the container may use, in cores, such as 1.5. With 0, there is no limit
   pids:
     type: integer
     minimum: 16
     maximum: 4194304
     default: 4096
-    description: Limit of processes and threads
+    description: Maximum number of processes and threads in the container
   readOnly:
     type: boolean
     default: false
-    description: Only volumes, /run, /tmp and /var/tmp are writable
+    description: Make the container's file system read-only, except for volumes, /run, /tmp and /var/tmp
   healthPath:
     type: string
     pattern: '^(/\S*)?$'
     expected: a path such as /healthz
     default: ""
-    description: Path on `port` that answers 2xx or 3xx; empty, the port only has to accept connections
+    description: URL path that the health check requests on `port`. It must answer with 2xx or 3xx. If empty, the port only has to accept connections
   healthHost:
     type: string
     pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"
     expected: a host name such as shop.example
     default: ""
-    description: Host header of the health check; empty, the names of its virtual hosts, then the node's address
+    description: Host header that the health check sends. If empty, it tries the service's host names in the load balancer, and then the node's address
   healthCommand:
     type: array
     items: { type: string }
     default: []
-    description: Command in the container that exits with 0, instead of a check of `port`
+    description: Health check that runs in the container every 5 seconds, and must exit with 0. It replaces the check of `port`
   startTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,3}[sm]$"
     expected: a length of time such as 30s or 5m
     default: 1m
-    description: A change is rolled back if the container isn't healthy within this time
+    description: How long the container may take to become healthy before the change is rolled back
   reloadSignal:
     type: string
     enum: ["", SIGHUP, SIGUSR1, SIGUSR2]
     default: ""
-    description: Signal that makes the program read changed files and secrets; empty, it is restarted
+    description: Signal that makes the program read changed files and secrets. Needs `reloadCheck`. If empty, such a change restarts the container
   reloadCheck:
     type: array
     items: { type: string }
     default: []
-    description: Command in the container that tests changed files before `reloadSignal`, such as [nginx, -t]
+    description: Command that tests changed files in the container before `reloadSignal` is sent, such as [nginx, -t]. If it fails, the change is rolled back
   stopSignal:
     type: string
     enum: ["", SIGTERM, SIGQUIT, SIGINT, SIGUSR1, SIGUSR2, SIGWINCH]
     default: ""
-    description: Signal for a graceful stop; empty, the image's
+    description: Signal that asks the program to stop gracefully. If empty, the image's STOPSIGNAL is used
   #include shared/systemd/stop-timeout.yaml
   logFormat:
     type: string
     enum: [plain, json, combined]
     default: plain
-    description: Format of the standard output. With `json` and `combined`, its lines are counted as requests
+    description: Format of the container's standard output. With `json` and `combined`, Shoal reads it as an access log and counts the requests
   statusField:
     type: string
     minLength: 1
     default: status
-    description: With `json`, the field with the HTTP status; lines without it aren't requests
+    description: Name of the log field with the HTTP status, if `logFormat` is `json`. Only lines with this field are counted as requests
   secondsField:
     type: string
     minLength: 1
     default: duration
-    description: With `json`, the field with the response time in seconds
+    description: Name of the log field with a request's response time in seconds, if `logFormat` is `json`
 
 variables:
   published: "{% if params.address == 'node' %}{{ node.address }}{% else %}{{ params.address }}{% endif %}"
