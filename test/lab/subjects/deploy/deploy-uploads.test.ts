@@ -80,7 +80,7 @@ t.test('after bad input, the old version keeps serving', (t) =>
 );
 
 t.test("the guide's application runs from a folder and from a single file", async (t) => {
-  const steps = guide('Deploy an application');
+  const steps = procedure('Deploy an application', { '[web-1]': 'all' }, 'guides/deploy.md');
   const server = '#!/bin/sh\nexec python3 -m http.server $PORT\n';
   await laptop('shoal apply - --yes', 'cluster: shoal\nservices: {}');
   await laptop('cat > cluster.yaml', steps('services:'));
@@ -94,8 +94,8 @@ t.test("the guide's application runs from a folder and from a single file", asyn
 });
 
 t.test('a static site gets new ETags, keeps its previous assets, and can be undone', async (t) => {
-  const steps = guide('Deploy a static site');
-  await laptop('mkdir -p dist/assets; cat >> cluster.yaml', steps('nginx'));
+  const steps = procedure('Deploy it', { '[web-1]': 'all' }, 'guides/static-sites.md');
+  await laptop('mkdir -p dist/assets; cat >> cluster.yaml', steps('nginx').split('services:\n')[1]);
   const tags = new Set<string | undefined>();
   for (const version of ['v1', 'v2', 'v3', 'v4']) {
     t.match(

@@ -5,23 +5,26 @@ import { cached } from '../../machine/base.js';
 import { run } from '../../machine/command.js';
 
 /** A folder of test/interop/frameworks. */
-export type Framework = 'django' | 'node' | 'spring';
+export type Framework = 'django' | 'python' | 'node' | 'spring';
 
 /** The application's own files. Pages, styles and scripts contain the text `release-0`. */
 export const sourcesOf = (framework: Framework): string =>
   join(import.meta.dirname, '../../../../interop/frameworks', framework);
 
-/** For each, the file that pins its packages, and a script that downloads them to $0. */
-const downloads: Readonly<Record<Framework, readonly [pins: string, script: string]>> = {
-  django: [
-    'requirements.txt',
-    // For the Python of this machine, of Debian 12 and of Debian 13.
-    `/usr/bin/python3 -m venv .venv
+const wheels = [
+  'requirements.txt',
+  // For the Python of this machine, of Debian 12 and of Debian 13.
+  `/usr/bin/python3 -m venv .venv
     for version in '' --python-version=3.11 --python-version=3.13; do
       .venv/bin/pip download $version --no-deps --only-binary=:all: -r requirements.txt -d "$0"
     done
     printf '[global]\\nno-index = true\\nfind-links = /etc/xdg/pip\\n' > "$0/pip.conf"`,
-  ],
+] as const;
+
+/** For each, the file that pins its packages, and a script that downloads them to $0. */
+const downloads: Readonly<Record<Framework, readonly [pins: string, script: string]>> = {
+  django: wheels,
+  python: wheels,
   node: ['package-lock.json', 'npm ci --cache "$0" --no-audit --no-fund --no-update-notifier'],
   spring: ['pom.xml', 'mvn --batch-mode --quiet -Dmaven.repo.local="$0" package'],
 };

@@ -33,7 +33,7 @@ const layouts = {
   'one instance': { '      surgePort: 8081\n': '' },
   'three instances': {
     '      surgePort: 8081\n': '',
-    '[node1] # or several': '[node1, node2, node3] #',
+    '[web-1] # or several': '[node1, node2, node3] #',
   },
 } as const;
 
@@ -96,7 +96,11 @@ export class GuideScene {
 
   async #deploy(t: Test, layout: Layout): Promise<void> {
     const edits = layout === 'one instance with surgePort' ? {} : this.#guide.edits;
-    const block = procedure('Deploy it', { ...layouts[layout], ...edits }, this.#guide.page);
+    const block = procedure(
+      'Deploy it',
+      { ...layouts[layout], ...edits, 'web-1': 'node1' },
+      this.#guide.page,
+    );
     const [spec, began] = [block('services:'), Date.now()];
     writeFileSync(join(this.#project, 'cluster.yaml'), spec);
     const output = await this.shell(block('shoal deploy'));

@@ -1,0 +1,5 @@
+setup: |
+  sh $REPOSITORY/test/manual/scenes/make-image.sh
+  shoal image add app.tar
+needsHosts:
+  shoal service ls: only real nodes count requests

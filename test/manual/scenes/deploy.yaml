@@ -1,0 +1,2 @@
+setup: |
+  sh $REPOSITORY/test/manual/scenes/make-build.sh

@@ -1,0 +1,4 @@
+setup: |
+  sh $REPOSITORY/test/manual/scenes/make-build.sh
+before:
+  --reason: echo Welcome. > build/index.html

@@ -1,0 +1,3 @@
+nodes: [web-1, web-2]
+setup: |
+  mkdir shop; touch shop/app.py shop/requirements.txt

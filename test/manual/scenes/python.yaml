@@ -1,0 +1,1 @@
+nodes: [web-1, web-2]

@@ -1,0 +1,3 @@
+setup: |
+  sh $REPOSITORY/test/manual/scenes/make-image.sh
+  shoal image add app.tar

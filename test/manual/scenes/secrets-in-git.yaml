@@ -1,0 +1,3 @@
+skip:
+  sops encrypt: needs sops
+  shoal apply: needs the encrypted file

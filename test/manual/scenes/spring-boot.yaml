@@ -1,0 +1,3 @@
+nodes: [web-1]
+setup: |
+  mkdir target; echo never started > target/shop.jar

@@ -1,0 +1,2 @@
+setup: |
+  mkdir -p dist/assets; echo Hello. > dist/index.html
