@@ -48,7 +48,7 @@ export const subjects: readonly Subject[] = [
       controller('observe/watch/'),
       agent('converge/rehearsal/ converge/attempt/ observe/traffic/'),
       common('logs/traffic/'),
-      docs('guides/rollouts.md'),
+      docs('guides/rollouts.md reference/verification.md'),
     ],
     [
       lab('truth/ deploy/deploy-broken. rollouts/alone/rolling-change.'),

@@ -193,7 +193,7 @@
     shoal_certificate_renews{certificate}: 1 while its automatic renewal is on schedule.
     shoal_nodes_outdated{needs}: Hosts that need `security-updates` or a `reboot`.
     shoal_maintenance{status}: 1 if the newest system update or upgrade is `in-progress`, or has `failed`.
-    shoal_rollouts{status}: The newest 100 rollouts by [status](docs/guides/rollouts.md#states).
+    shoal_rollouts{status}: The newest 100 rollouts by [status](docs/reference/rollouts.md#states).
     shoal_offers_total{kind}, shoal_offer_bytes_total{kind}: "Manifests sent to nodes, and their size: `full`, or `delta` (only the changes)."
     shoal_event_loop_utilization_ratio: Share of the last ten seconds in which the controller's main thread was busy.
     shoal_sample_interval_floor_seconds: The interval of samples that an [overloaded controller](docs/guides/overload.md) asks for; otherwise 0.

@@ -71,7 +71,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/cli-login', CliLoginPage, 'guides/cli-login.md#log-in-from-the-command-line'],
   ['/recovery', RecoveryPage, 'guides/restore.md#when-nodes-are-ahead-of-the-controller'],
   ['/revisions', RevisionsPage, 'guides/rollouts.md'],
-  ['/revisions/:number', RevisionPage, 'guides/rollouts.md#undo-a-change'],
+  ['/revisions/:number', RevisionPage, 'guides/undo.md'],
   ['/rollouts', RevisionsPage, 'guides/rollouts.md'],
   ['/rollouts/:revision', RolloutPage, 'guides/rollouts.md'],
   ['/git', GitPage, 'guides/git.md'],

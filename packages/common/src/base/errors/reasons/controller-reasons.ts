@@ -437,7 +437,7 @@ export const controllerReasons = {
   'task-in-progress': 'conflict',
   /** only a run that has ended with an unknown result can be resolved */
   'task-not-unknown': 'failed_precondition',
-  /** apply a corrected spec, or [restore a revision](docs/guides/applications.md#before-a-rollout) */
+  /** apply a corrected spec, or [restore a revision](docs/guides/migrations.md) */
   'rollout-after-task': 'failed_precondition',
   /** name a node, or wait until one is online */
   'service-node-needed': 'failed_precondition',
