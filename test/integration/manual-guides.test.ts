@@ -3,7 +3,12 @@ import { commandsOf } from '../manual/blocks.js';
 import { manual, type Page } from './manual-pages.js';
 
 /** Their examples are clicks, and what the console shows then. */
-const inConsole = ['docs/guides/account.md', 'docs/guides/console.md', 'docs/guides/map.md'];
+const inConsole = [
+  'docs/guides/account.md',
+  'docs/guides/console.md',
+  'docs/guides/map.md',
+  'docs/guides/routes.md',
+];
 
 /** The first sections may prepare it, for example with a project's files. */
 function beginsWithOutput({ blocks }: Page): boolean {

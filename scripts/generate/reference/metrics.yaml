@@ -182,7 +182,7 @@
     shoal_export_sent_total{destination,data}, shoal_export_dropped_total: "Log lines or data points that a [destination](docs/guides/export.md) accepted, or rejected permanently. `data`: `logs` or `metrics`."
     shoal_export_gaps_total: How often data was deleted before it was sent.
     shoal_export_backlog_seconds, shoal_export_failing: How far the destination is behind; 1 while requests to it fail.
-    shoal_under_attack: 1 while [under-attack mode](docs/guides/floods.md) is on.
+    shoal_under_attack: 1 while [under-attack mode](docs/guides/under-attack.md) is on.
     shoal_under_attack_provider_failing{provider}: 1 while requests to a protection provider fail.
     shoal_clock_offset_seconds{host}: "How far a connected node's clock is ahead of the controller's; negative: behind."
     shoal_udp_blocked_members{host}: Gossip members that answer a node, or `controller`, over TCP but not over UDP.

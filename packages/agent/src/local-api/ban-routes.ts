@@ -64,7 +64,7 @@ function rememberedProtection(context: () => BanContext): () => Protection {
   };
 }
 
-/** Bans for programs and administrators on this host. docs/guides/floods.md describes the routes. */
+/** Bans for programs and administrators on this host. docs/guides/bans.md describes the routes. */
 export function banRoutes(store: BanStore, context: () => BanContext, node: () => string): LocalRoutes {
   const keeper = new BanKeeper(store, async () => context());
   const author = (body: unknown): string => `${textOf(body, 'by', 'root')} on ${node()}`;

@@ -79,7 +79,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/blueprints/:name', BlueprintPage, 'reference/parameters.md'],
   ['/maintenance', MaintenancePage, 'guides/system-updates.md'],
   ['/secrets', SecretsPage, 'guides/secrets.md'],
-  ['/protection', ProtectionPage, 'guides/floods.md'],
+  ['/protection', ProtectionPage, 'guides/bans.md'],
   ['/certificates', CertificatesPage, 'guides/https.md'],
   ['/certificates/:name', CertificatePage, 'guides/https.md'],
   ['/alerts', AlertsPage, 'guides/alerts.md'],

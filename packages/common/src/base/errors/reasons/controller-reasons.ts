@@ -392,7 +392,7 @@ export const controllerReasons = {
   /** it was imported: add the new files */
   'certificate-not-renewable': 'failed_precondition',
   'certificate-no-previous': 'failed_precondition',
-  /** damaged, or in no [supported format](docs/guides/https.md#import) */
+  /** damaged, or in no [supported format](docs/guides/import-certificate.md) */
   'certificate-file-invalid': 'invalid_input',
   'certificate-password-needed': 'invalid_input',
   'certificate-password-wrong': 'invalid_input',
@@ -507,7 +507,7 @@ export const controllerReasons = {
   'setting-names-path': 'invalid_input',
   /** a user of the provider tried to change single sign-on */
   'sso-needs-local-admin': 'failed_precondition',
-  /** no [protection providers](docs/guides/floods.md) are configured */
+  /** no [protection providers](docs/guides/under-attack.md) are configured */
   'providers-none': 'failed_precondition',
   /** a protection provider hasn't confirmed yet; the controller keeps trying */
   'provider-not-switched': 'unavailable',

@@ -1,0 +1,2 @@
+skip:
+  Adopt it: needs a host that already runs nginx

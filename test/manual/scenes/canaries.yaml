@@ -1,0 +1,2 @@
+skip:
+  uniq -c: the counts are random

@@ -1,0 +1,2 @@
+needsHosts:
+  shoal certificate show: only real nodes hold certificates

@@ -1,0 +1,2 @@
+skip:
+  shoal package add: needs KrakenD's package

@@ -1,0 +1,2 @@
+needsHosts:
+  shoal node: asks a real load balancer

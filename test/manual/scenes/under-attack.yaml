@@ -1,0 +1,2 @@
+skip:
+  Set it up: needs a zone at Cloudflare
