@@ -168,6 +168,7 @@ export const subjects: readonly Subject[] = [
       controller('people/api-tokens/ records/audit/ records/idempotency/ base/callers/'),
       cli('tasks/login/'),
       docs('guides/cli-login.md guides/single-sign-on.md guides/reverse-proxy.md reference/api.md'),
+      docs('guides/api.md reference/api-clients.md'),
       ['examples/api-client/'],
     ],
     [
@@ -228,7 +229,7 @@ export const subjects: readonly Subject[] = [
     [
       controller('serve/typed/'),
       cli('commands/base/print-ca.'),
-      docs('reference/api.md'),
+      docs('reference/api.md reference/api-clients.md'),
       ['proto/shoal/api/', 'proto/buf.yaml', 'scripts/package/proto.mjs'],
       below('scripts/programs/')('grpc-tools.mjs go-clients.mjs python-clients.mjs'),
       below('test/interop/')('go-clients/ python-clients/'),
