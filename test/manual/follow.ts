@@ -61,6 +61,16 @@ export async function* follow(text: string, scene: Scene, testbed: Testbed): Asy
   }
 }
 
+/** Follows one section without skipping anything, for a lab test that has made what it needs. */
+export async function* followSection(text: string, title: string, testbed: Testbed): AsyncGenerator<Outcome> {
+  const blocks = blocksOf(text).filter(({ section }) => section === title);
+  if (blocks.length === 0) throw new Error(`the page has no code below "${title}"`);
+  for (const block of blocks) {
+    await save(block, testbed);
+    for (const command of commandsOf(block)) yield await run(command, undefined, testbed);
+  }
+}
+
 function names(key: string, { heading, section }: Block, command?: Command): boolean {
   return key === heading || key === section || command?.text.includes(key) === true;
 }
@@ -124,5 +134,6 @@ cd; SHOAL_VERBOSE=0 NO_COLOR=1 TERM=dumb
 [ ! -e /run/reader ] || . /run/reader
 cd "$PWD"; trap 'export -p > /run/reader' EXIT
 sudo() { "$@"; }
+curl() { command curl --no-progress-meter "$@"; }
 ${script}`);
 }

@@ -1,4 +1,5 @@
 import { createCluster } from '../lab/cluster/cluster.js';
+import type { Host } from '../lab/machine/host.js';
 import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.js';
 import { root } from '../runner/repository.js';
 import type { Testbed } from './follow.js';
@@ -23,8 +24,11 @@ export async function labTestbed({ nodes, license }: Scene, page: string): Promi
   });
   const names = [...new Set(page.match(/\b[\w.-]+\.example\b/g))];
   await controller.exec(`echo ${hosts[0]?.address} ${names.join(' ')} >> /etc/hosts`);
-  // On a terminal, curl shows no progress either.
-  await controller.write('/root/.curlrc', 'no-progress-meter\n');
+  return testbedOn(controller);
+}
+
+/** Runs commands on a host of the lab, with the lab's network in place of the manual's. */
+export function testbedOn(controller: Host): Testbed {
   const network = controller.address.replace(/\d+$/, '');
   return {
     hasHosts: true,

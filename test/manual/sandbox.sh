@@ -26,7 +26,6 @@ cp --parents /etc/os-release /etc/ssl/openssl.cnf .
 printf '%s:x:0:0::/root:/bin/bash\n' root shoal > etc/passwd
 printf '%s:x:0:\n' root shoal > etc/group
 printf '127.0.0.1 localhost\n10.0.0.10 controller\n' > etc/hosts
-echo no-progress-meter > root/.curlrc
 hostname controller
 ip link set lo up
 ip address add 10.0.0.10/24 dev lo

@@ -7,12 +7,12 @@ import { manual } from '../integration/manual-pages.js';
 import { root } from '../runner/repository.js';
 import type { Outcome } from './follow.js';
 
-/** Tests the guides and examples with matching names, without hosts. */
+/** Tests the guides, the tutorial and the examples if their names match, without hosts. */
 export function testPages(t: Test, names: RegExp): void {
   t.setTimeout(1_800_000);
   const options = { skip: needs('mount', 'network-namespace', 'iproute2', 'openssl'), timeout: 600_000 };
   for (const { path, blocks } of manual) {
-    const [, name = ''] = /^(?:docs\/guides|examples)\/(.+)/.exec(path) ?? [];
+    const [, name = ''] = /^(?:docs\/guides|docs\/start(?=\/tutorial)|examples)\/(.+)/.exec(path) ?? [];
     if (names.test(name) && blocks.some(({ language }) => language === 'console'))
       t.test(path, options, (t) => testPage(t, path));
   }
