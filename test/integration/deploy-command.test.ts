@@ -59,6 +59,18 @@ test('a site is deployed from a folder', { skip: needs('nginx') }, async (t) => 
     t.same(await uploads(), []);
   });
 
+  await t.test('a plan of an application without a release says how to upload one', async (t) => {
+    for (const params of [
+      'command: [./server]',
+      'command: [node], prepare: [npm, ci]',
+      'command: [node], assetPaths: [dist]',
+    ]) {
+      const shop = `  shop: { blueprint: app, nodes: all, params: { packages: [nodejs], ${params} } }`;
+      await writeFile(join(cwd, 'app.yaml'), specWith('') + shop);
+      t.match(await said('plan app.yaml'), /^2: .*shoal deploy SERVICE PATH --spec FILE/, params);
+    }
+  });
+
   await t.test('it makes one revision, however often it runs', async (t) => {
     const { code, stdout, stderr } = await shoal(cwd, 'deploy', 'site', 'dist', '--json');
     t.same([code, stderr, await page()], [0, '', 'one']);
