@@ -114,7 +114,8 @@ async function blockMistakes(block: Block, page: Page): Promise<string[]> {
   let text = above[start]?.code ?? (file === 'cluster.yaml' ? 'cluster: shoal\nservices: {}' : '');
   for (const one of above.slice(start + 1)) {
     const place = placeOf(one);
-    if (place?.file === file && one.section === block.section)
+    // The sections of a page about settings build on each other. Those about a spec are often alternatives.
+    if (place?.file === file && (one.section === block.section || file.startsWith('/etc/shoal/')))
       text = withFragment(text, place.path, one.code);
   }
   return await fileMistakes(file, text, page, above[start] === block);
