@@ -1,0 +1,2 @@
+needsHosts:
+  Set it up: reachableFrom needs a node that may change its firewall
