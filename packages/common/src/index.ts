@@ -8,6 +8,7 @@ export {
   parseLogPosition,
 } from './api/log-cursor.js';
 export { memberView } from './api/member-view.js';
+export type * from './api/notice-code.js';
 export * from './api/notice-text.js';
 export * from './api/only-reads.js';
 export type * from './api/operations.js';

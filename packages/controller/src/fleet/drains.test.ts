@@ -22,7 +22,7 @@ t.test('a drain request reaches the node, even after both sides were offline', a
   await until('the node reports that it is drained', () => nodes.view('a').draining.join() === 'web');
   const status = await controller.parts.status.view();
   t.match(status.drained, [{ node: 'a', services: ['web'], by: 'ann', at: Number }]);
-  const warned = 'Every node that serves web is drained (a). Let one serve again: shoal node undrain a';
+  const warned = 'Every node that serves web is drained (a). Undrain one of them: shoal node undrain a';
   t.same(
     status.warnings.filter((warning) => warning.includes('drained')),
     [warned],

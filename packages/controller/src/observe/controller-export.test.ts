@@ -45,7 +45,10 @@ t.test('a failing destination is reported, and gets the rest after a restart', a
   const notice = await until('a notice', async () =>
     (await first.parts.status.view()).notices.find(({ text }) => text.includes('to search')),
   );
-  t.match(notice, { code: 'export-failing', text: /^Export of logs to search fails since .*503: starting$/ });
+  t.match(notice, {
+    code: 'export-failing',
+    text: /^Export of logs to search has been failing since .*503: starting$/,
+  });
   const metrics = await metricsOf(first);
   t.match(metrics, 'shoal_export_sent_total{destination="search",data="logs"} 1\n');
   t.match(metrics, 'shoal_export_failing{destination="search",data="logs"} 1\n');

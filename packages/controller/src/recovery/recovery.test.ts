@@ -153,7 +153,7 @@ t.test("a rollout in the backup that was aborted later doesn't continue", async 
   await scene.restore();
   await scene.connect('a', 'b');
   for (const view of [await scene.parts.rollouts.get(), (await scene.parts.status.view()).rollout])
-    t.match(view, { message: /^It waits, because the controller is on hold/ });
+    t.match(view, { message: /^The rollout is waiting, because the controller is on hold/ });
   await scene.parts.recovery.decide('adopt', admin);
   t.equal(await scene.ended(2), 'aborted');
   await scene.delivered();

@@ -84,7 +84,7 @@ t.test('three engines hold the same figures as Shoal after an outage', async (t)
   await serve(outageMs);
   const { stdout } = await shoal(cwd, 'status');
   for (const { name } of engines)
-    t.match(stdout.replace(/\s+/g, ' '), `Export of metrics to ${name} fails since`);
+    t.match(stdout.replace(/\s+/g, ' '), `Export of metrics to ${name} has been failing since`);
   const up = Date.now();
   await all('start');
   await serve(intervalMs);

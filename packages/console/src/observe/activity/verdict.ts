@@ -1,4 +1,4 @@
-import type { Notice, ServiceSummary, StatusView } from '@shoal/common';
+import type { Notice, NoticeCode, ServiceSummary, StatusView } from '@shoal/common';
 import { sortNotices } from '../../data/lib/notices.js';
 import { isFailing } from '../traffic/failing.js';
 
@@ -41,7 +41,7 @@ function serviceProblems({ name, notices, traffic }: ServiceSummary): readonly N
   const see = { code: 'see', text: 'See', command: `shoal service show ${name}`, link: `/services/${name}` };
   return [
     {
-      code: 'errors-recent',
+      code: 'errors-recent' satisfies NoticeCode,
       severity: 'warning',
       subject: { kind: 'service', name },
       text,

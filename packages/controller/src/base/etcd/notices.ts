@@ -1,4 +1,4 @@
-import { createNotice, type Notice, type ShoalError } from '@shoal/common';
+import { createNotice, type Notice, type NoticeCode, type ShoalError } from '@shoal/common';
 import type { EtcdSettings } from '../config/store-settings.js';
 import type { Credentials } from './credentials.js';
 import { expiredError, fullError, listCauses, outageError } from './errors.js';
@@ -36,11 +36,11 @@ const nearlyFull = 0.8;
 const certificateWarningMs = 14 * 24 * 3_600_000;
 
 const mebibytes = (bytes: number): number => Math.round(bytes / 1024 ** 2);
-const warning = (code: string, text: string): Notice =>
+const warning = (code: NoticeCode, text: string): Notice =>
   createNotice({ code, severity: 'warning', subject, text });
-const critical = ({ reason, message, hint }: ShoalError): Notice =>
+const critical = (code: NoticeCode, { message, hint }: ShoalError): Notice =>
   createNotice({
-    code: reason,
+    code,
     severity: 'critical',
     subject,
     text: `${message}. ${hint}`.replace(/\.$/, ''),
@@ -50,7 +50,10 @@ function memberNotices({ members, quorum }: EtcdMeasurements): Notice[] {
   const causes = new Map(
     members.flatMap(({ endpoint, problem }) => (problem === null ? [] : [[endpoint, problem]])),
   );
-  if (!quorum) return [critical(outageError(causes))];
+  if (!quorum) {
+    const error = outageError(causes);
+    return [critical(error.reason === 'etcd-no-quorum' ? error.reason : 'etcd-unreachable', error)];
+  }
   if (causes.size === 0) return [];
   return [
     warning(
@@ -61,7 +64,7 @@ function memberNotices({ members, quorum }: EtcdMeasurements): Notice[] {
 }
 
 function spaceNotices({ members, sizeBytes, quotaBytes }: EtcdMeasurements): Notice[] {
-  if (members.some(({ full }) => full)) return [critical(fullError())];
+  if (members.some(({ full }) => full)) return [critical('etcd-full', fullError())];
   if (sizeBytes === null || quotaBytes === null || sizeBytes < nearlyFull * quotaBytes) return [];
   return [
     warning(
@@ -87,7 +90,7 @@ function certificateNotices(
   now: number,
 ): Notice[] {
   if (issuedAt === undefined || expiresAt === undefined) return [];
-  if (expiresAt < now) return [critical(expiredError(settings, expiresAt))];
+  if (expiresAt < now) return [critical('etcd-certificate-expired', expiredError(settings, expiresAt))];
   // Short-lived certificates are usually renewed when a third of their time is left.
   if (expiresAt - now > Math.min(certificateWarningMs, (expiresAt - issuedAt) / 4)) return [];
   return [

@@ -5,6 +5,7 @@ import {
   type GitSourceView,
   type Notice,
   type NoticeAction,
+  type NoticeDraft,
   plainText,
   seeAction,
   type WaitingCommit,
@@ -18,6 +19,8 @@ import { parseRemote } from './remote.js';
 import type { Source } from './source.js';
 
 export const alertCodes = { 'git-blocked': 'warning' } as const;
+
+type Draft = Omit<NoticeDraft, 'subject'>;
 
 const link = '/git';
 const see = seeAction('shoal git status', link);
@@ -77,7 +80,7 @@ export function sourceView(
 
 function noticesOf({ branch, problem, paused, waiting }: Omit<GitSourceView, 'notices'>): Notice[] {
   const subject = { kind: 'git', name: branch } as const;
-  const drafts = [
+  const drafts: (Draft | false | null)[] = [
     problem && { code: 'git-fetch-failed', text: `Git branch ${branch} isn't followed: ${problem.text}` },
     paused && pauseNotice(branch, paused),
     waiting?.reason !== 'paused' && waiting && waitingNotice(waiting),
@@ -85,7 +88,7 @@ function noticesOf({ branch, problem, paused, waiting }: Omit<GitSourceView, 'no
   return drafts.flatMap((draft) => (draft ? createNotice({ subject, ...draft }) : []));
 }
 
-function pauseNotice(branch: string, { cause, by, at, revision }: GitPause) {
+function pauseNotice(branch: string, { cause, by, at, revision }: GitPause): Draft {
   const why = {
     request: `${by} paused it`,
     change: `${by} made revision ${revision} by hand`,

@@ -145,7 +145,7 @@ export function drainNotices(nodes: readonly NodeView[]): Notice[] {
 function undrain(node: string): NoticeAction {
   return {
     code: 'node-undrain',
-    text: 'Let one serve again',
+    text: 'Undrain one of them',
     command: `shoal node undrain ${node}`,
     link: `/nodes/${node}`,
   };

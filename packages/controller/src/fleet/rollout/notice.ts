@@ -5,6 +5,7 @@ import {
   listed,
   type Notice,
   type NoticeAction,
+  type NoticeCode,
   type RolloutRequestView,
   seeAction,
 } from '@shoal/common';
@@ -20,7 +21,7 @@ function noticeOf(state: RolloutState, words: Words, at = state.endedAt): Notice
   const { status, revision } = state;
   const needsSomebody = status === 'paused' || status === 'awaiting-promotion' || isRejected(state);
   return {
-    code: `rollout-${status}`,
+    code: `rollout-${status}` satisfies NoticeCode,
     severity: needsSomebody ? 'warning' : status === 'failed' ? 'critical' : 'info',
     subject: { kind: 'rollout', name: String(revision) },
     at,
@@ -45,8 +46,11 @@ export function rolloutNotice(state: RolloutState, newest: number): Notice | nul
 /** Replaces the notice of a rollout that hasn't ended, while the controller may change no node. */
 export function heldNotice(state: RolloutState): Notice {
   const actions = [seeAction('shoal status', '/')];
-  const words = { text: 'It waits, because the controller is on hold and changes no node', actions };
-  return { ...noticeOf(state, words), code: 'rollout-on-hold', severity: 'warning' };
+  const words = {
+    text: 'The rollout is waiting, because the controller is on hold and changes no node',
+    actions,
+  };
+  return { ...noticeOf(state, words), code: 'rollout-on-hold' satisfies NoticeCode, severity: 'warning' };
 }
 
 /**
@@ -65,7 +69,7 @@ export function attentionNotice(state: RolloutState, now: number): Notice | unde
     const text = `Revision ${state.from} went bad after its rollout, so revision ${revision} restores the one before`;
     return {
       ...noticeOf(state, { text, actions }, state.startedAt),
-      code: 'revision-restored',
+      code: 'revision-restored' satisfies NoticeCode,
       severity: 'warning',
     };
   }

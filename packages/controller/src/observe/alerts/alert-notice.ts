@@ -3,6 +3,7 @@ import {
   lengthOfTime,
   type Notice,
   type NoticeAction,
+  type NoticeCode,
   seeAction,
   utcTime,
 } from '@shoal/common';
@@ -15,7 +16,8 @@ export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
   if (expiry !== undefined) return expiryNotice(alert, expiry);
   const more = causeOf(alert);
   return createNotice({
-    code,
+    // `npm run gen:check` verifies this for the features' `alertCodes`.
+    code: code as NoticeCode,
     severity: codes[code] ?? 'warning',
     subject: { kind: subject.kind, name: subject.name },
     text: `${text}, since ${utcTime(since)}${more === '' ? '' : `. ${more}`}`,

@@ -1,4 +1,12 @@
-import { counted, createNotice, formatDuration, type Notice, plainText, utcTime } from '@shoal/common';
+import {
+  counted,
+  createNotice,
+  formatDuration,
+  type Notice,
+  type NoticeCode,
+  plainText,
+  utcTime,
+} from '@shoal/common';
 import type { SenderState } from '@shoal/common/export';
 
 /** How long lost data is reported. */
@@ -9,7 +17,7 @@ const behindMs = 15 * 60_000;
 export function exportNotices(state: SenderState, now: number): Notice[] {
   const { name, data, failure, lastDrop, lastGap, backlogMs, dropped } = state;
   const notices: Notice[] = [];
-  const add = (code: string, at: number, text: string): void => {
+  const add = (code: NoticeCode, at: number, text: string): void => {
     notices.push(createNotice({ code, subject: { kind: 'controller', name: '' }, text, at }));
   };
   // A single failure is usually a connection that the server had just closed.
@@ -18,7 +26,7 @@ export function exportNotices(state: SenderState, now: number): Notice[] {
     add(
       'export-failing',
       since,
-      `Export of ${data} to ${name} fails since ${utcTime(since)}: ${plainText(reason, 300)}`,
+      `Export of ${data} to ${name} has been failing since ${utcTime(since)}: ${plainText(reason, 300)}`,
     );
   } else if (backlogMs >= behindMs) {
     const minutes = formatDuration(Math.floor(backlogMs / 60_000) * 60_000);

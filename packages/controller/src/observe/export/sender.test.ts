@@ -115,7 +115,7 @@ t.test(
       [0, ...sampled.slice(gaps.length + 1)],
       'the first was in memory, and the oldest others are reported',
     );
-    t.match(notice, /^Export of metrics to there fails since .*: the server answered 429$/);
+    t.match(notice, /^Export of metrics to there has been failing since .*: the server answered 429$/);
     await until('an empty spool', () => readdirSync(dir).length === 0);
     t.same(exportNotices(sender.state, clock.now), []);
   },

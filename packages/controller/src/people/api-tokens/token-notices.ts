@@ -1,4 +1,12 @@
-import { createNotice, listed, type Notice, type NoticeAction, seeAction, utcTime } from '@shoal/common';
+import {
+  createNotice,
+  listed,
+  type Notice,
+  type NoticeAction,
+  type NoticeCode,
+  seeAction,
+  utcTime,
+} from '@shoal/common';
 import { getJson, listJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
@@ -52,7 +60,7 @@ function restoreNotices(
   ];
 }
 
-function noticeAbout({ name }: TokenRecord, code: string, text: string): Notice {
+function noticeAbout({ name }: TokenRecord, code: NoticeCode, text: string): Notice {
   const command = `shoal api-token rotate ${name}`;
   const rotate: NoticeAction = { code: 'rotate', text: 'Revoke or rotate it', command, link: page };
   const subject = { kind: 'controller', name: `token:${name}` } as const;

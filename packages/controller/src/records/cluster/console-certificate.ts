@@ -7,6 +7,7 @@ import {
   type Logger,
   messageOf,
   type Notice,
+  type NoticeCode,
   readTextFile,
   ShoalError,
   utcTime,
@@ -71,15 +72,15 @@ export class ConsoleCertificate {
     return [
       ...(this.#problem === undefined
         ? []
-        : [notice('unusable', `The console uses ${used}, because ${this.#problem}`)]),
+        : [notice('console-certificate-unusable', `The console uses ${used}, because ${this.#problem}`)]),
       ...(this.#current === undefined ? [] : validityNotices(this.#current, this.#settings, this.#now())),
     ];
   }
 }
 
-function notice(code: string, text: string, severity: Notice['severity'] = 'warning'): Notice {
+function notice(code: NoticeCode, text: string, severity: Notice['severity'] = 'warning'): Notice {
   const subject = { kind: 'controller', name: '' } as const;
-  return createNotice({ code: `console-certificate-${code}`, subject, text, severity });
+  return createNotice({ code, subject, text, severity });
 }
 
 function validityNotices(
@@ -90,15 +91,23 @@ function validityNotices(
   const leaf = new X509Certificate(certificatePem);
   const name = `The console's certificate ${settings.certificateFile}`;
   if (now >= notAfter)
-    return [notice('expired', `${name} expired on ${utcTime(notAfter)}. Renew it`, 'critical')];
+    return [
+      notice('console-certificate-expired', `${name} expired on ${utcTime(notAfter)}. Renew it`, 'critical'),
+    ];
   if (notAfter - now < Math.min(longestWarningMs, (notAfter - Date.parse(leaf.validFrom)) / 4)) {
-    return [notice('expiring', `${name} expires on ${utcTime(notAfter)}. Renew it`)];
+    return [notice('console-certificate-expiring', `${name} expires on ${utcTime(notAfter)}. Renew it`)];
   }
   if (settings.publicUrl === undefined) return [];
   const host = new URL(settings.publicUrl).hostname.replace(/[[\]]/g, '');
   if ((isIP(host) === 0 ? leaf.checkHost(host) : leaf.checkIP(host)) !== undefined) return [];
   // Only information: a proxy in front may expect another name.
-  return [notice('other-name', `${name} isn't valid for ${host}, the name in http.publicUrl`, 'info')];
+  return [
+    notice(
+      'console-certificate-other-name',
+      `${name} isn't valid for ${host}, the name in http.publicUrl`,
+      'info',
+    ),
+  ];
 }
 
 async function readIdentity(certificateFile: string, keyFile: string): Promise<ServerIdentity> {

@@ -11,8 +11,10 @@ import { FeatureList } from './feature-list.js';
 import type { Rows } from './rows.js';
 
 const logger = createLogger({ name: 'test', level: 'silent' });
-const notice = (code: string) =>
-  createNotice({ code, subject: { kind: 'controller', name: '' }, text: code });
+const notice = (code: string) => ({
+  ...createNotice({ code: 'test', subject: { kind: 'controller', name: '' }, text: code }),
+  code,
+});
 
 interface Context {
   readonly log: string[];

@@ -78,7 +78,7 @@ export function backupNotices({ state, failure, destination, everyMs, now }: Bac
         actions: [
           {
             code: 'save-backup-key',
-            text: 'Keep it on another machine',
+            text: 'Export the key, and keep it on another machine',
             command: 'shoal backup key',
             link: '/backups',
           },

@@ -1,9 +1,9 @@
-import { createNotice, type Notice, seeAction } from '@shoal/common';
+import { createNotice, type Notice, type NoticeCode, seeAction } from '@shoal/common';
 import type { Member } from '../../base/roster/roster.js';
 import { controllerClockNotices } from './host-notices.js';
 
 /** A warning about one controller, or with an empty name about all. */
-export function controllerNotice(code: string, name: string, text: string): Notice {
+export function controllerNotice(code: NoticeCode, name: string, text: string): Notice {
   const actions = [seeAction('shoal controller ls', '/controllers')];
   return createNotice({ code, subject: { kind: 'controller', name }, text, actions });
 }

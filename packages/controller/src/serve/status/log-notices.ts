@@ -18,6 +18,6 @@ export function logNotices(hosts: readonly HostCondition[]): Notice[] {
     const names = others.map(({ name }) => name);
     const also = names.length === 0 ? '' : `. This also affects ${listed(names, 3)}`;
     const text = `On node ${first.name}, ${plainText(first.text, 400)}. ${remedy}${also}`;
-    return createNotice({ code, subject: { kind: 'node', name: first.name }, text });
+    return createNotice({ code: first.code, subject: { kind: 'node', name: first.name }, text });
   });
 }

@@ -76,7 +76,14 @@ function reachDraft(node: NodeView): Draft[] {
   if (status !== 'down' && status !== 'unreachable' && !(connected && member === 'dead')) return [];
   if (!connected) {
     const text = `Node ${name} is ${status}`;
-    return [{ code: `node-${status}`, text, at: lastSeenAt, actions: [show(node)] }];
+    return [
+      {
+        code: status === 'down' ? 'node-down' : 'node-unreachable',
+        text,
+        at: lastSeenAt,
+        actions: [show(node)],
+      },
+    ];
   }
   const text = `Node ${name} is connected, but other nodes can't reach it at ${address}. Check that address, and port 9896 (UDP and TCP) in firewalls. Behind NAT, set gossip.advertise in its agent.yaml`;
   return [{ code: 'node-unreachable', text }];
@@ -87,7 +94,10 @@ function expiryDraft(
   now: number,
 ): Draft[] {
   if (connected || at >= now) return [];
-  const [code, expired] = ['node-certificate-expired', `The certificate of node ${name} has expired`];
+  const [code, expired] = [
+    'node-certificate-expired',
+    `The certificate of node ${name} has expired`,
+  ] as const;
   if (isReadmitted) return [{ code, at, text: `${expired}. Its agent will renew it when it connects` }];
   const command = `shoal node readmit ${name}`;
   const actions = [

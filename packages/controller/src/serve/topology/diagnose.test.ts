@@ -1,4 +1,4 @@
-import { createNotice, type RolloutView } from '@shoal/common';
+import { createNotice, type NoticeCode, type RolloutView } from '@shoal/common';
 import t, { type Test } from 'tap';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { noRequests } from '../status/service-backends.js';
@@ -6,7 +6,7 @@ import { shop, TestCluster } from './topology.test.support.js';
 
 const unhealthy = { health: 'unhealthy', detail: 'timeout', primary: false };
 const down = { status: 'down', connected: false, member: 'dead' } as const;
-const alert = (code: string, name: string) =>
+const alert = (code: NoticeCode, name: string) =>
   createNotice({ code, subject: { kind: 'service', name }, text: code });
 
 function test(name: string, run: (cluster: TestCluster, t: Test) => Promise<void>, services = shop): void {

@@ -4,6 +4,8 @@ import {
   listed,
   type Notice,
   type NoticeAction,
+  type NoticeCode,
+  type NoticeDraft,
   seeAction,
   type TopologyFault,
   utcTime,
@@ -15,7 +17,7 @@ import type { Instance, Instances, Symptom } from './instances.js';
 import type { Release, Snapshot } from './snapshot.js';
 
 interface Description
-  extends Pick<Notice, 'code' | 'subject'>,
+  extends Pick<NoticeDraft, 'code' | 'subject'>,
     Partial<Pick<Notice, 'severity' | 'at' | 'actions'>> {
   readonly what: string;
   readonly more?: string;
@@ -140,7 +142,13 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
       };
     case 'alert': {
       const { text, parts = { what: text }, actions, ...alert } = cause.alert;
-      return { ...about, ...alert, ...parts, actions: actions.filter(({ code }) => code !== 'see') };
+      return {
+        ...about,
+        ...alert,
+        code: alert.code as NoticeCode,
+        ...parts,
+        actions: actions.filter(({ code }) => code !== 'see'),
+      };
     }
     case 'instances': {
       const keys = [
@@ -210,7 +218,7 @@ function describeRelease(service: string, instances: readonly Instance[], releas
 }
 
 /** The most telling first. */
-const predicates: readonly (readonly [Symptom, string])[] = [
+const predicates: readonly (readonly [Exclude<Symptom, 'lost'>, string])[] = [
   ['unhealthy', 'is unhealthy'],
   ['unreachable', "fails its load balancer's check"],
   ['errors', 'answers with errors'],
@@ -224,7 +232,8 @@ function describeInstances(
   all: readonly Instance[],
   alerts: readonly Notice[],
 ): Description {
-  const [symptom, predicate] = predicates.find(([kind]) => sick.some((one) => one.symptom === kind)) ?? [];
+  const [symptom = 'unhealthy', predicate] =
+    predicates.find(([kind]) => sick.some((one) => one.symptom === kind)) ?? [];
   const worst = sick.filter((one) => one.symptom === symptom);
   const { node = '', reason = '', seenBy = '' } = worst[0] ?? {};
   const nodes = listed(

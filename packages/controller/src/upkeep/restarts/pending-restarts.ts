@@ -124,10 +124,10 @@ export class PendingRestarts {
 }
 
 function noticeOf({ service, nodes, reason, command, obstacle }: RestartPlan): Notice {
-  const outlook = obstacle ? `Shoal doesn't do it, because ${obstacle}` : 'Shoal will do it node by node';
+  const outlook = obstacle ? `Shoal won't do that automatically, because ${obstacle}` : 'Shoal will do it node by node';
   const action = {
     code: `service-${command}`,
-    text: 'Do it when it suits you',
+    text: 'Do it yourself at a suitable time',
     command: ['shoal service', command, service, ...(nodes.length > 5 ? [] : nodes)].join(' '),
     link: `/services/${service}`,
   };

@@ -34,7 +34,7 @@ const findings = [
     action: details,
     applies: ({ error }: UpdatesView) => error !== '',
   },
-];
+] as const;
 
 /** One notice for all hosts that need the same. */
 export function updateNotices(nodes: readonly NodeView[]): Notice[] {

@@ -3,6 +3,7 @@ import {
   listed,
   type NodeView,
   type Notice,
+  type NoticeCode,
   seeAction,
   type UpgradeView,
   upgradeSummary,
@@ -19,7 +20,7 @@ export function upgradeNotices(
   now: number,
 ): Notice[] {
   const actions = [seeAction('shoal upgrade show', '/maintenance')];
-  const notice = (code: string, severity: Notice['severity'], text: string): Notice =>
+  const notice = (code: NoticeCode, severity: Notice['severity'], text: string): Notice =>
     createNotice({ code, severity, subject: { kind: 'controller', name: '' }, text, actions });
   // The agents' part has the notices of its maintenance run.
   if (upgrade?.endedAt === null) {
