@@ -3,12 +3,19 @@ import { read } from './sources.mjs';
 
 const folder = 'packages/common/src/base/errors/reasons/';
 const sections = {
-  common: ['## Shared by all programs', "`certificate-...` is about the client's certificate."],
-  controller: ['## Controller'],
+  common: [
+    '## Shared by all programs',
+    'A *manifest* is the signed description of what one node should run, which the controller sends to its agent.',
+  ],
+  controller: [
+    '## Controller',
+    "An *addition* is one run of adding hosts from the console. The *store* is the controller's database.",
+  ],
   api: ['## API'],
   agent: [
     '## Agent',
-    `\`rendered-...\` is about a value that a template rendered to, \`local-...\` about the files of a
+    `Reasons that begin with \`rendered-\` are about a value that a blueprint's template produced on the node, so check the
+service's parameters first. Those with \`local-\` are about the files of a
 [standalone agent](docs/reference/configuration-agent.md#without-a-cluster).`,
   ],
   host: ['## Hosts over SSH'],
@@ -18,7 +25,10 @@ const sections = {
 /** The reasons of a file, each with the one-line docstring above it. */
 function rows(file) {
   const found = read(file).matchAll(/^(?: {2}\/\*\* (.+) \*\/\n)? {2}'?([a-z0-9-]+)'?: '(\w+)',$/gm);
-  return [...found].map(([, meaning = '', reason, kind]) => [code(reason), code(kind), meaning]);
+  return [...found].map(([, meaning, reason, kind]) => {
+if (meaning === undefined) throw new Error(`${file}: ${reason} needs a docstring of one line`);
+return [code(reason), code(kind), meaning];
+});
 }
 
 export const title = 'Error reasons';
@@ -27,9 +37,11 @@ export const blocks = [
   `Every error has a \`code\`, the kind of failure, and a \`reason\`, its exact cause. Both are stable, so scripts can rely on
 them. Messages may change. The [API](docs/reference/api.md#errors) returns both, and commands print them with \`--json\`.
 The code decides the [exit code](docs/reference/cli.md#exit-codes).`,
-  'Unexpected errors have the reason `internal`. Errors from other programs may have their code as the reason.',
+  `An error's own message names the file, node or limit concerned, and its hint says what to do. An unexpected error has
+the reason \`internal\`. An error that comes from another program may repeat its \`code\` as the reason. For the messages of
+\`shoal status\`, see [Notices and alerts](docs/reference/notices.md).`,
   ...Object.entries(sections).flatMap(([name, head]) => [
     ...head,
-    table(['reason', 'code', 'notes'], rows(`${folder}${name}-reasons.ts`)),
+    table(['reason', 'code', 'meaning'], rows(`${folder}${name}-reasons.ts`)),
   ]),
 ];

@@ -1,68 +1,75 @@
 /** Errors of requests to the controller's API, by the name of their cause. */
 export const apiReasons = {
+  /** No operation has this name. `operations.list` returns all of them. */
   'operation-unknown': 'not_found',
-  /** called without one */
+  /** This operation returns a stream. Use `Watch` instead of `Call`. */
   'operation-is-a-stream': 'invalid_input',
-  /** called as one */
+  /** This operation returns one response. Use `Call` instead of `Watch`. */
   'operation-is-no-stream': 'invalid_input',
+  /** The operation requires a higher role than yours. */
   'role-insufficient': 'permission_denied',
-  /** the message names what is outside your [scope](docs/guides/people.md#roles-and-scopes) */
+  /** The request touches something outside your [scope](docs/guides/people.md#roles-and-scopes). */
   'outside-scope': 'permission_denied',
-  /** API tokens and `admin-credentials.json` have no account */
+  /** The operation needs a user's account. API tokens and `admin-credentials.json` have none. */
   'people-only': 'permission_denied',
+  /** The client certificate contains no role. */
   'certificate-without-role': 'permission_denied',
-  /** a node's certificate was used */
+  /** A node's certificate can't be used for the API. */
   'node-not-an-operator': 'permission_denied',
-  /** a controller doesn't answer another one */
+  /** One controller can't reach another. Check that it runs, and its gRPC port. */
   'controller-unreachable': 'unavailable',
-  /** the caller isn't a controller in the roster */
+  /** Only the cluster's own controllers may make this call. */
   'controllers-only': 'permission_denied',
-  /** no leader answered in time; nothing was changed */
+  /** No leader answered in time. Nothing was changed. */
   'leader-unavailable': 'unavailable',
-  /** a read or stream ended with its leader; repeat it */
+  /** The leader stopped answering during a read or a stream. Repeat the request. */
   'leader-changed': 'unavailable',
-  /** the leader failed during a change; check before you repeat it */
+  /** The leader failed during a change. Check whether it was made before you repeat it. */
   'change-outcome-unknown': 'unavailable',
-  /** 1 to 255 printable ASCII characters */
+  /** An idempotency key must have 1 to 255 printable ASCII characters. */
   'idempotency-key-invalid': 'invalid_input',
-  /** with another operation, input or rights; use a [new key](docs/reference/api.md#safe-retries) */
+  /** The [key](docs/reference/api.md#safe-retries) was used with another operation, input or rights. */
   'idempotency-key-reused': 'invalid_input',
-  /** the first request may have made the change; check, then use a new key */
+  /** The first request with this key may have made the change. Check, then use a new key. */
   'idempotency-outcome-unknown': 'failed_precondition',
-  /** the first request succeeded, but its answer was too large to keep */
+  /** The first request with this key succeeded, but its answer was too large to keep. */
   'idempotency-answer-not-kept': 'already_exists',
-  /** the caller's keys and answers of 24 hours fill 4 MiB */
+  /** Your keys and answers of the last 24 hours fill 4 MiB. Wait until older ones expire. */
   'idempotency-keys-too-many': 'resource_exhausted',
+  /** The API has no such method and path. */
   'route-unknown': 'not_found',
-  /** invalid HTTP */
+  /** The request isn't valid HTTP. */
   'request-malformed': 'invalid_input',
-  /** gRPC input */
+  /** The input of a gRPC call isn't valid JSON. */
   'request-not-json': 'invalid_input',
-  /** must be a JSON object */
+  /** The request's body must be a JSON object. */
   'body-not-an-object': 'invalid_input',
+  /** The request's body exceeds the size limit. */
   'body-too-large': 'invalid_input',
-  /** must be JSON */
+  /** The request's content type must be JSON. */
   'content-type-unsupported': 'invalid_input',
-  /** see `problems` */
+  /** The input doesn't fit the operation. The field `problems` lists each mistake. */
   'input-invalid': 'invalid_input',
-  /** 1 minute to 30 days */
+  /** The token's lifetime must be between 1 minute and 30 days. */
   'token-ttl-out-of-range': 'invalid_input',
-  /** incomplete, altered, or another kind of token */
+  /** The API token is incomplete, was altered, or is another kind of token. */
   'api-token-malformed': 'unauthenticated',
-  /** from another cluster */
+  /** The API token belongs to another cluster. Check the controller's address. */
   'api-token-foreign': 'unauthenticated',
-  /** or replaced by a rotation */
+  /** The API token was revoked, or replaced by a rotation. */
   'api-token-revoked': 'unauthenticated',
+  /** The API token has expired. An admin can renew it with `shoal api-token rotate`. */
   'api-token-expired': 'unauthenticated',
-  /** tokens can't create or rotate tokens */
+  /** An API token can't create or rotate API tokens. Log in as a user. */
   'api-token-needs-person': 'permission_denied',
+  /** An API token with this name already exists. */
   'api-token-exists': 'conflict',
-  /** no token has this name */
+  /** No API token has this name. See `shoal api-token ls`. */
   'api-token-unknown': 'not_found',
-  /** in `controller.yaml` */
+  /** A setting under `http` in `controller.yaml` is invalid. */
   'http-setting-invalid': 'invalid_input',
-  /** `since` is after `until` */
+  /** `since` is later than `until`. */
   'time-range-reversed': 'invalid_input',
-  /** needs either `archive` or `files` */
+  /** The request must have either `archive` or `files`. */
   'blueprint-content-ambiguous': 'invalid_input',
 } as const;

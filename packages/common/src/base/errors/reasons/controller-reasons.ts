@@ -1,187 +1,230 @@
 /** Errors of the controller, by the name of their cause. */
 export const controllerReasons = {
-  /** the single sign-on provider is down or slow */
+  /** The single sign-on provider is down or slow. */
   'sso-unavailable': 'unavailable',
-  /** the `sso` settings don't fit the provider */
+  /** The `sso` settings don't fit the provider. */
   'sso-misconfigured': 'failed_precondition',
-  /** also: used twice, or in another browser */
+  /** The login has expired, was used twice, or began in another browser. Start again. */
   'sso-login-expired': 'unauthenticated',
-  /** the provider's token is expired, replayed or foreign */
+  /** The provider's token has expired, was already used, or isn't meant for this cluster. */
   'sso-token-invalid': 'unauthenticated',
-  /** the provider refused or ended the login */
+  /** The provider refused or ended the login. */
   'sso-denied': 'unauthenticated',
-  /** no rule in `sso.roles` matches */
+  /** No rule in `sso.roles` gives this user a role. */
   'sso-no-role': 'permission_denied',
+  /** The user is disabled in Shoal. */
   'sso-user-disabled': 'permission_denied',
-  /** over 120 requests a minute from one address */
+  /** One address made more than 120 login requests in a minute. */
   'sso-rate-limited': 'resource_exhausted',
+  /** A setting of the Git source is invalid. */
   'git-source-invalid': 'invalid_input',
-  /** the cluster follows no branch */
+  /** The cluster doesn't follow a branch. Choose one with `shoal git follow`. */
   'git-source-none': 'not_found',
-  /** git, ssh or gpg isn't on the controller's host */
+  /** git, ssh or gpg is missing or too old on the controller's host. */
   'git-missing': 'failed_precondition',
+  /** The controller couldn't fetch from the Git server. */
   'git-unreachable': 'unavailable',
+  /** Git didn't finish in time. */
   'git-timeout': 'deadline_exceeded',
+  /** The Git server refuses the deploy key or token. */
   'git-login-refused': 'failed_precondition',
-  /** the message has the server's fingerprints */
+  /** Verify one of the Git server's fingerprints in the message, and pass it with `--host-key`. */
   'git-host-key-unconfirmed': 'failed_precondition',
+  /** The Git server's SSH key has changed. Verify the new one before you accept it. */
   'git-host-key-changed': 'failed_precondition',
+  /** The repository has no such branch. */
   'git-branch-unknown': 'not_found',
+  /** The branch and its history are too large. Keep the spec in a repository of its own. */
   'git-repository-too-large': 'resource_exhausted',
-  /** git can't read what it has fetched */
+  /** The fetched repository can't be read, for example because it uses SHA-256 object names. */
   'git-unreadable': 'unavailable',
-  /** the spec's folder is missing, or has a file that is too large */
+  /** The spec's folder is missing from the commit, or has a file that is too large. */
   'git-folder-invalid': 'invalid_input',
-  /** the branch's newest commit is unknown or unusable */
+  /** The branch's newest commit is unknown or unusable. See `shoal git status`. */
   'git-not-fetched': 'unavailable',
+  /** No such commit waits for an approval or a retry. See `shoal git status`. */
   'git-commit-not-waiting': 'conflict',
-  /** the branch lacks changes by hand */
+  /** The branch lacks changes that were made outside Git. Get them with `shoal git patch`. */
   'git-changes-unmerged': 'failed_precondition',
+  /** The webhook's signature or token is missing or wrong. */
   'git-webhook-refused': 'unauthenticated',
-  /** a host name, the directory, its CA or the external account binding is wrong */
+  /** The order has a wrong host name, ACME directory, CA or external account binding. */
   'acme-order-invalid': 'invalid_input',
+  /** This certificate is already being ordered. */
   'acme-order-in-progress': 'conflict',
-  /** the controller has no recent order of that name */
+  /** The controller has no recent order for this certificate. */
   'acme-order-unknown': 'not_found',
-  /** the message has the URL of the CA's terms */
+  /** Read the CA's terms at the URL in the message, then add `--agree-terms`. */
   'acme-terms-not-agreed': 'failed_precondition',
-  /** the CA requires external account binding */
+  /** The CA requires external account binding. Get a key from it, and add `--eab-key-id`. */
   'acme-binding-missing': 'failed_precondition',
-  /** no balancer answers HTTP-01 challenges */
+  /** No load balancer can answer the CA's HTTP-01 challenge. */
   'acme-no-balancer': 'failed_precondition',
-  /** it isn't in `controller.yaml` */
+  /** `acme.dnsProviders` in `controller.yaml` has no such provider. */
   'acme-dns-provider-unknown': 'failed_precondition',
+  /** The DNS provider's hook couldn't add or remove the TXT record. */
   'acme-dns-hook-failed': 'failed_precondition',
-  /** a TXT record didn't appear in time */
+  /** The challenge's TXT record didn't appear in DNS in time. */
   'acme-dns-not-visible': 'failed_precondition',
-  /** the CA couldn't confirm control of a name */
+  /** The CA couldn't confirm that you control a host name. */
   'acme-validation-failed': 'failed_precondition',
-  /** the CA refused a request; the message has its reason */
+  /** The CA refused a request. The message has its reason. */
   'acme-refused': 'failed_precondition',
-  /** the CA's answer or certificate can't be used */
+  /** The CA's answer or certificate can't be used. Check `--directory`. */
   'acme-answer-invalid': 'failed_precondition',
-  /** the CA's own TLS certificate isn't trusted */
+  /** The controller doesn't trust the TLS certificate of the CA's own server. */
   'acme-ca-untrusted': 'failed_precondition',
-  /** the CA reports a rate limit */
+  /** A rate limit of the CA was reached. */
   'acme-ca-limit': 'resource_exhausted',
-  /** the CA can't be reached, or has a server error */
+  /** The CA can't be reached, or has a server error. */
   'acme-ca-unavailable': 'failed_precondition',
-  /** the CA didn't answer or finish in time */
+  /** The CA didn't answer or finish the order in time. */
   'acme-timeout': 'failed_precondition',
-  /** the controller stopped during the order */
+  /** The controller stopped during the order. Only renewals are retried automatically. */
   'acme-interrupted': 'failed_precondition',
-  /** an invalid or repeated host, or a list that is too long */
+  /** The list of hosts to add is too long, or has an invalid or repeated host. */
   'addition-hosts-invalid': 'invalid_input',
-  /** no such addition, or no such host in it */
+  /** There is no such addition, or no such host in it. */
   'addition-unknown': 'not_found',
-  /** it is checking or installing, or a host is part of another one */
+  /** The addition is still checking or installing, or a host is part of another addition. */
   'addition-busy': 'conflict',
-  /** finished, canceled or expired */
+  /** The addition has finished, was canceled or has expired. Start a new one. */
   'addition-ended': 'failed_precondition',
-  /** 5 additions are open */
+  /** Five additions are already open. Finish or cancel one. */
   'addition-limit': 'resource_exhausted',
-  /** the host presented another key */
+  /** The host presented another SSH key than the one that you confirmed. */
   'addition-fingerprint-wrong': 'failed_precondition',
-  /** no remaining host has passed the check */
+  /** No remaining host has passed the check. */
   'addition-not-ready': 'failed_precondition',
-  /** no valid session */
+  /** The request has no valid session. Log in. */
   'not-logged-in': 'unauthenticated',
-  /** `x-shoal-csrf` */
+  /** A POST with a session needs the header `x-shoal-csrf: 1`. */
   'csrf-header-missing': 'permission_denied',
+  /** The browser sent the request from another site. */
   'cross-site-request': 'permission_denied',
-  /** while a stream was open */
+  /** The session ended while a stream was open. */
   'session-ended': 'unauthenticated',
+  /** The user name or the password is wrong. */
   'login-wrong': 'unauthenticated',
+  /** There were too many failed logins. The hint says how long to wait. */
   'login-rate-limited': 'resource_exhausted',
-  /** while confirming a change */
+  /** The password with which you confirmed a change is wrong. */
   'password-wrong': 'permission_denied',
-  /** the password was correct */
+  /** The password is correct, but this account also needs a second factor. */
   'second-factor-needed': 'unauthenticated',
-  /** to change factors or the password, if the login is older than 10 minutes */
+  /** Your login is over 10 minutes old, so confirm this change with your second factor. */
   'second-factor-needed-again': 'failed_precondition',
-  /** `secondFactor.required` is set, and the user has none */
+  /** The cluster requires a second factor, and you have none. Set one up in the console. */
   'second-factor-setup-needed': 'unauthenticated',
+  /** The setup of the second factor has expired or was replaced. Start again. */
   'second-factor-setup-expired': 'failed_precondition',
-  /** code or passkey */
+  /** The code or the passkey is wrong. */
   'second-factor-wrong': 'permission_denied',
-  /** each code works once */
+  /** This code was already used. Each code works once. */
   'second-factor-used': 'permission_denied',
-  /** the code belongs to another time */
+  /** The code belongs to another time. Check the clocks of your device and the controller. */
   'second-factor-clock': 'permission_denied',
+  /** There were too many wrong codes. Passkeys and recovery codes still work. */
   'second-factor-rate-limited': 'resource_exhausted',
-  /** `secrets.key` is missing or has changed */
+  /** App codes can't be checked, because `secrets.key` is missing or has changed. */
   'second-factor-unreadable': 'failed_precondition',
+  /** You have no such authenticator app or passkey. */
   'second-factor-unknown': 'not_found',
-  /** a required factor can't be removed */
+  /** The cluster requires a second factor. Add another before you remove your last one. */
   'second-factor-last': 'failed_precondition',
-  /** admins can't reset their own */
+  /** Admins can't reset their own second factor. Ask another admin. */
   'second-factor-own': 'failed_precondition',
+  /** Passkeys need a console address with HTTPS and a host name. Set `http.publicUrl`. */
   'passkey-needs-host-name': 'failed_precondition',
+  /** You have the maximum number of passkeys. Remove one first. */
   'passkeys-too-many': 'resource_exhausted',
+  /** Too many logins are in progress. Try again in a few seconds. */
   'login-busy': 'resource_exhausted',
+  /** The first-run link was already used. Log in instead. */
   'first-run-link-used': 'failed_precondition',
-  /** expired or replaced */
+  /** The first-run link has expired or was replaced. `shoal console reset` prints a new one. */
   'first-run-link-outdated': 'permission_denied',
+  /** There were too many attempts with first-run links. Try again in a minute. */
   'first-run-rate-limited': 'resource_exhausted',
+  /** This isn't a valid name for a user. */
   'user-name-invalid': 'invalid_input',
+  /** The user is disabled. Run `shoal user enable` first. */
   'user-is-disabled': 'failed_precondition',
-  /** single sign-on manages the role and password */
+  /** The single sign-on provider manages this user's role and password. */
   'user-from-provider': 'failed_precondition',
-  /** change it instead */
+  /** You can't reset your own password. Change it on the console's Account page. */
   'own-password-reset': 'failed_precondition',
-  /** used, expired, replaced or incomplete */
+  /** The link is used, expired, replaced or incomplete. Ask an admin for a new one. */
   'invitation-invalid': 'permission_denied',
-  /** 1m to 7d */
+  /** A link's lifetime must be between 1 minute and 7 days. */
   'invitation-ttl-invalid': 'invalid_input',
+  /** There is no such session. It may have ended. */
   'session-not-found': 'not_found',
+  /** Give exactly one of a session ID, `--others`, `--user` and `--all`. */
   'sessions-not-selected': 'invalid_input',
+  /** The password is too common or too simple. */
   'password-common': 'invalid_input',
-  /** upper and lower case count as the same */
+  /** A user with this name already exists. Upper and lower case count as the same. */
   'user-exists': 'conflict',
+  /** There is no such user. See `shoal user ls`. */
   'user-not-found': 'not_found',
-  /** one admin with a password must remain */
+  /** One admin who can log in with a password must remain. Add another one first. */
   'last-admin': 'failed_precondition',
+  /** The scope is invalid. Write its names as in the spec. */
   'scope-invalid': 'invalid_input',
-  /** the credentials aren't a person's */
+  /** These credentials don't belong to a user. Run `shoal login`. */
   'account-needed': 'failed_precondition',
+  /** The password has fewer characters than the minimum. */
   'password-too-short': 'invalid_input',
+  /** The password has more characters than the maximum. */
   'password-too-long': 'invalid_input',
+  /** The password is too similar to a name, such as the user's. */
   'password-like-name': 'invalid_input',
+  /** The request's body has missing or invalid fields. */
   'request-body-invalid': 'invalid_input',
+  /** The console's files are missing. Install the package `shoal-controller`. */
   'console-not-installed': 'not_found',
-  /** event streams */
+  /** Too many event streams are open. Close other windows of the console. */
   'streams-too-many': 'resource_exhausted',
+  /** The controller is shutting down. */
   'controller-stopping': 'unavailable',
-  /** another controller manages the cluster */
+  /** This controller is on standby, because another one manages the cluster. */
   'controller-standby': 'failed_precondition',
+  /** Another process uses a port that the controller needs. */
   'controller-port-in-use': 'failed_precondition',
-  /** the host doesn't have the configured address */
+  /** The host doesn't have the address that the controller should listen on. */
   'controller-address-unavailable': 'failed_precondition',
+  /** The controller's user isn't allowed to listen on this port. */
   'controller-port-not-permitted': 'failed_precondition',
-  /** gRPC, for another reason */
+  /** The controller can't listen on `grpc.listen`. The message has the cause. */
   'controller-listen-failed': 'failed_precondition',
+  /** The controller can't start its gossip on `gossip.listen`. */
   'gossip-start-failed': 'failed_precondition',
+  /** A value in `controller.yaml` is below its minimum. */
   'controller-setting-too-small': 'invalid_input',
+  /** The controller's disk is full, so the change wasn't saved. */
   'controller-disk-full': 'resource_exhausted',
-  /** no controller has that name */
+  /** No controller has this name. See `shoal controller ls`. */
   'controller-not-found': 'not_found',
-  /** no other controller can take over */
+  /** No other controller can take over as the leader. */
   'controller-no-successor': 'failed_precondition',
-  /** a running controller has the same `name` */
+  /** A running controller has the same `name` in its `controller.yaml`. */
   'controller-name-in-use': 'failed_precondition',
-  /** this controller was removed from the cluster */
+  /** This controller was removed from the cluster. Turn it off, or add it again. */
   'controller-removed': 'failed_precondition',
-  /** `controller.json` in the data directory */
+  /** `controller.json` in the data directory is damaged. Delete it, and start again. */
   'controller-file-damaged': 'failed_precondition',
-  /** the leader couldn't renew its lease in etcd */
+  /** The leader couldn't renew its lease in etcd. If that lasts, check etcd. */
   'leadership-unconfirmed': 'unavailable',
-  /** etcd doesn't have this controller's cluster */
+  /** etcd doesn't have this controller's cluster. Check `store.etcd`, or restore a backup. */
   'etcd-cluster-missing': 'failed_precondition',
-  /** the data directory has another name */
+  /** `cluster.name` differs from the name of the cluster in the data directory. */
   'cluster-name-mismatch': 'failed_precondition',
-  /** none from this cluster */
+  /** The client presented no certificate from this cluster. */
   'client-certificate-missing': 'unauthenticated',
+  /** The client's certificate belongs to another cluster. */
   'client-certificate-other-cluster': 'unauthenticated',
+  /** The client's certificate was revoked, for example because its node was removed. */
   'client-certificate-revoked': 'unauthenticated',
   /** This copy of `admin-credentials.json` was revoked. Use `shoal login`. */
   'admin-credentials-revoked': 'unauthenticated',
@@ -199,423 +242,496 @@ export const controllerReasons = {
   'authorization-malformed': 'unauthenticated',
   /** The caller's rights changed while a gRPC stream was open. Open it again. */
   'stream-rights-changed': 'permission_denied',
-  /** an operator called it */
+  /** Only nodes may make this call, but an operator made it. */
   'nodes-only': 'permission_denied',
-  /** the caller isn't in the cluster */
+  /** The calling node isn't in the cluster. Enroll it with a new join token. */
   'node-not-enrolled': 'unauthenticated',
-  /** no hello with a full report */
+  /** The agent's first message lacks its greeting or its full report. */
   'agent-hello-invalid': 'invalid_input',
+  /** The agent connected, but didn't send its first message in time. */
   'agent-hello-timeout': 'deadline_exceeded',
-  /** a newer connection replaced this one */
+  /** A newer connection of the agent has replaced this one. */
   'agent-reconnected': 'unavailable',
-  /** two hosts have the same identity */
-  /** an administrator runs `shoal node readmit` */
+  /** The node's certificate has expired. An admin can let it back in with `shoal node readmit`. */
   'node-readmission-needed': 'unauthenticated',
-  /** remove the node, and enroll it again */
+  /** The host has an expired, older certificate of the node. Remove the node, and enroll it again. */
   'node-certificate-outdated': 'unauthenticated',
+  /** Two hosts have the same identity. On the copy, stop the agent and run `shoal agent reset`. */
   'node-cloned': 'conflict',
+  /** There is no such node. See `shoal node ls`. */
   'node-unknown': 'not_found',
+  /** A node with this name is already enrolled. */
   'node-name-taken': 'already_exists',
-  /** for the controller */
+  /** This name is reserved for the controller. */
   'node-name-reserved': 'already_exists',
-  /** the node doesn't wait to move to that location */
+  /** The node hasn't asked to move to that location. Set `node.site` in its `agent.yaml` first. */
   'node-move-not-pending': 'failed_precondition',
   /** The certificate has a former name. The agent renews it by itself. */
   'node-renamed': 'failed_precondition',
-  /** The spec must be changed first. */
+  /** The node can't be renamed until you change the spec as the hint says. */
   'node-rename-blocked': 'failed_precondition',
   /** A rollout, rename or change of address is in progress. */
   'node-change-blocked': 'conflict',
-  /** Its peers in a database know it by its name and address. */
+  /** The node runs a replicated service that knows it by name and address. Replace it there first. */
   'node-identity-fixed': 'failed_precondition',
-  /** It can't be renamed or readdressed. */
+  /** The agent is too old to change its name or address. Upgrade it. */
   'node-agent-outdated': 'failed_precondition',
-  /** Nothing was changed. */
+  /** The node can't use the new address. Nothing was changed. */
   'node-address-refused': 'failed_precondition',
-  /** The node returns to its previous address. */
+  /** The node doesn't work at the new address, and returns to its previous one. */
   'node-address-undone': 'step_failed',
+  /** The node's agent isn't connected to the controller. */
   'node-not-connected': 'unavailable',
-  /** before it answered */
+  /** The node disconnected before it answered. */
   'node-disconnected': 'unavailable',
+  /** The node didn't answer in time. */
   'node-timeout': 'deadline_exceeded',
+  /** The node couldn't run the requested check. */
   'node-check-failed': 'step_failed',
+  /** The node refused to repair its drift. The message says why. */
   'node-repair-refused': 'failed_precondition',
+  /** A step failed during the repair of drift. */
   'node-repair-failed': 'step_failed',
-  /** kept changing during its removal */
+  /** The node changed while it was being removed or renamed. Try again. */
   'node-record-busy': 'conflict',
+  /** The node doesn't run this service. */
   'node-service-unknown': 'not_found',
-  /** it has no `count` of its own */
+  /** The service has no `count` of its own. */
   'service-not-scalable': 'failed_precondition',
-  /** not in the newest revision */
+  /** The newest revision has no such service. */
   'service-unknown': 'not_found',
-  /** `shoal service show` lists the reports */
+  /** The service has no such report. `shoal service show` lists its reports. */
   'report-unknown': 'not_found',
-  /** can't undrain a single service */
+  /** The whole node is drained, so you can't undrain a single service. */
   'node-drained-whole': 'failed_precondition',
+  /** A location's name must have 1 to 63 lowercase letters, digits, hyphens and dots. */
   'site-name-invalid': 'invalid_input',
-  /** no token with this ID */
+  /** No join token has this ID. See `shoal token ls`. */
   'join-token-unknown': 'not_found',
-  /** the controller doesn't know it */
+  /** The controller doesn't know the join token that the host presented. */
   'join-token-invalid': 'unauthenticated',
+  /** The join token was revoked, or its creator is no longer an admin. */
   'join-token-revoked': 'unauthenticated',
+  /** The join token has no uses left. Create another with `shoal token create`. */
   'join-token-used-up': 'unauthenticated',
+  /** The join token has expired. Create another with `shoal token create`. */
   'join-token-expired': 'unauthenticated',
+  /** The join token is for another location than the node's `node.site`. */
   'join-token-other-site': 'unauthenticated',
+  /** The join token belongs to another cluster. */
   'join-token-other-cluster': 'unauthenticated',
-  /** too many hosts with one token */
+  /** Too many hosts are enrolling with this token at once. Try again. */
   'enrolment-busy': 'unavailable',
-  /** no spec was applied yet */
+  /** No spec has been applied yet. */
   'revision-none': 'not_found',
+  /** There is no revision with this number. */
   'revision-unknown': 'not_found',
-  /** by [`retention.revisions`](docs/reference/spec.md#old-revisions) */
+  /** The revision was removed by [`retention.revisions`](docs/reference/spec.md#old-revisions). */
   'revision-removed': 'not_found',
-  /** another was committed at the same time */
+  /** Another revision was committed at the same time. */
   'revision-race': 'conflict',
+  /** The spec exceeds its size limit. */
   'spec-too-large': 'invalid_input',
-  /** names another cluster */
+  /** The spec's `cluster` isn't the name of this cluster. */
   'spec-other-cluster': 'invalid_input',
-  /** an invalid name, no such image, no access, or another architecture */
+  /** An image has an invalid name, doesn't exist, is private, or is for another architecture. */
   'spec-image-unusable': 'invalid_input',
-  /** over 1 GiB, or a folder that nodes wouldn't unpack */
+  /** The upload has over 1 GiB, or is a folder that is too large for nodes to unpack. */
   'upload-too-large': 'invalid_input',
-  /** the controller's disk or `uploads.maxBytes` is used up */
+  /** The controller's disk is full, or uploads have reached `uploads.maxBytes`. */
   'upload-no-space': 'failed_precondition',
-  /** send the rest */
+  /** Only part of the upload has arrived. Repeat the command to send the rest. */
   'upload-incomplete': 'unavailable',
-  /** its size or checksum differs from the announced one */
+  /** The upload's size or checksum differs from the announced one. Upload it again. */
   'upload-damaged': 'invalid_input',
+  /** The controller has no such upload. See `shoal upload ls`. */
   'upload-missing': 'not_found',
+  /** The upload can't be removed, because a revision uses it. */
   'upload-in-use': 'failed_precondition',
-  /** the service or the controller takes no uploads */
+  /** This service takes no uploads, or the controller is too old for them. */
   'upload-unsupported': 'failed_precondition',
-  /** the registry of a new image gave no usable answer */
+  /** The registry of a new image gave no usable answer. */
   'registry-unavailable': 'failed_precondition',
-  /** it [removes or reverts something](docs/reference/spec.md#outdated-files) */
+  /** The change [removes or reverts something](docs/reference/spec.md#outdated-files). Confirm it. */
   'apply-unconfirmed': 'conflict',
-  /** upgrade the agent */
+  /** The agent is too old to adopt programs. Upgrade it. */
   'adoption-agent-too-old': 'failed_precondition',
-  /** the program isn't running */
+  /** The program to adopt isn't running on the node. */
   'adoption-nothing-found': 'not_found',
-  /** invalid or too large, or not a systemd unit */
+  /** The program isn't a systemd unit, or its configuration is invalid or too large. */
   'adoption-impossible': 'failed_precondition',
-  /** the dry run found a problem */
+  /** The node would refuse the proposed spec. Nothing was changed. */
   'adoption-refused': 'failed_precondition',
-  /** host or spec changed since the proposal */
+  /** The host or the spec has changed since the proposal. Start the adoption again. */
   'adoption-outdated': 'conflict',
-  /** YAML anchors share the value with other places */
+  /** A YAML anchor shares this value with other places. Edit the spec by hand. */
   'spec-edit-blocked': 'failed_precondition',
-  /** a newer revision exists */
+  /** Your change is based on an older revision. Review the newer one, and try again. */
   'spec-outdated': 'conflict',
-  /** doesn't exist yet */
+  /** Your change is based on a revision that doesn't exist yet. */
   'base-revision-unknown': 'conflict',
+  /** The spec uses a blueprint that the controller doesn't have. */
   'spec-blueprint-missing': 'invalid_input',
+  /** The spec uses a secret that isn't set. Set it with `shoal secret set`. */
   'spec-secret-missing': 'invalid_input',
-  /** on the controller's disk */
+  /** Blueprints on the controller's disk have mistakes. */
   'blueprints-invalid': 'invalid_input',
-  /** the caller lacks the right to add this name */
+  /** You aren't allowed to add a blueprint with this name. */
   'blueprint-not-granted': 'permission_denied',
+  /** There is no such blueprint. See `shoal blueprint ls`. */
   'blueprint-unknown': 'not_found',
-  /** needed to remove one */
+  /** To remove a blueprint, name its version too. */
   'blueprint-version-missing': 'invalid_input',
-  /** with different content */
+  /** This version already exists with other content. Give the blueprint a new version. */
   'blueprint-version-taken': 'already_exists',
-  /** only uploads can be removed */
+  /** Only blueprints that were uploaded can be removed. */
   'blueprint-not-uploaded': 'failed_precondition',
-  /** by the newest revision */
+  /** The blueprint can't be removed, because the newest revision uses it. */
   'blueprint-in-use': 'failed_precondition',
-  /** the controller changes nothing; `shoal status` shows why */
+  /** The controller makes no changes at the moment. `shoal status` shows why. */
   'controller-on-hold': 'failed_precondition',
-  /** a system update, upgrade or restart must end first */
+  /** A system update, upgrade or restart must end first. */
   'maintenance-in-progress': 'conflict',
-  /** a rollout must end first */
+  /** Maintenance can't start until the rollout in progress has ended. */
   'maintenance-blocked': 'conflict',
-  /** nothing to abort */
+  /** No maintenance is in progress, so there is nothing to abort. */
   'maintenance-none': 'failed_precondition',
+  /** There is no such maintenance run. */
   'maintenance-unknown': 'not_found',
-  /** no node is ahead of the controller */
+  /** No node is ahead of the controller, so there is nothing to decide. */
   'recovery-not-needed': 'failed_precondition',
-  /** no connected node has a usable copy of the newer state */
+  /** No connected node has a usable copy of the newer state. */
   'recovery-copy-missing': 'failed_precondition',
-  /** the URL, a header or the client's address */
+  /** The request to test has an invalid URL, header or client address. */
   'route-request-invalid': 'invalid_input',
-  /** none has that name, or serves the URL's scheme and port */
+  /** No load balancer has this name, or serves the URL's scheme and port. */
   'route-balancer-missing': 'not_found',
+  /** There has been no rollout yet. */
   'rollout-none': 'not_found',
-  /** the revision has none */
+  /** This revision has no rollout. */
   'rollout-unknown': 'not_found',
-  /** only the newest can be changed */
+  /** Only the rollout of the newest revision can be changed. */
   'rollout-not-newest': 'conflict',
+  /** The rollout changed at the same time. Check it, and try again. */
   'rollout-changed': 'conflict',
+  /** The rollout isn't running, so it can't be paused. */
   'rollout-not-running': 'failed_precondition',
+  /** The rollout isn't paused, so it can't be resumed. */
   'rollout-not-paused': 'failed_precondition',
+  /** The rollout isn't waiting for promotion. */
   'rollout-not-awaiting-promotion': 'failed_precondition',
-  /** its traffic is worse than before the change */
+  /** The canary answers worse than before the change. */
   'rollout-canary-bad': 'failed_precondition',
+  /** Only a version that was refused for its answers after its task had run can be accepted. */
   'rollout-nothing-to-accept': 'failed_precondition',
+  /** The rollout has no failure to retry. */
   'rollout-nothing-to-retry': 'failed_precondition',
-  /** it succeeded or was superseded */
+  /** The rollout has succeeded or was superseded, so it can't be aborted. */
   'rollout-nothing-to-abort': 'failed_precondition',
+  /** The rollout's changes are already being undone. */
   'rollout-already-undoing': 'failed_precondition',
+  /** The rollout's changes are already undone. */
   'rollout-already-undone': 'failed_precondition',
+  /** The rollout has already ended. */
   'rollout-ended': 'failed_precondition',
-  /** upgrade the agent */
+  /** The agent is too old for this certificate. Upgrade it. */
   'certificate-agent-too-old': 'failed_precondition',
-  /** the CA for services hasn't been used yet */
+  /** The CA for services doesn't exist until you add its first certificate. */
   'certificate-ca-missing': 'not_found',
-  /** its manifest doesn't refer to it */
+  /** A node asked for a certificate that none of its services uses. */
   'certificate-not-for-node': 'permission_denied',
+  /** There is no such secret. See `shoal secret ls`. */
   'secret-unknown': 'not_found',
-  /** by the newest revision */
+  /** The secret can't be removed, because the newest revision uses it. */
   'secret-in-use': 'failed_precondition',
-  /** the revision needs it */
+  /** The revision can't be restored, because a secret value that it needs was removed. */
   'secret-value-removed': 'failed_precondition',
-  /** not from SOPS, or a value can't be a secret */
+  /** The file wasn't encrypted by SOPS, or has a value that can't be a secret. */
   'secret-file-invalid': 'invalid_input',
-  /** edited without `sops` */
+  /** The encrypted file was edited without `sops`. */
   'secret-file-altered': 'invalid_input',
-  /** not encrypted for `shoal secret recipient` */
+  /** The file isn't encrypted for the key that `shoal secret recipient` prints. */
   'secret-file-foreign': 'invalid_input',
-  /** a name in `newSecrets` */
+  /** A secret that the request would create (`newSecrets`) already exists. */
   'secret-exists': 'conflict',
+  /** The cluster has the maximum number of secrets. Remove unused ones. */
   'secrets-too-many': 'resource_exhausted',
-  /** file `secrets.key` */
+  /** The controller's file `secrets.key` is missing. */
   'secrets-key-missing': 'failed_precondition',
-  /** secrets were encrypted with another */
+  /** `secrets.key` isn't the key that the secrets were encrypted with. */
   'secrets-key-wrong': 'failed_precondition',
+  /** `secrets.key` is damaged. Restore it, and restart the controller. */
   'secrets-key-damaged': 'failed_precondition',
+  /** This isn't a valid name for a certificate. */
   'certificate-name-invalid': 'invalid_input',
+  /** There is no such certificate. See `shoal certificate ls`. */
   'certificate-unknown': 'not_found',
-  /** by someone else, at the same time */
+  /** Somebody else changed the certificate at the same time. */
   'certificate-changed': 'conflict',
+  /** The cluster has the maximum number of certificates. Remove unused ones. */
   'certificates-too-many': 'resource_exhausted',
+  /** The certificate can't be removed, because a service uses it. */
   'certificate-in-use': 'failed_precondition',
-  /** it was imported: add the new files */
+  /** Shoal can't renew an imported certificate. Add the new files under the same name. */
   'certificate-not-renewable': 'failed_precondition',
+  /** The certificate has no previous version to return to. */
   'certificate-no-previous': 'failed_precondition',
-  /** damaged, or in no [supported format](docs/guides/import-certificate.md) */
+  /** The file is damaged, or isn't in the format PEM, DER, PKCS#12 or PKCS#7. */
   'certificate-file-invalid': 'invalid_input',
+  /** The file is encrypted, and no password was given. */
   'certificate-password-needed': 'invalid_input',
+  /** The password doesn't open the file. */
   'certificate-password-wrong': 'invalid_input',
+  /** The files contain no certificate. A signing request (`.csr`) isn't one. */
   'certificate-not-in-files': 'invalid_input',
-  /** several certificates with their keys */
+  /** The files contain several certificates with their keys. Add each under its own name. */
   'certificate-ambiguous': 'invalid_input',
+  /** The files contain no private key for the certificate. */
   'certificate-key-missing': 'invalid_input',
+  /** The private key doesn't belong to the certificate. */
   'certificate-key-mismatch': 'invalid_input',
-  /** an intermediate, or a private CA's root, is missing */
+  /** An intermediate certificate, or the root of a private CA, is missing. */
   'certificate-chain-incomplete': 'invalid_input',
-  /** expired, by the controller's clock */
+  /** The certificate has expired, according to the controller's clock. */
   'certificate-validity-ended': 'invalid_input',
-  /** not valid yet, by the controller's clock */
+  /** The certificate isn't valid yet, according to the controller's clock. */
   'certificate-validity-ahead': 'invalid_input',
-  /** it lacks a name that is needed */
+  /** The certificate doesn't cover a host name that it is needed for. */
   'certificate-other-host': 'invalid_input',
-  /** for a CA or a client, or without host names */
+  /** The certificate is for a CA or a client, or has no host names. */
   'certificate-not-for-servers': 'invalid_input',
-  /** more than 1,000 names, or 30,000 bytes */
+  /** The certificate has more than 1,000 names or 30,000 bytes. */
   'certificate-too-large': 'invalid_input',
-  /** its key or a signature */
+  /** The certificate's key or a signature is so weak that servers or clients refuse it. */
   'certificate-too-weak': 'invalid_input',
-  /** the action's command failed; the hint has the end of its output */
+  /** The action's command failed. The hint has the end of its output. */
   'action-failed': 'step_failed',
-  /** another action of the service runs on that node */
+  /** Another action of the service is running on that node. */
   'action-in-progress': 'conflict',
-  /** the node went away; check the service before you repeat it */
+  /** Contact with the node was lost. Check the service before you repeat the action. */
   'action-outcome-unknown': 'unavailable',
-  /** `shoal service run SERVICE` lists the parameters */
+  /** A parameter of the action is wrong. `shoal service run SERVICE` lists them. */
   'action-parameter-invalid': 'invalid_input',
-  /** add `--yes` */
+  /** The action needs a confirmation. Add `--yes`. */
   'action-unconfirmed': 'conflict',
-  /** `shoal service run SERVICE` lists them */
+  /** The service has no such action. `shoal service run SERVICE` lists its actions. */
   'action-unknown': 'not_found',
-  /** `shoal task ls` lists them */
+  /** The service has no such task. See `shoal task ls`. */
   'task-unknown': 'not_found',
-  /** `shoal task runs SERVICE` lists those that are kept */
+  /** There is no such run. `shoal task runs SERVICE` lists those that are kept. */
   'task-run-unknown': 'not_found',
-  /** the task needs `arguments: true`, and takes up to 8 KiB of text */
+  /** A task only takes arguments with `arguments: true`, and at most 8 KiB of text. */
   'task-arguments-invalid': 'invalid_input',
-  /** wait for the run, or for the rollout */
+  /** The task, or a rollout that it is part of, is in progress. Wait for it. */
   'task-in-progress': 'conflict',
-  /** only a run that has ended with an unknown result can be resolved */
+  /** Only a run that has ended with an unknown result can be resolved. */
   'task-not-unknown': 'failed_precondition',
-  /** apply a corrected spec, or [restore a revision](docs/guides/migrations.md) */
+  /** A task has run, so the old version may not work. Apply a corrected spec, or restore a revision. */
   'rollout-after-task': 'failed_precondition',
-  /** name a node, or wait until one is online */
+  /** Shoal can't choose a node. Name one with `--node`, or wait until one is online. */
   'service-node-needed': 'failed_precondition',
-  /** remove the service from those nodes, and wait for the rollout */
+  /** The service is still on those nodes. Remove it there, and wait for the rollout. */
   'service-purge-blocked': 'failed_precondition',
-  /** the node can't do it now */
+  /** The node can't carry out the request now. The message says why. */
   'service-request-failed': 'failed_precondition',
-  /** upgrade the agent */
+  /** The agent is too old for this blueprint, parameter or request. Upgrade it. */
   'application-agent-too-old': 'failed_precondition',
-  /** upgrade the agent */
+  /** The agent is too old for this container. Upgrade it. */
   'container-agent-too-old': 'failed_precondition',
-  /** upgrade the agent */
+  /** The agent is too old for a secret of this size. Upgrade it. */
   'secret-agent-too-old': 'failed_precondition',
-  /** upgrade the agent */
+  /** The agent is too old for signing keys. Upgrade it. */
   'signing-key-agent-too-old': 'failed_precondition',
-  /** no set has this name */
+  /** No set of signing keys has this name. See `shoal key ls`. */
   'signing-key-unknown': 'not_found',
-  /** at the same time; retry */
+  /** The signing keys changed at the same time. Check them, and try again. */
   'signing-key-changed': 'conflict',
-  /** the spec declares it, or a node uses it */
+  /** The signing keys can't be removed while the spec declares them or a node uses them. */
   'signing-key-in-use': 'failed_precondition',
-  /** the set has 32 keys; wait until one is removed */
+  /** The set already has 32 keys. Wait until the oldest is removed. */
   'signing-keys-too-many': 'resource_exhausted',
+  /** Gossip isn't encrypted, so there are no keys. See `gossip.encrypt`. */
   'gossip-not-encrypted': 'failed_precondition',
+  /** The gossip keys changed at the same time. Check them, and try again. */
   'gossip-keys-changed': 'conflict',
+  /** The maximum number of gossip keys is installed. Remove an unused one. */
   'gossip-keys-too-many': 'resource_exhausted',
+  /** No gossip key has this fingerprint. */
   'gossip-key-unknown': 'not_found',
-  /** several begin with these digits */
+  /** Several fingerprints begin with these digits. Give more of them. */
   'gossip-key-ambiguous': 'invalid_input',
-  /** can't be removed */
+  /** The primary gossip key can't be removed. Use another one first. */
   'gossip-key-primary': 'failed_precondition',
-  /** some members lack it */
+  /** The key can't be used yet, because some members don't have it. */
   'gossip-key-not-everywhere': 'failed_precondition',
+  /** The key can't be removed, because some members still need it. */
   'gossip-key-in-use': 'failed_precondition',
-  /** messages may be in transit */
+  /** Messages with this key may still be in transit. The hint says how long to wait. */
   'gossip-key-recently-used': 'failed_precondition',
+  /** A rotation of the gossip key is already in progress. */
   'gossip-key-rotation-running': 'conflict',
+  /** No rotation of the gossip key is in progress. */
   'gossip-key-rotation-none': 'failed_precondition',
+  /** The rotation can't be aborted, because every member already uses the new key. */
   'gossip-key-rotation-finishing': 'failed_precondition',
+  /** The license allows no further node. */
   'license-node-limit': 'resource_exhausted',
+  /** The license allows no further location. */
   'license-site-limit': 'resource_exhausted',
+  /** No license is installed. */
   'license-none': 'not_found',
-  /** none with this ID is installed */
+  /** No license with this ID is installed. */
   'license-unknown': 'not_found',
-  /** several installed, none named */
+  /** Several licenses are installed. Name one by its ID. */
   'license-ambiguous': 'failed_precondition',
+  /** The maximum number of licenses is installed. Remove an old one. */
   'licenses-too-many': 'resource_exhausted',
-  /** the controller's state can't be written */
+  /** The controller can't grant a lease, because it can't write its state. See its log. */
   'lease-not-granted': 'unavailable',
-  /** expected `NUMBER:HASH` */
+  /** The head must be `NUMBER:HASH`, as `shoal audit verify` prints it. */
   'audit-head-invalid': 'invalid_input',
-  /** retention has deleted its entry */
+  /** Retention has deleted the entry of this head. Use a newer head. */
   'audit-head-expired': 'not_found',
-  /** there is nothing to accept */
+  /** The audit log is intact, so there is nothing to accept. */
   'audit-intact': 'failed_precondition',
+  /** The settings for a syslog server are invalid. */
   'syslog-settings-invalid': 'invalid_input',
-  /** the same change was refused 100 times in a minute */
+  /** The same change was refused 100 times in a minute. Check your rights with `shoal whoami`. */
   'refused-too-often': 'resource_exhausted',
-  /** a receiver can't be reached, or refused the message */
+  /** A receiver of alerts can't be reached, or refused the message. */
   'alert-not-sent': 'unavailable',
+  /** No [receivers of alerts](docs/guides/alerts.md) are configured. */
   'alert-receivers-none': 'failed_precondition',
-  /** the stored settings have a newer version than `basedOn` */
+  /** Somebody has changed the settings since the version in `basedOn`. Load them again. */
   'setting-changed': 'conflict',
-  /** `controller.yaml` has this setting, and wins */
+  /** This setting is in `controller.yaml`, so it can only be changed there. */
   'setting-fixed': 'failed_precondition',
-  /** only `controller.yaml` can name a file or another folder of the host */
+  /** Only `controller.yaml` may name a file or another folder of the host. */
   'setting-names-path': 'invalid_input',
-  /** a user of the provider tried to change single sign-on */
+  /** You can't change single sign-on while logged in with it. Log in with a password. */
   'sso-needs-local-admin': 'failed_precondition',
-  /** no [protection providers](docs/guides/under-attack.md) are configured */
+  /** `underAttack.providers` in `controller.yaml` lists no protection provider. */
   'providers-none': 'failed_precondition',
-  /** a protection provider hasn't confirmed yet; the controller keeps trying */
+  /** A protection provider hasn't confirmed the switch yet. The controller keeps trying. */
   'provider-not-switched': 'unavailable',
+  /** The regular expression is too long. */
   'pattern-too-long': 'invalid_input',
-  /** not a regular expression */
+  /** The pattern isn't a valid regular expression. */
   'pattern-invalid': 'invalid_input',
-  /** back reference or look-around */
+  /** Back references and look-around aren't supported. */
   'pattern-unsupported': 'invalid_input',
-  /** such as `(a+)+` */
+  /** The pattern has a nested repetition, such as `(a+)+`, which could take too long. */
   'pattern-nested-repeat': 'invalid_input',
+  /** The regular expression took too long. Simplify it, or search for words. */
   'pattern-too-slow': 'invalid_input',
-  /** a quote isn't closed, or a comparison has no number */
+  /** The search has an unclosed quote, or a comparison without a number. */
   'log-search-invalid': 'invalid_input',
-  /** a file with log lines can't be read */
+  /** A file with stored log lines can't be read. Check the controller's disk. */
   'log-file-damaged': 'failed_precondition',
+  /** The answer would be too large. Ask for fewer nodes, metrics or points. */
   'stats-too-many-points': 'resource_exhausted',
-  /** a controller's logs and metrics can't be copied while it receives more */
+  /** A controller's logs and metrics can't be copied while it receives more. Let it step down. */
   'history-changing': 'failed_precondition',
-  /** a file or part isn't in this controller's logs and metrics */
+  /** A request to copy logs and metrics names a file or part that this controller doesn't have. */
   'history-invalid': 'invalid_input',
-  /** the controller is stopping */
+  /** The storage for logs and metrics is closed, because the controller is stopping. */
   'telemetry-closed': 'unavailable',
+  /** The client fell too far behind a stream. Read the current state, and watch again. */
   'reader-too-slow': 'resource_exhausted',
-  /** too old to watch */
+  /** The changes since that revision are no longer kept. Read the current state instead. */
   'store-changes-dropped': 'not_found',
-  /** not a backup */
+  /** The file isn't a Shoal backup. Don't unpack or decrypt a backup before you use it. */
   'backup-invalid': 'invalid_input',
-  /** changed or cut short */
+  /** The backup was changed, or is incomplete. */
   'backup-damaged': 'invalid_input',
-  /** made by a newer version */
+  /** A newer version of Shoal made the backup. Install that version first. */
   'backup-newer': 'failed_precondition',
+  /** The backup is from another cluster than the one that this controller manages. */
   'backup-other-cluster': 'failed_precondition',
-  /** the secrets' key is missing or wrong */
+  /** `secrets.key` is missing or wrong, so the backup couldn't restore the secrets. */
   'backup-incomplete': 'failed_precondition',
-  /** no such download */
+  /** No recently downloaded backup has this checksum. */
   'backup-unknown': 'not_found',
+  /** The backup can't be opened without the key from `shoal backup key`. */
   'backup-key-missing': 'invalid_input',
+  /** The text isn't a backup key, which begins with `AGE-SECRET-KEY-1`. */
   'backup-key-invalid': 'invalid_input',
+  /** The backup was made with another key. */
   'backup-key-wrong': 'permission_denied',
-  /** no folder or bucket is set */
+  /** Neither `backup.folder` nor `backup.s3` is set. */
   'backup-not-configured': 'failed_precondition',
+  /** The controller can't use the folder for backups. */
   'backup-folder-unusable': 'failed_precondition',
-  /** wrong bucket, region or keys */
+  /** The S3 server refused the request. Check the bucket, region and keys in `backup.s3`. */
   'backup-storage-refused': 'failed_precondition',
+  /** The S3 server is unreachable or failing. Check `backup.s3.url` and the network. */
   'backup-storage-unavailable': 'unavailable',
-  /** the cluster is in another store than the configured one */
+  /** The cluster was moved to another store than the one in `controller.yaml`. */
   'store-moved': 'failed_precondition',
-  /** a copy to etcd was interrupted */
+  /** The copy to etcd isn't complete. If the command was interrupted, run it again. */
   'store-move-unfinished': 'failed_precondition',
-  /** `store.etcd` is set, but the data is in the embedded store */
+  /** `store.etcd` is set, but the data is in the embedded store. See `shoal controller migrate`. */
   'store-not-migrated': 'failed_precondition',
-  /** the check after a copy failed */
+  /** The copy of the store differs from its source, and won't be used. */
   'store-copy-differs': 'failed_precondition',
-  /** the command needs a cluster on etcd */
+  /** The command needs a cluster that is stored in etcd. */
   'store-not-etcd': 'failed_precondition',
-  /** there is no cluster to move or join */
+  /** The store has no cluster to move or join. */
   'store-source-empty': 'failed_precondition',
-  /** a cluster would be overwritten */
+  /** The command would overwrite another cluster. Nothing was changed. */
   'store-target-occupied': 'failed_precondition',
-  /** it must be stopped first */
+  /** The controller must be stopped first. */
   'controller-running': 'failed_precondition',
-  /** the leader can't be removed */
+  /** The leader can't be removed. Run `shoal controller step-down` first. */
   'controller-leading': 'failed_precondition',
-  /** its logs and metrics would be left behind */
+  /** Removing this controller would lose its logs and metrics. Start it, or add `--force`. */
   'controller-has-history': 'failed_precondition',
-  /** a new controller lacks files that the settings name */
+  /** The cluster's settings name files that the new controller lacks. Copy them to its host. */
   'controller-files-missing': 'failed_precondition',
-  /** no access to the configuration or the data directory */
+  /** The command can't change the controller's configuration or data. Run it as root. */
   'controller-files-not-permitted': 'permission_denied',
-  /** no access to the files */
+  /** The restore has no access to the files. Run it as root, and check their owner. */
   'restore-not-permitted': 'permission_denied',
-  /** the controller must be restarted */
+  /** The data is restored, but you must restart the controller to use it. */
   'restore-unfinished': 'failed_precondition',
-  /** `store.etcd`, or a file that it names */
+  /** `store.etcd`, or a file that it names, is invalid. */
   'etcd-settings-invalid': 'invalid_input',
-  /** no member answers */
+  /** No member of etcd answers. */
   'etcd-unreachable': 'unavailable',
-  /** half of the members or more are down */
+  /** Half or more of etcd's members are down. */
   'etcd-no-quorum': 'unavailable',
-  /** etcd is over its space quota */
+  /** etcd is [over its space quota](docs/reference/notices.md#etcd-full). */
   'etcd-full': 'resource_exhausted',
-  /** etcd dropped a revision during a long read */
+  /** etcd compacted its history during a long read. Try again. */
   'etcd-compacted': 'unavailable',
-  /** the controller's client certificate */
+  /** The controller's client certificate for etcd has expired. */
   'etcd-certificate-expired': 'unavailable',
-  /** wrong user or password, or no right to the prefix */
+  /** The user or password for etcd is wrong, or the user has no right to the prefix. */
   'etcd-access-denied': 'failed_precondition',
-  /** another cluster or program uses the prefix */
+  /** Another cluster or program uses `store.etcd.prefix`. */
   'etcd-prefix-taken': 'failed_precondition',
-  /** a value can't be decrypted */
+  /** etcd has a value under the prefix that this cluster can't decrypt. */
   'etcd-value-foreign': 'failed_precondition',
+  /** This controller's lease in etcd has expired. */
   'etcd-lease-expired': 'unavailable',
-  /** for example, etcd's limits are below its defaults */
+  /** etcd refused a request, for example because its limits are below the defaults. */
   'etcd-refused': 'failed_precondition',
-  /** a former leader tried to write */
+  /** A former or outdated leader tried to write. Nothing was changed; try again. */
   'etcd-fenced': 'unavailable',
-  /** etcd stopped answering during a write */
+  /** etcd stopped answering during a write. Check the result before you repeat the change. */
   'etcd-write-unknown': 'deadline_exceeded',
-  /** a newer version migrated the data */
+  /** A newer version of Shoal has converted the data. Install that version again. */
   'store-format-newer': 'failed_precondition',
+  /** The controller has already closed its store. */
   'store-closed': 'failed_precondition',
-  /** empty, too long or with NUL */
+  /** A key in the store would be empty, too long, or contain a NUL character. */
   'store-key-invalid': 'invalid_input',
-  /** in a transaction */
+  /** A transaction writes the same key twice. */
   'store-key-repeated': 'invalid_input',
+  /** A value exceeds the store's size limit. */
   'store-value-too-large': 'invalid_input',
-  /** for listing entries */
+  /** A request to list the store's entries has an invalid limit. */
   'store-limit-invalid': 'invalid_input',
-  /** the entry kept changing */
+  /** An entry kept changing while it was being written. Try again. */
   'store-write-race': 'conflict',
 } as const;
