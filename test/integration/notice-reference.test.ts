@@ -2,11 +2,18 @@ import { join } from 'node:path';
 import t from 'tap';
 import { root } from '../runner/repository.js';
 
-const { noticeMismatches } = (await import(join(root, 'scripts/generate/reference/notice-mismatches.mjs'))) as {
+const { noticeMismatches } = (await import(
+  join(root, 'scripts/generate/reference/notice-mismatches.mjs')
+)) as {
   noticeMismatches(product: object): string[];
 };
 
-const entry = { shows: ['Node … is |down'], means: 'It is gone.', remedy: 'Start it.', rules: ['ShoalNodeDown'] };
+const entry = {
+  shows: ['Node … is |down'],
+  means: 'It is gone.',
+  remedy: 'Start it.',
+  rules: ['ShoalNodeDown'],
+};
 const redis = { title: 'redis', from: 'blueprints/redis', warnings: { 'backups fail': 'Fix them.' } };
 const product = {
   entries: [['node-down', entry]],
@@ -27,9 +34,13 @@ t.test('what the product adds needs an entry with a remedy', async (t) => {
   const sources = `${product.sources} 'node-hot'`;
   t.strictSame(after({ codes: ['node-down', 'node-hot'], sources }), ['node-hot has no entry']);
   t.strictSame(after({ alerts: ['node-hot'] }), ['node-hot has no entry']);
-  t.strictSame(after({ rules: ['ShoalNodeDown', 'ShoalHot'] }), ['no entry lists the Prometheus rule ShoalHot']);
+  t.strictSame(after({ rules: ['ShoalNodeDown', 'ShoalHot'] }), [
+    'no entry lists the Prometheus rule ShoalHot',
+  ]);
   t.strictSame(after({ services: [] }), ["the warnings of blueprints/redis aren't listed"]);
-  t.strictSame(after({ entries: [['node-down', { ...entry, remedy: '' }]] }), ['node-down needs shows, means and remedy']);
+  t.strictSame(after({ entries: [['node-down', { ...entry, remedy: '' }]] }), [
+    'node-down needs shows, means and remedy',
+  ]);
 });
 
 t.test('what the product drops or rewords is reported', async (t) => {
@@ -37,5 +48,7 @@ t.test('what the product drops or rewords is reported', async (t) => {
   t.strictSame(after({ sources: 'Node is down' }), ['nothing raises node-down']);
   t.strictSame(after({ rules: [] }), ['there is no Prometheus rule ShoalNodeDown']);
   t.strictSame(after({ sources: "'node-down' Host is down" }), ['node-down: no source has the text "Node"']);
-  t.strictSame(after({ services: [{ ...redis, sources: '' }] }), ['redis: no source has the text "backups fail"']);
+  t.strictSame(after({ services: [{ ...redis, sources: '' }] }), [
+    'redis: no source has the text "backups fail"',
+  ]);
 });

@@ -244,7 +244,7 @@ export const subjects: readonly Subject[] = [
     [lab('operate/operate-backup. operate/operate-restore. operate/operate-move.')],
   ),
   subject(
-    [docs('guides/troubleshooting.md')],
+    [docs('guides/doctor.md'), docs('guides/full-disk.md'), docs('guides/lost-credentials.md')],
     [lab('operate/operate-doctor. operate/operate-disk. operate/operate-restore. people/people-login.')],
   ),
   subject(

@@ -26,9 +26,9 @@ service's parameters first. Those with \`local-\` are about the files of a
 function rows(file) {
   const found = read(file).matchAll(/^(?: {2}\/\*\* (.+) \*\/\n)? {2}'?([a-z0-9-]+)'?: '(\w+)',$/gm);
   return [...found].map(([, meaning, reason, kind]) => {
-if (meaning === undefined) throw new Error(`${file}: ${reason} needs a docstring of one line`);
-return [code(reason), code(kind), meaning];
-});
+    if (meaning === undefined) throw new Error(`${file}: ${reason} needs a docstring of one line`);
+    return [code(reason), code(kind), meaning];
+  });
 }
 
 export const title = 'Error reasons';

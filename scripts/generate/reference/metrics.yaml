@@ -195,7 +195,7 @@
     shoal_export_sent_total{destination,data}, shoal_export_dropped_total: "Log lines or data points that a [destination](docs/guides/export.md) accepted, or rejected permanently. `data`: `logs` or `metrics`."
     shoal_export_gaps_total: How often data was deleted before it could be sent to a destination.
     shoal_export_backlog_seconds, shoal_export_failing: The age of the oldest data that a destination hasn't received, and 1 while requests to it fail.
-    shoal_under_attack: 1 while [under-attack mode](docs/guides/floods.md) is on.
+    shoal_under_attack: 1 while [under-attack mode](docs/guides/under-attack.md) is on.
     shoal_under_attack_provider_failing{provider}: 1 while requests to a protection provider fail.
     shoal_clock_offset_seconds{host}: How far a connected node's clock is ahead of the controller's. It is negative if the node's clock is behind.
     shoal_udp_blocked_members{host}: The number of gossip members that this host reaches over TCP, but not over UDP. `host` is a node's name or `controller`.
@@ -206,7 +206,7 @@
     shoal_certificate_renews{certificate}: 1 while the certificate's automatic renewal is on schedule.
     shoal_nodes_outdated{needs}: Hosts that need `security-updates` or a `reboot`.
     shoal_maintenance{status}: 1 if the newest system update or upgrade is `in-progress`, or has `failed`.
-    shoal_rollouts{status}: The newest 100 rollouts by [status](docs/guides/rollouts.md#states).
+    shoal_rollouts{status}: The newest 100 rollouts by [status](docs/reference/rollouts.md#states).
     shoal_offers_total{kind}, shoal_offer_bytes_total{kind}: The number and the size of the manifests (descriptions of what a node should run) sent to nodes. `kind` is `full`, or `delta` for only the changes.
     shoal_event_loop_utilization_ratio: Share of the last ten seconds in which the controller's main thread was busy.
     shoal_sample_interval_floor_seconds: The interval of samples that an [overloaded controller](docs/guides/overload.md) asks for; otherwise 0.

@@ -115,7 +115,7 @@ Services:
     means: No healthy instance of this database accepts writes. That is normal for a moment during a failover.
     remedy: >-
       If it lasts, bring back a majority of the database's nodes. If they are lost for good, force a failover of
-      [PostgreSQL](docs/guides/postgresql.md) or [Redis](docs/guides/redis.md).
+      [PostgreSQL](docs/guides/postgresql-recovery.md) or [Redis](docs/guides/redis-recovery.md).
   service-interrupted:
     shows: ["… was interrupted a moment ago"]
     means: The service recovered or changed its primary in the last minute. Its clients' figures still include the errors.
@@ -130,7 +130,7 @@ Services:
     remedy: Run `shoal node undrain NODE` for at least one of them.
   task-failed:
     shows: ["Task … of … failed", "has an unknown result"]
-    means: A run of a task failed, or Shoal couldn't find out how it ended.
+    means: A run of a [task](docs/guides/tasks.md) failed, or Shoal couldn't find out how it ended.
     remedy: >-
       Find the run with `shoal task runs SERVICE`, and read its output with `shoal task show`. Fix the cause, and repeat it
       with `shoal task run`. A successful run ends the alert.
@@ -386,12 +386,12 @@ Certificates and keys:
   secrets-locked:
     shows: ["Secrets can't be decrypted: …"]
     means: The controller's file `secrets.key` is missing, damaged, or not the key that encrypted the stored secrets.
-    remedy: Put the right file back and restart the controller, or [restore a backup](docs/guides/backups.md).
+    remedy: Put the right file back and restart the controller, or [restore a backup](docs/guides/restore.md).
 
 Floods:
   under-attack:
     shows: ["Under-attack mode is …"]
-    means: A person or a [flood](docs/guides/floods.md) has switched on the protection of your provider, such as Cloudflare.
+    means: A person or a [flood](docs/guides/under-attack.md) has switched on the protection of your provider, such as Cloudflare.
     remedy: Watch the load with `shoal traffic`. The mode ends by itself, or with `shoal under-attack off`.
   under-attack-paused:
     shows: ["Requests are above the flood threshold, but under-attack mode was switched off by hand until …"]
@@ -485,7 +485,7 @@ Backups:
     shows: ["… ahead of the controller…. No node will be changed until you decide"]
     means: >-
       Nodes have seen changes that the controller doesn't know, usually because it was
-      [restored from a backup](docs/guides/backups.md). It changes no node, so that it doesn't undo them by accident.
+      [restored from a backup](docs/guides/restore.md). It changes no node, so that it doesn't undo them by accident.
     remedy: >-
       Compare both states with `shoal recovery show`. Keep the newer one with `shoal recovery adopt`, or roll out the
       restored one with `shoal recovery apply`.
@@ -495,7 +495,7 @@ Updates:
   security-updates-pending:
     shows: [Security updates are pending]
     means: The package manager of these hosts has security updates to install.
-    remedy: Run `shoal system-update`, which [updates one host after another](docs/guides/maintenance.md).
+    remedy: Run `shoal system-update`, which [updates one host after another](docs/guides/system-updates.md).
     rules: [ShoalHostsOutdated]
   reboot-needed:
     shows: [A reboot is needed]
@@ -725,7 +725,7 @@ etcd:
   etcd-unreachable:
     shows: [etcd is unreachable]
     means: This controller can't use any member of etcd. The message gives the reason for each one.
-    remedy: Check that etcd runs, and check the endpoints and certificates under `store.etcd` in `controller.yaml`.
+    remedy: Check that [etcd](docs/guides/etcd.md) runs, and check the endpoints and certificates under `store.etcd` in `controller.yaml`.
     rules: [ShoalEtcdUnavailable]
   etcd-no-quorum:
     shows: [etcd has no quorum]

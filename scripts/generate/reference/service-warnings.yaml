@@ -86,7 +86,7 @@
 - title: openldap
   from: blueprints/openldap
   warnings:
-    replication is off on …: That server doesn't exchange changes with the others. See `shoal service report SERVICE status`, and [OpenLDAP](docs/guides/openldap.md).
+    replication is off on …: That server doesn't exchange changes with the others. See `shoal service report SERVICE status`, and [OpenLDAP](docs/guides/openldap-recovery.md).
     "no replication with …: its server doesn't answer, or has another directory": Check that node and the firewall. If it has the wrong data, replace that with the action `rebuild`.
     changes from … are late: Replication is further behind than `maxLag`. Check the load of both nodes, and the network.
     "… runs OpenLDAP …, and this node …; upgrade the older one": The nodes' versions differ. Update the host with the older one.
@@ -117,7 +117,7 @@
     no failover is possible: If the primary fails now, no replica takes over. See `shoal service report SERVICE replication`, and repair the nodes that it marks.
     the nodes run different versions of Redis: Only nodes with the older version can become the primary. Update those hosts.
     Sentinel is in TILT mode: Sentinel takes no part in failovers for a while after a clock jump or a stall. If that repeats, check the host's clock and load.
-    … has the data of another Redis service: That node doesn't join, because its data would be overwritten. Decide which data to keep; see [Redis](docs/guides/redis.md).
+    … has the data of another Redis service: That node doesn't join, because its data would be overwritten. Decide which data to keep; see [Redis](docs/guides/redis-recovery.md).
     the clock of … differs from this node's by more than …: Keys expire at the wrong time. Run `timedatectl set-ntp true` on both nodes.
     Redis can't write its files: Redis can't save its data. Check the node's disk.
     Redis uses more than 90 % of maxMemory: At the limit, writes fail. Raise `maxMemory`, or delete keys.

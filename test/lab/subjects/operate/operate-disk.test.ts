@@ -17,7 +17,7 @@ import type { Host } from '../../machine/host.js';
 import { killController } from '../../machine/outage.js';
 import { type SmallDisk, useSmallDisk } from '../../machine/small-disk.js';
 
-const commands = procedure('A full disk', {}, 'guides/troubleshooting.md');
+const commands = procedure('A full disk', {}, 'guides/full-disk.md');
 const startedAt = Date.now();
 let cluster: Cluster;
 let node: Host;

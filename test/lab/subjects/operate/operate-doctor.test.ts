@@ -6,7 +6,7 @@ import { procedure } from '../../cluster/procedure.js';
 import type { Host } from '../../machine/host.js';
 import { useSmallDisk } from '../../machine/small-disk.js';
 
-const commands = procedure('Check an installation', {}, 'guides/troubleshooting.md');
+const commands = procedure('Check an installation', {}, 'guides/doctor.md');
 let cluster: Cluster;
 let controller: Host;
 let first: Host;

@@ -172,7 +172,7 @@ t.test('a host is replaced', async (t) => {
 });
 
 t.test('lost credentials and a lost password are replaced', async (t) => {
-  const lost = procedure('Lost credentials', {}, 'guides/troubleshooting.md');
+  const lost = procedure('Lost credentials', {}, 'guides/lost-credentials.md');
   await run(`rm ${data}/admin-credentials.json`);
   t.not((await cluster.shoal(['status'], { check: false })).code, 0);
   await run(lost('systemctl restart'));

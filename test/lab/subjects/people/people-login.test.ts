@@ -41,7 +41,7 @@ const manual = procedure(
   { 'https://shoal.example.com:9897': url, FINGERPRINT: fingerprint },
   'guides/cli-login.md',
 );
-const lost = procedure('Lost credentials', { NAME: ann.name }, 'guides/troubleshooting.md');
+const lost = procedure('Lost credentials', { maria: ann.name }, 'guides/lost-credentials.md');
 
 /** Sends what the console sends, from this person's laptop. */
 async function browse({ host }: Person, path: string, body: object): Promise<void> {

@@ -124,7 +124,9 @@ export class PendingRestarts {
 }
 
 function noticeOf({ service, nodes, reason, command, obstacle }: RestartPlan): Notice {
-  const outlook = obstacle ? `Shoal won't do that automatically, because ${obstacle}` : 'Shoal will do it node by node';
+  const outlook = obstacle
+    ? `Shoal won't do that automatically, because ${obstacle}`
+    : 'Shoal will do it node by node';
   const action = {
     code: `service-${command}`,
     text: 'Do it yourself at a suitable time',

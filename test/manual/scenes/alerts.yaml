@@ -1,0 +1,2 @@
+skip:
+  shoal alert test: needs a chat server

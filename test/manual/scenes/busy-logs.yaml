@@ -1,0 +1,3 @@
+setup: |
+  echo '{ cluster: shoal, services: { web: { blueprint: nginx, nodes: all } } }' > cluster.yaml
+  shoal apply cluster.yaml

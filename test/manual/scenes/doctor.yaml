@@ -1,0 +1,2 @@
+skip:
+  shoal doctor: the lab test operate-doctor runs it

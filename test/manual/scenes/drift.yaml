@@ -1,0 +1,2 @@
+skip:
+  shoal drift: needs a file that was edited on a node

@@ -1,0 +1,2 @@
+skip:
+  Change the limits: runs on a node

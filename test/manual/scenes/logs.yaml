@@ -1,0 +1,2 @@
+skip:
+  shoal logs: needs a service with failed requests

@@ -1,0 +1,1 @@
+setup: shoal user add maria --role operator
