@@ -93,6 +93,7 @@ async function specMistakes(printed: string, page: Page, isWhole: boolean): Prom
 async function fileMistakes(file: string, text: string, page: Page, isWhole: boolean): Promise<string[]> {
   const [name, value] = [basename(file, '.yaml'), parse(text, { merge: true }) ?? {}];
   if (name === 'controller' || name === 'agent') return faults(name, value);
+  if (name === 'alerts') return faults('controller', { alerts: value });
   if (name === 'blueprint') return faults(name, value).filter((fault) => isWhole || fault !== ' required');
   const isInFolder = page.blocks.some((block) => fileOf(block)?.startsWith(join(file, '../services/')));
   // Only manual-examples has a controller that can take the page's own blueprint.

@@ -41,7 +41,7 @@ const link = (heading) => `[${heading}](#${heading.toLowerCase().replaceAll(' ',
 const quote = (text) => escaped(text.replaceAll('|', ''));
 
 function entryBlocks([name, { shows, means, remedy }]) {
-  const alert = name in alertCodes ? `**Alert, ${alertCodes[name]}.** ` : '';
+  const alert = name in alertCodes ? `**Sent as an alert (${alertCodes[name]}).** ` : '';
   const quotes = shows.map((text) => `> ${quote(text)}`).join('\n>\n');
   return [`### ${name}`, quotes, alert + means, `**What to do:** ${remedy}`];
 }

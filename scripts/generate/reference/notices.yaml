@@ -51,7 +51,7 @@ Requests:
   access-rule-bypassed:
     shows: ["… serves … of …, without |the rule …"]
     means: A backend is protected by an access rule, but clients can also reach it in a way that lacks the rule.
-    remedy: Add the [access rule](docs/guides/access.md) to the place that the message names, or remove that way in. If a virtual host or route is meant to be open, set its `public` to `true`.
+    remedy: Add the [access rule](docs/guides/access.md) to the place that the message names, or remove that way in. If a route is meant to be open, set its `public` to `true`.
   maintenance-page-on:
     shows: ["… shows a maintenance page on …"]
     means: Load balancers answer this virtual host or route with a maintenance page instead of passing requests on.
@@ -278,7 +278,7 @@ Rollouts:
     means: The canary nodes run the new revision, and the other nodes wait until it is promoted.
     remedy: Continue with `shoal rollout promote`, or undo it with `shoal rollout abort`.
   rollout-paused:
-    shows: ["It is paused"]
+    shows: ["… paused| it at …", "It is paused"]
     means: The rollout finishes the nodes that are in progress, and starts no others.
     remedy: Continue with `shoal rollout resume`, or undo it with `shoal rollout abort`.
   rollout-on-hold:
@@ -294,7 +294,7 @@ Rollouts:
     means: The rollout failed or was aborted, and the changed nodes are returning to their previous revision.
     remedy: Wait until it ends.
   rollout-aborted:
-    shows: ["Its changes were undone"]
+    shows: ["… aborted| it at …"]
     means: Somebody aborted the rollout. The message names any nodes that keep the new revision.
     remedy: To roll the revision out after all, run `shoal rollout retry`.
   rollout-succeeded:
@@ -332,7 +332,9 @@ Certificates and keys:
     means: >-
       A certificate expires within 21 days, and no automatic renewal is on schedule. Receivers get a message 21, 7 and 1 days
       before. On the last day, it is critical if a service uses the certificate. If the message names a path, it is about a
-      file that you manage on the nodes, and isn't sent to receivers.
+      file that you manage on the nodes, and isn't sent to receivers. Alertmanager gets this alert as
+      `ShoalCertificateExpiring`; the Prometheus rule of that name is about
+      [an agent's certificate](#node-certificate-expired) instead.
     remedy: >-
       For an imported certificate, run `shoal certificate add NAME FILE...` with the new files. For others,
       `shoal certificate show NAME` says why it wasn't renewed. Replace a file of your own on each node.

@@ -526,7 +526,7 @@ export const controllerReasons = {
   'task-in-progress': 'conflict',
   /** Only a run that has ended with an unknown result can be resolved. */
   'task-not-unknown': 'failed_precondition',
-  /** A task has run, so the old version may not work. Apply a corrected spec, or restore a revision. */
+  /** A [migration](docs/guides/migrations.md) has run, so the old version may not work. Correct the spec. */
   'rollout-after-task': 'failed_precondition',
   /** Shoal can't choose a node. Name one with `--node`, or wait until one is online. */
   'service-node-needed': 'failed_precondition',
