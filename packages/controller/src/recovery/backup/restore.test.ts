@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listIfExists } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
@@ -90,6 +90,22 @@ t.test('admin credentials that were revoked after the backup stay revoked', asyn
   await restore(directory);
   t.equal(await (await start(t, directory)).parts.adminCredentials.generation(), generation);
 });
+
+t.test(
+  "the store's copy from an upgrade, which has no keys, is restored within the audit log's chain",
+  async (t) => {
+    const directory = fixture(t);
+    const [data, copy] = [join(directory, 'data'), join(directory, 'copy')];
+    await restore(directory);
+    await cp(join(data, 'store'), join(copy, 'store'), { recursive: true });
+    await restore(directory, { backup: copy, keyFile: undefined, by: 'bob' });
+    const entries = await withStore(data, (store) => createAuditLog(store).list(10));
+    t.match(
+      entries.find(({ actor }) => actor === 'bob'),
+      { operation: 'backup.restore', sequence: Number },
+    );
+  },
+);
 
 t.test('damaged and foreign files change nothing', async (t) => {
   const directory = t.testdir();

@@ -107,9 +107,8 @@ async function restoreFrom(
   let replacedInEtcd: string | undefined;
   const isSameCluster = present?.id === content.clusterId;
   const replaced = await stageData(dataDir, at, async (directory) => {
-    // The copy of an embedded store has no keys.
-    if (etcd !== undefined && isSameCluster)
-      await writeClusterFiles(directory, await readClusterFiles(dataDir));
+    // The copy of an embedded store has no keys, and both the audit log and etcd need secrets.key.
+    if (isSameCluster) await writeClusterFiles(directory, await readClusterFiles(dataDir));
     await writeData(directory, source.records(), { at, by, content, state, hasLicenseFile, adminGeneration });
     if (existsSync(join(directory, restoredConfigFile))) configuration = join(dataDir, restoredConfigFile);
     if (etcd !== undefined) replacedInEtcd = await restoreToEtcd(etcd, directory, dataDir, at);
