@@ -17,6 +17,15 @@ const unquoted = (text: string) => text.replace(/^['"](.*).$/, '$1').replaceAll(
 const allOf = (text: string, pattern: string) =>
   [...text.matchAll(new RegExp(pattern, 'gs'))].map(([, found = '']) => unquoted(found));
 
+/** Writes out the calls of helpers such as `const guide = (heading: string) => procedure(heading, {}, page);`. */
+function inlined(source: string): string {
+  return [...source.matchAll(/const (\w+) = \(heading: string.*=>\s+procedure\(heading(.*);/g)].reduce(
+    (text, [, name, rest]) =>
+      text.replaceAll(new RegExp(`\\b${name}\\((${literal})[^()]*\\)`, 'g'), `procedure($1${rest}`),
+    source,
+  );
+}
+
 /** For each call of `procedure`, a function that takes the same from the page. */
 function callsIn(source: string): (() => void)[] {
   return [...source.matchAll(call)].flatMap((match) => {
@@ -38,7 +47,9 @@ function callsIn(source: string): (() => void)[] {
 t.test('the pages still have the headings, values and blocks that tests take from them', async (t) => {
   const calls = filesBelow('test')
     .filter((path) => path.endsWith('.ts') && !path.includes('manual-procedures'))
-    .flatMap((path) => callsIn(readFileSync(join(root, path), 'utf8')).map((take) => ({ path, take })));
+    .flatMap((path) =>
+      callsIn(inlined(readFileSync(join(root, path), 'utf8'))).map((take) => ({ path, take })),
+    );
   t.ok(calls.length > 50, `${calls.length} calls`);
   for (const { path, take } of calls) t.doesNotThrow(take, path);
 });

@@ -9,6 +9,7 @@ export interface Testbed {
   readonly hasHosts: boolean;
   /** Runs a script with bash, as root. */
   exec(script: string): Promise<{ readonly code: number; readonly stdout: string }>;
+  stop?(): Promise<void>;
 }
 
 /** What became of one command. */

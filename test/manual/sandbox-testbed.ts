@@ -53,11 +53,12 @@ export async function sandboxTestbed({ nodes, license }: Scene): Promise<Testbed
   writeFileSync('/run/shoal.license', await vendor.issue());
   if (license) await shoal('license install /run/shoal.license');
   const token = await shoal(`token create --uses ${nodes.length || 1}`);
+  const agents: { stop(): Promise<void> }[] = [];
   for (const [index, node] of nodes.entries()) {
     const [name = '', site = 'default'] = node.split('@');
     const address = `10.0.0.${11 + index}`;
     appendFileSync('/etc/hosts', `${address} ${name}\n`);
-    await startHostlessAgent({
+    const agent = await startHostlessAgent({
       env: {},
       flags: {
         'node.name': name,
@@ -71,10 +72,15 @@ export async function sandboxTestbed({ nodes, license }: Scene): Promise<Testbed
         'log.level': 'silent',
       },
     });
+    agents.push(agent);
   }
   await joined();
   return {
     hasHosts: false,
+    async stop() {
+      await Promise.all(agents.map((agent) => agent.stop()));
+      await controller.stop();
+    },
     async exec(script) {
       const { code, stdout } = await exec(script);
       // These doubts only come from the missing access logs, so nobody should copy them to a page.

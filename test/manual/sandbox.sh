@@ -29,6 +29,7 @@ printf '127.0.0.1 localhost\n10.0.0.10 controller\n' > etc/hosts
 hostname controller
 ip link set lo up
 ip address add 10.0.0.10/24 dev lo
-exec chroot . setpriv --bounding-set=-all,+chown,+dac_override,+fowner,+net_bind_service --inh-caps=-all \
+# Agents only accept `reachableFrom` with net_admin, which here covers the loopback of this namespace.
+exec chroot . setpriv --bounding-set=-all,+chown,+dac_override,+fowner,+net_admin,+net_bind_service --inh-caps=-all \
   env -i HOME=/root USER=root SHELL=/bin/bash LANG=C.UTF-8 REPOSITORY="$repository" \
   PATH="/opt/bin:$(dirname "$node"):/usr/bin:/usr/sbin" "$@"

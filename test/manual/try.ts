@@ -45,4 +45,5 @@ for await (const outcome of follow(text, scene, testbed)) {
   console.log(values.json ? JSON.stringify(outcome) : `$ ${command}\n${printed}${verdict}`.trimEnd());
 }
 if (!values.json) console.log('##', counts);
+await testbed.stop?.();
 process.stdout.write('', () => process.exit(counts.failed > 0 && !values.json ? 1 : 0));

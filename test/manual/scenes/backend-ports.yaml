@@ -1,2 +1,0 @@
-needsHosts:
-  Set it up: reachableFrom needs a node that may change its firewall

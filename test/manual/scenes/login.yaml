@@ -1,2 +1,0 @@
-skip:
-  Set it up: downloads Keycloak and oauth2-proxy, and changes a firewall
