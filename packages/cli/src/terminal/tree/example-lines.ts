@@ -106,7 +106,7 @@ shoal blueprint show nginx # Show its parameters
 shoal blueprint lint ./shop
 shoal blueprint new ./shop
 shoal blueprint add ./shop
-shoal blueprint rm shop@1.0.0
+shoal blueprint rm shop@0.1.0
 shoal secret set db-password # Asks for the value
 shoal secret set api-key --file key.txt
 shoal secret ls
@@ -269,5 +269,5 @@ shoal demo try stopped-controller # Watch the nodes degrade and recover
 shoal demo traffic off
 shoal demo stop node-2
 shoal version
-shoal completion bash > ~/.local/share/bash-completion/completions/shoal
+shoal completion bash > ~/.shoal.bash # Then add "source ~/.shoal.bash" to ~/.bashrc
 `;
