@@ -1,4 +1,4 @@
-import t, { type Test } from 'tap';
+import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { procedure } from '../../cluster/procedure.js';
 import { ensureDependencies } from './frameworks.js';
@@ -17,10 +17,9 @@ t.teardown(async () => {
   await cluster.destroy();
 });
 
-async function shell(t: Test, script: string): Promise<string> {
+async function shell(script: string): Promise<string> {
   const prepared = `exec 2>&1; cd /root; export SHOAL_VERBOSE=0\n${script}`;
   const { stdout } = await cluster.controller.exec(prepared, { timeoutMs: timeout });
-  t.comment(stdout);
   return stdout;
 }
 
@@ -33,14 +32,14 @@ const serverPid = () => cluster.lab.host('web-1').mainPid('shoal-app-shop');
 
 t.test("a Flask application takes the place of the tutorial's site", { bail: true, timeout }, async (t) => {
   await cluster.apply(procedure('Describe the site', {}, 'start/tutorial.md')('services:'), 'the tutorial');
-  for (const service of ['balancer', 'shop']) await shell(t, `shoal service rm ${service} --yes`);
+  for (const service of ['balancer', 'shop']) await shell(`shoal service rm ${service} --yes`);
 
   const project = procedure('Prepare the project', {}, 'guides/python.md');
   const spec = procedure('Describe the services', {}, 'guides/python.md')('services:');
   await save(project('app.py'), project('requirements.txt'), spec);
   const steps = procedure('Deploy it', {}, 'guides/python.md');
-  await shell(t, steps('shoal deploy'));
-  t.match(await shell(t, steps('curl')), 'Hello from the database shop.');
+  await shell(steps('shoal deploy'));
+  t.match(await shell(steps('curl')), 'Hello from the database shop.');
 });
 
 t.test('a FastAPI application beside it gets its own name and database', { timeout }, async (t) => {
@@ -49,7 +48,7 @@ t.test('a FastAPI application beside it gets its own name and database', { timeo
   const spec = procedure('Extend the spec', {}, 'guides/second-application.md')('services:');
   await save(project('main.py'), project('requirements.txt'), spec);
   const steps = procedure('Deploy it', {}, 'guides/second-application.md');
-  await shell(t, steps('shoal deploy'));
-  t.match(await shell(t, steps('curl')), /Hello from the database shop\..*{"database":"blog"}/s);
+  await shell(steps('shoal deploy'));
+  t.match(await shell(steps('curl')), /Hello from the database shop\..*{"database":"blog"}/s);
   t.equal(await serverPid(), pid, "the first application hasn't restarted");
 });
