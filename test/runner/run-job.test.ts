@@ -73,6 +73,11 @@ for (const [what, program, failure] of [
     `${passing} t.test('x', () => process.reallyExit(0));`,
     /incomplete|broke off/,
   ],
+  [
+    'fails after a comment with a carriage return',
+    "t.test('x', async (t) => { t.comment('1 %\\r2 %\\u2028'); t.fail('later'); });",
+    /^x > later/,
+  ],
   ['runs fewer tests than planned', `t.plan(2); ${passing}`, /test count|exit code 1/],
 ] as const) {
   t.test(`a file fails if it ${what}`, async (t) => {

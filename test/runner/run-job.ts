@@ -18,6 +18,7 @@ export interface JobResult {
 
 /** Tap gets this long to report a timeout and run teardowns. */
 const graceMs = 30_000;
+const preload = `--import=${new URL('./tap-line-breaks.js', import.meta.url)}`;
 
 /**
  * Runs a job in a process. The output goes to files, so that a service that outlives its test can't keep a pipe open.
@@ -36,7 +37,11 @@ export async function runJob(job: Job, timeout: number, signal: AbortSignal): Pr
   // Tests check the single steps of rollouts, which `shoal` prints only when it is verbose.
   const env = { ...process.env, TAP_TIMEOUT: String(timeout), TAP_SAVE_FIXTURE: '1', SHOAL_VERBOSE: '1' };
   const begun = performance.now();
-  const child = spawn(process.execPath, argv, { cwd: root, env, stdio: ['ignore', ...descriptors] });
+  const child = spawn(process.execPath, [preload, ...argv], {
+    cwd: root,
+    env,
+    stdio: ['ignore', ...descriptors],
+  });
   descriptors.forEach(closeSync);
 
   let stopped: string | undefined;
