@@ -14,6 +14,7 @@ const server = `
 const fs = require('fs');
 require('http').createServer(async (request, response) => {
   const delay = require('timers/promises').setTimeout;
+  if (!/^.(lost|upload|interrupted)$/.test(request.url)) return response.end();
   fs.writeFileSync('/run' + request.url, '');
   if (request.method === 'POST') await delay(8000);
   else while (!fs.existsSync('/run' + request.url + '.done')) await delay(100);
