@@ -7,6 +7,7 @@ t.test('what differs between runs is accepted', async (t) => {
     ['web-1  10.0.0.11:80  2027-01-01 10:00:00', 'web-1 10.99.3.11:80 2028-02-03 11:12:13'],
     ['version af9f141fdd0fe4f5, 2 KiB', 'version 6e366f049466ae36, 900 B'],
     ['a\n...\nb\nc\n...', 'a\nb\nx\nb\nc'],
+    ['a-20270101T215316.900Z.age', 'a-20280101T000000.123Z.age'],
     ['revision ... committed', 'revision 12 committed'],
     ['Undo it? [y/N] y\ndone', 'Undo it? [y/N] done\r\n'],
   ] as const)

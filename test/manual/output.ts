@@ -1,6 +1,7 @@
 /** What differs between two runs, and the word that stands for it. */
 const variable: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?|\b\d\d:\d\d:\d\d(?:\.\d+)?/g, 'TIME'],
+  [/\d{8}T\d{6}(?:\.\d+)?Z/g, 'TIME'],
   [/\b\d+\.\d+\.\d+\.\d+\b/g, 'ADDRESS'],
   [/\b(?:[\da-f]{2}:){7,}[\da-f]{2}\b|\b[\da-f]{8}-[\da-f-]{27}\b|\b[\da-f]{7,}\b/gi, 'ID'],
   [/\b(?:shoal1|age1)\S+|(?=[\w+-]*[A-Z\d])[\w+-]{22,}=*/g, 'ID'],

@@ -17,7 +17,7 @@ import { createOperator, enableSsh, trustHosts } from '../../machine/ssh.js';
 // The tutorial's commands, on empty hosts. manual-packages runs its first one; here, the lab's packages are used.
 // To renew its pictures: SHOAL_SCREENSHOTS=docs/images npm run test:lab -- manual-tutorial
 
-const tutorial = readFileSync(join(root, 'docs/start/tutorial.md'), 'utf8');
+const tutorial = readFileSync(join(root, 'docs', 'start/tutorial.md'), 'utf8');
 const lab = await createLab({
   hosts: ['controller', 'web-1', 'web-2'],
   binds: { [packagesMount]: packagesDirectory() },
