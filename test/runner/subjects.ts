@@ -161,7 +161,11 @@ export const subjects: readonly Subject[] = [
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
   subject([['docs/guides/', 'examples/', 'test/manual/']], [integration('manual-examples-')]),
-  subject([docs('start/tutorial.md')], [lab('hosts/manual-tutorial.')]),
+  subject(
+    [docs('guides/deploy.md guides/load-balancing.md guides/static-sites.md guides/tasks.md')],
+    [lab('deploy/manual-on-hosts.')],
+  ),
+  subject([docs('start/tutorial.md')], [lab('hosts/manual-tutorial.'), integration('manual-examples-r-z.')]),
   subject(
     [
       controller('people/access/ changes/scopes/ people/sso/ people/second-factor/ people/cli-login/'),
