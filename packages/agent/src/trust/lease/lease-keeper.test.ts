@@ -171,8 +171,13 @@ t.test('a controller with a wrong clock: the term starts on arrival, and a warni
     const host = new Host();
     const { keeper, log } = await keep(t, t.testdir(), host);
     await keeper.accept(lease({ issuedAt, expiresAt: issuedAt + hour }), trust);
-    t.match(log.join(''), /controller's clock is .* (ahead of|behind) this host's clock/, String(issuedAt));
-    t.match(keeper.summary.detail, /one of the two clocks must be corrected/);
+    t.match(
+      log.join(''),
+      /controller's time in the last lease was .* (ahead of|behind) this host's/,
+      String(issuedAt),
+    );
+    t.match(keeper.summary.detail, /check both clocks/);
+    t.equal(/expected .* after an outage/.test(keeper.summary.detail), issuedAt < begin, 'both may be right');
     host.pass(hour - 1000);
     keeper.tick();
     t.equal(keeper.state, 'warning', `${issuedAt}: not early`);
@@ -182,7 +187,7 @@ t.test('a controller with a wrong clock: the term starts on arrival, and a warni
     const at = host.wall;
     await keeper.accept(lease({ serial: 2, issuedAt: at, expiresAt: at + hour }), trust);
     t.equal(keeper.state, 'restored', `${issuedAt}: a right time sets it right`);
-    t.notMatch(keeper.summary.detail, /controller's clock/);
+    t.notMatch(keeper.summary.detail, /controller's time/);
   }
 });
 

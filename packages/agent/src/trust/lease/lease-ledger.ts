@@ -228,8 +228,13 @@ function clockNews(events: readonly ClockEvent[]): LeaseMessage[] {
   }));
 }
 
+/** A lease carries trusted time, which lags for an hour after an outage, and is renewed within another hour. */
 function differs(byMs: number): { kind: 'log'; level: 'warn'; text: string } {
   const side = byMs > 0 ? 'ahead of' : 'behind';
-  const text = `the controller's clock is ${formatDuration(Math.round(Math.abs(byMs) / 1000) * 1000)} ${side} this host's clock; leases stay valid, but one of the two clocks must be corrected`;
+  const advice =
+    byMs > 0
+      ? 'check both clocks'
+      : 'this is expected for up to two hours after an outage of the controller; otherwise check both clocks';
+  const text = `the controller's time in the last lease was ${formatDuration(Math.round(Math.abs(byMs) / 1000) * 1000)} ${side} this host's clock; leases stay valid; ${advice}`;
   return { kind: 'log', level: 'warn', text };
 }
