@@ -150,7 +150,11 @@ t.test('a node gets a proxy once, unless its agent is too old for the setting', 
   const proxy = { url: 'http://proxy.example:3128', user: 'shoal', password: 'hidden' };
   await world.add();
   t.match(await world.add({ proxy }), [{ outcome: 'added' }]);
+  const configured = () =>
+    world.events.findLast((event) => event.type === 'step' && event.step === 'configure');
+  t.match(configured(), { state: 'done', text: 'the proxy is set' });
   t.match(await world.add({ proxy }), [{ outcome: 'unchanged' }]);
+  t.match(configured(), { state: 'skipped' });
   world.nodes.set('a', { ...world.nodes.get('a'), agentVersion: '0.2.0' });
   t.match(await world.add({ proxy: { url: 'http://other.example' } }), [{ hint: 'shoal upgrade' }]);
   t.match(host.config, proxy.url);

@@ -94,7 +94,11 @@ export class Join {
       });
     }
     // If the controller's answer was lost, the agent needs the same token to ask for it again.
-    if (isEnrolled && config.hasCluster) return job.report('configure', 'skipped', 'the agent is configured');
+    if (isEnrolled && config.hasCluster) {
+      return this.#hasNewProxy
+        ? job.report('configure', 'done', 'the proxy is set')
+        : job.report('configure', 'skipped', 'the agent is configured');
+    }
     if (controller === null) throw new ShoalError('host-check-failed', "The host can't reach the controller");
     const token = isEnrolled ? undefined : await this.#createToken();
     const text = config.with({
