@@ -24,17 +24,24 @@ export function currentKid({ keys }: KeySetView): string {
 }
 
 /** What happens next, and when. */
-export function nextStepText({ keys, waitsFor, rotatesAt }: KeySetView): string {
+export function nextStepText(view: KeySetView): string {
+  const { keys, waitsFor, rotatesAt, updatedAt } = view;
   if (waitsFor.length > 0) return `waiting for ${listed(waitsFor, 5)} to confirm`;
-  const steps = keys.flatMap(({ state, dueAt }) =>
-    dueAt === null
-      ? []
-      : [{ at: dueAt, what: state === 'next' ? 'the new key signs' : 'an old key is removed' }],
-  );
-  if (rotatesAt !== null) steps.push({ at: rotatesAt, what: 'a new key is published' });
-  const [first] = steps.sort((a, b) => a.at - b.at);
-  if (first !== undefined) return `${first.what} at ${localTime(first.at)}`;
-  return keys.length > 1 ? 'collecting confirmations' : 'none';
+  const steps = keys
+    .filter(({ state }) => state !== 'current')
+    .map(({ state, dueAt }) => {
+      const [what, expiring, waitMs] =
+        state === 'next'
+          ? ['the new key signs', 'cached copies', view.cacheTimeMs]
+          : ['an old key is removed', 'its tokens', view.tokenLifetimeMs];
+      // The controller sets the time a moment after the last confirmation.
+      return dueAt === null
+        ? { at: updatedAt + waitMs, text: `${what} when ${expiring} have expired` }
+        : { at: dueAt, text: `${what} at ${localTime(dueAt)}` };
+    });
+  if (rotatesAt !== null)
+    steps.push({ at: rotatesAt, text: `a new key is published at ${localTime(rotatesAt)}` });
+  return steps.sort((a, b) => a.at - b.at)[0]?.text ?? 'none';
 }
 
 /** One line for each set. */
