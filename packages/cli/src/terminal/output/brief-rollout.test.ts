@@ -31,6 +31,14 @@ test('a diff is printed again only if it changes other lines', async (t) => {
   t.equal(event(long, 0), '  web/site /a\n    @@ -1 +1 @@\n    +z\n', 'a long one loses its context');
 });
 
+test('a new file is only printed if its node fails', async (t) => {
+  const { event } = createBriefProgress(palette({}), 0);
+  const added = '--- /a\n+++ /a\n@@ -0,0 +1,1 @@\n+x\n';
+  t.equal(event(step('a', 'program', 'started', `new file /a, mode 0644\n${added}`), 0), '');
+  t.match(event(step('a', 'list', 'started', added), 0), '+x', 'a file that was empty has changed');
+  t.match(event(step('a', 'check', 'failed', 'exit 1'), 0), 'new file /a');
+});
+
 test('warnings are printed, and a failure brings the steps of its node and all later ones', async (t) => {
   const { event } = createBriefProgress(palette({}), 0);
   t.match(event(step('a', 'config', 'warning', 'edited by hand'), 0), 'edited by hand');

@@ -24,8 +24,8 @@ export interface BriefProgress {
 }
 
 /**
- * Prints each diff once and a line for each node. When a node fails, it prints what it has left out of that node,
- * and from then on every step.
+ * Prints each diff of an existing file once, and a line for each node. When a node fails, it prints what it has
+ * left out of that node, and from then on every step.
  */
 export function createBriefProgress(paint: Palette, startedAt: number): BriefProgress {
   const nodeLines = createProgress(paint, { onlyEnds: true });
@@ -50,8 +50,10 @@ export function createBriefProgress(paint: Palette, startedAt: number): BriefPro
     if (hasFailed || kind === 'failed' || kind === 'undone') return failure(node) + line;
     if (kind === 'warning' || kind === 'retrying' || warningSteps.includes(step)) return line;
     leftOut.set(node, (leftOut.get(node) ?? '') + line);
-    const { body, isCut } = stepParts(event);
+    const { head, body, isCut } = stepParts(event);
     if (kind !== 'started' || !body.some((text) => text.startsWith('@@'))) return '';
+    // A new service brings dozens of files, which replace nothing.
+    if (head.startsWith('new file ')) return '';
     // The file's path, the lines around a change, and digests of the content can differ between nodes.
     const changed = body
       .filter((text) => /^[+-]/.test(text) && !/^(---|\+\+\+) /.test(text))
