@@ -48,7 +48,10 @@ test('a change that makes requests fail is stopped on the first node', { timeout
     await writeFile(join(cwd, 'bad.yaml'), bad);
     const { code, stdout, stderr } = await shoal(cwd, 'plan', 'bad.yaml', '--on-nodes');
     t.equal(code, 0, stderr);
-    t.match(stdout, 'the traffic of web is observed for 10s on node-1; for 3s on node-2, node-3\n');
+    t.match(
+      stdout,
+      'the traffic of web is observed for about 10s on node-1; for about 3s on node-2, node-3\n',
+    );
     t.match(stdout, '  rehearsal of web: GET /\n  changed services are watched for 2m after the end\n');
     t.match(stdout, '  node-1, node-2, node-3: change (web)\n');
   });

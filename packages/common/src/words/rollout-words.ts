@@ -101,14 +101,16 @@ export function gateWords({
  * observed alike. `list` formats names.
  */
 export function watchedWords(
-  watched: NonNullable<PlanRollout['watched']>,
+  { watched = [], gate }: PlanRollout,
   list: (names: readonly string[]) => string,
   duration: DurationWords,
 ): string[] {
+  const adapts = gate.observeMs === null && watched.some(({ observeMs }) => observeMs > 0);
+  const about = adapts ? 'about ' : '';
   const times = new Map<string, string[]>();
   for (const { service, nodes, observeMs } of watched) {
     const where = `on ${list(nodes)}`;
-    const words = observeMs === 0 ? `not ${where}` : `for ${duration(observeMs)} ${where}`;
+    const words = observeMs === 0 ? `not ${where}` : `for ${about}${duration(observeMs)} ${where}`;
     times.set(service, [...(times.get(service) ?? []), words]);
   }
   const alike = new Map<string, string[]>();
@@ -116,7 +118,10 @@ export function watchedWords(
     const text = words.join('; ');
     alike.set(text, [...(alike.get(text) ?? []), service]);
   }
-  return [...alike].map(([text, services]) => `${list(services)} is observed ${text}`);
+  const lines = [...alike].map(([text, services]) => `${list(services)} is observed ${text}`);
+  if (adapts)
+    lines.push('a reloaded service may be observed for less time, or not at all if the service is idle');
+  return lines;
 }
 
 /**

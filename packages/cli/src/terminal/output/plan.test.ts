@@ -64,11 +64,14 @@ Rollout: canary first, in 2 batches, at most 5 at once
   batch 2: 20 nodes: n0, n1, n2, n3, n4, n5, n6, n7 and 12 more
   after the canary it waits to be promoted: shoal rollout promote
   gate: healthy; traffic: at most 1% more errors, p95 at most 50% longer than before, if there are at least 20 requests
-    the traffic of web is observed for 10s on a; for 3s on n0, n1; not on n2
+    the traffic of web is observed for about 10s on a; for about 3s on n0, n1; not on n2
+    the traffic of a reloaded service may be observed for less time, or not at all if the service is idle
     the traffic of cache can't be observed, because none of its log sources reports requests
   if a node fails, all changed nodes are rolled back
 `,
   );
+  const fixed = plannedRolloutText({ ...rollout, gate: { ...gate, observeMs: 10_000 } });
+  t.notMatch(fixed, /about|idle/, 'a time that the spec sets is never shortened');
   const plainOne = {
     ...rollout,
     strategy: 'one-by-one',

@@ -40,10 +40,10 @@ export function plannedRolloutText(rollout: PlanRollout): string {
 }
 
 /** Which services are judged by their traffic, and which can't be. */
-function trafficLines({ watched = [], unwatched }: PlanRollout): string[] {
-  const unseen = unwatchedWords(unwatched, namedNodes);
+function trafficLines(rollout: PlanRollout): string[] {
+  const unseen = unwatchedWords(rollout.unwatched, namedNodes);
   const lines = [
-    ...watchedWords(watched, namedNodes, formatDuration),
+    ...watchedWords(rollout, namedNodes, formatDuration),
     ...(unseen === undefined ? [] : [unseen]),
   ];
   return lines.map((words) => `    the traffic of ${words}`);

@@ -52,9 +52,9 @@ const names = (all: readonly string[]) => listed(all, mostNames);
 
 /** How the rollout would run: its strategy, what it waits for, and the batches. */
 export function PlannedRollout({ rollout }: { rollout: PlanRollout }): JSX.Element {
-  const { strategy, batches, atOnce, gate, watched = [], unwatched } = rollout;
+  const { strategy, batches, atOnce, gate, unwatched } = rollout;
   const unseen = unwatchedWords(unwatched, names);
-  const traffic = [...watchedWords(watched, names, duration), ...(unseen === undefined ? [] : [unseen])];
+  const traffic = [...watchedWords(rollout, names, duration), ...(unseen === undefined ? [] : [unseen])];
   const isSequence = strategy === 'one-by-one' || batches.length === 1;
   const promotion = promotionWords(rollout, duration);
   if (batches.length === 0) return <p class="muted">All nodes already run this.</p>;
