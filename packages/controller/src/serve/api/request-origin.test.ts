@@ -11,6 +11,10 @@ t.test('with a public URL, only its origin may log in, and browsers must keep us
   const { headers } = await logIn(api, { origin: publicUrl });
   t.match(headers.get('set-cookie'), '; Secure');
   t.equal(headers.get('strict-transport-security'), 'max-age=31536000');
+  const stream = await api.request('/api/v1/events', { cookie: await api.cookieOf('viewer') });
+  t.match(stream.headers.get('content-type'), 'text/event-stream');
+  t.equal(stream.headers.get('strict-transport-security'), 'max-age=31536000');
+  await stream.body?.cancel();
   for (const origin of ['http://shoal.example', 'https://shoal.example:8443', 'https://shoal.example.test']) {
     t.equal((await logIn(api, { origin, 'x-forwarded-host': new URL(origin).host })).status, 403, origin);
   }

@@ -82,7 +82,7 @@ export async function createApiServer(options: ApiServerOptions): Promise<ApiSer
       authentication,
       streams,
       heartbeatMs: options.heartbeatMs ?? 15_000,
-      headers: securityHeaders,
+      headers: commonHeaders(options.publicUrl),
     });
   });
   await options.addRoutes?.(app);
