@@ -107,6 +107,9 @@ async function failure(t: Test, { page, cluster }: Story): Promise<void> {
 }
 
 async function balancer(t: Test, { page, cluster }: Story): Promise<void> {
+  await page.goto(`${cluster.url}/catalog?blueprint=app`);
+  await page.locator('.hint code', { hasText: 'sha256' }).waitFor({ state: 'attached' });
+  t.notMatch(await page.getByRole('main').textContent(), '`', 'hints show code without backticks');
   await page.goto(`${cluster.url}/catalog?blueprint=haproxy`);
   await field(page, 'Service').selectOption('web');
   await field(page, 'Listen port').fill('8080');

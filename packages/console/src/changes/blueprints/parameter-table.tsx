@@ -3,6 +3,7 @@ import { type ParameterRow, parameterRows, typeWords } from '@shoal/common/words
 import type { JSX } from 'preact';
 import { formatValue } from '../../data/lib/format.js';
 import { limitWords } from '../../data/lib/parameter-words.js';
+import { withInlineCode } from '../../ui/inline-code.js';
 import { WordBadge } from '../../ui/status.js';
 
 /** A blueprint's parameters and the keys within them, with their types, limits, defaults and descriptions. */
@@ -55,7 +56,7 @@ function Row(row: ParameterRow): JSX.Element {
         <Default {...row} />
       </td>
       <td class="cell-meaning">
-        {schema.description}
+        {withInlineCode(schema.description ?? '')}
         {limitWords(schema).map((words) => (
           <span key={words} class="hint">
             {words}

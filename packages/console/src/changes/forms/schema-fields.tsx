@@ -179,7 +179,7 @@ function AddedFields(props: PropertyFieldsProps & { noun: string; keys: readonly
 /** Several controls under one name. */
 export function Group(props: {
   label: string;
-  hint: string;
+  hint: ComponentChildren;
   error: string | undefined;
   children: ComponentChildren;
 }): JSX.Element {

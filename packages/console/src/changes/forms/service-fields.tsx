@@ -56,7 +56,7 @@ export function ServiceFields({
           label="Instances"
           value={entered.count ?? String(service?.count ?? '')}
           onInput={(count) => onChange({ ...entered, count })}
-          hint="On how many of these nodes it runs. Empty: on each."
+          hint="Number of these nodes that run the service. If empty, all of them do."
           error={mistakeText(mistakesAt(mistakes, 'count'))}
         />
       )}

@@ -1,8 +1,9 @@
 import type { JsonSchema } from '@shoal/common';
-import { createContext, type JSX } from 'preact';
+import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { formatValue, sentence } from '../../data/lib/format.js';
 import { Field } from '../../ui/field.js';
+import { withInlineCode } from '../../ui/inline-code.js';
 import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
 import { verbatim } from '../../ui/use-clean-input.js';
@@ -31,9 +32,9 @@ export interface FieldProps {
 }
 
 /** What a place is for. */
-export function hintFor({ description, expected }: JsonSchema): string {
+export function hintFor({ description, expected }: JsonSchema): ComponentChildren {
   const text = description ?? expected;
-  return typeof text === 'string' ? sentence(text.trim()) : '';
+  return typeof text === 'string' ? withInlineCode(sentence(text.trim())) : '';
 }
 
 /** The control for a value without parts. */
@@ -60,7 +61,7 @@ function TextField({ label, schema, input, isRequired, mistakes, onChange }: Fie
   const [hasLines] = useState(kind === 'json' || (kind === 'text' && allowsLines) || value.includes('\n'));
   // Where there is a default, an empty text is a value of its own.
   const onInput = (text: string) => onChange(text === '' && !schema['default'] ? undefined : { kind, text });
-  const hint = `${hintFor(schema)}${kind === 'json' ? ' Write it as JSON.' : ''}`;
+  const hint = [hintFor(schema), kind === 'json' && ' Write it as JSON.'];
   const clean = kind === 'json' ? verbatim : cleaningFor(schema, label);
   const secret = schema['secret'] === true && { secret: true };
   const field = { label, value, onInput, hint, clean, ...secret, error: mistakeText(mistakes) };
