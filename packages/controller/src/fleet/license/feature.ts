@@ -4,6 +4,7 @@ import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { type ClusterLicense, renewLeases } from './cluster-license.js';
+import { alertCodes } from './conditions.js';
 import { licenseFileKey } from './license-file.js';
 import type { LicenseKeeper } from './license-keeper.js';
 import { addLicenseMetrics } from './metrics.js';
@@ -58,6 +59,7 @@ export interface FeatureDeps extends ClusterLicense {
 
 export const license = feature({
   name: 'license',
+  alertCodes,
   storeKeys: [leaseSerialsKey, licenseFileKey, seenLicensesKey],
   operations,
   open(deps: FeatureDeps) {
@@ -70,6 +72,7 @@ export const license = feature({
         },
         stop: () => clearInterval(timer),
       },
+      conditions: () => deps.license.conditions(),
       metrics: (registry) => addLicenseMetrics(registry, deps, deps.nodes),
     };
   },

@@ -13,6 +13,7 @@ import type { Actor } from '../../base/callers/actor.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { NodePlace } from '../../records/manifests/manifests.js';
+import { type LicenseCondition, licenseConditions } from './conditions.js';
 import {
   type EffectiveLicense,
   effectiveLicense,
@@ -36,6 +37,7 @@ import { checkNewLicense, withNewLicense } from './new-license.js';
 import { licensesOfTime, provenTime } from './proven-time.js';
 import { SeenLicenses } from './seen-licenses.js';
 import type { StoredClock } from './stored-clock.js';
+import { reachedWarnDay } from './warnings.js';
 
 /** Longest time between two checks, ms: the license file may have changed. */
 const checkMs = 30_000;
@@ -351,6 +353,11 @@ export class LicenseKeeper {
 
   view(): LicenseView {
     return licenseView(this.#effective, this.#context());
+  }
+
+  /** What receivers of alerts should know. */
+  conditions(): LicenseCondition[] {
+    return licenseConditions(this.view().warnings, reachedWarnDay(this.#effective, this.#deps.clock.now));
   }
 
   #context(time: LicenseTime = this.#deps.clock): LicenseViewContext {

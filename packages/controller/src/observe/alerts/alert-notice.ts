@@ -12,7 +12,8 @@ import type { Alert } from './track-alerts.js';
 
 /** The alert as people and programs see it. */
 export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
-  const { code, subject, text, since, expiry } = alert;
+  const { code, subject, text, since, expiry, notice } = alert;
+  if (notice !== undefined) return notice;
   if (expiry !== undefined) return expiryNotice(alert, expiry);
   const more = causeOf(alert);
   return createNotice({
@@ -33,8 +34,9 @@ function causeOf({ switchover, revision, since, details = '' }: Alert): string {
   return `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
 }
 
-/** Whether a certificate that is in use has a day left at most. */
-export function isCriticalExpiry({ expiry, usedBy = [] }: Alert): boolean {
+/** Whether a certificate that is in use has a day left at most, or a license has expired. */
+export function isCriticalExpiry({ expiry, notice, usedBy = [] }: Alert): boolean {
+  if (notice !== undefined) return notice.severity === 'critical';
   return expiry !== undefined && expiry.days <= 1 && usedBy.length > 0;
 }
 

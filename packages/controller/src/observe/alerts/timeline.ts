@@ -29,8 +29,15 @@ function eventOf(alert: Alert, codes: AlertCodes): AlertEvent {
   };
 }
 
-/** The timeline has events of its own about nodes and under-attack mode. */
-const recordedElsewhere: readonly string[] = ['node-down', 'node-unhealthy', 'under-attack'];
+/** The timeline has events of its own about nodes, under-attack mode, backups and licenses. */
+const recordedElsewhere: readonly string[] = [
+  'node-down',
+  'node-unhealthy',
+  'under-attack',
+  'backup-failed',
+  'license-expiring',
+  'license-refused',
+];
 
 /** What happened between two states. Alerts that another one explains are left out. */
 export function alertEvents(

@@ -6,9 +6,7 @@ export type AlertCodes<Code extends string = string> = Readonly<Record<Code, Not
 /** Something that is wrong according to the latest measurements. */
 export interface Condition<Code extends string = string> {
   readonly code: Code;
-  readonly subject: NoticeSubject & {
-    readonly kind: 'node' | 'service' | 'certificate' | 'signing-key' | 'protection' | 'git';
-  };
+  readonly subject: NoticeSubject;
   /** What is wrong, without a full stop. Text from nodes is plain. */
   readonly text: string;
   /** Further sentences, the last one without a full stop. */
@@ -23,8 +21,15 @@ export interface Condition<Code extends string = string> {
   readonly usual?: number;
   /** The services that use a certificate, or don't confirm a signing key. */
   readonly usedBy?: readonly CertificateUse[];
-  /** With `certificate-expiring`. `days`: the threshold that it has reached; 0: it has expired. */
-  readonly expiry?: { readonly at: number; readonly days: number; readonly isImported: boolean };
+  /** Of a certificate or license. `days`: the threshold that it has reached; 0: it has expired. */
+  readonly expiry?: { readonly at: number; readonly days: number; readonly isImported?: boolean };
+  /** The notice by which its feature already shows it. Receivers get this, and the status doesn't repeat it. */
+  readonly notice?: Notice;
+}
+
+/** Makes a notice an alert too. The stages of one problem share a `code`, so that none is sent as resolved. */
+export function conditionOf<Code extends string>(code: Code, notice: Notice): Condition<Code> {
+  return { code, subject: notice.subject, text: notice.text, nodes: [], notice };
 }
 
 /** Identifies the alert about a condition. */

@@ -1,12 +1,15 @@
 import type { BackupOperations } from '@shoal/common';
 import type { Registry } from 'prom-client';
 import { addGauge } from '../../base/metrics/metric-kinds.js';
+import { conditionOf } from '../../records/feature/condition.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { FollowSettings } from '../../records/settings/feature.js';
 import { type BackupDeps, Backups } from './backups.js';
 import { backupSection, resolveFolder } from './settings.js';
 import { backupsKey } from './write-data.js';
+
+const alertCodes = { 'backup-failed': 'warning', 'backup-overdue': 'warning' } as const;
 
 export interface OperationDeps {
   readonly backups: Pick<Backups, 'create' | 'list' | 'download' | 'confirm' | 'exportKey'>;
@@ -58,12 +61,13 @@ function addBackupMetrics(registry: Registry, backups: Backups): void {
     () => (backups.view().lastGoodAt ?? 0) / 1000,
   );
   addGauge(registry, 'shoal_backup_failing', '1 while scheduled backups fail or are overdue.', () =>
-    Number(backups.notices().some(({ code }) => code === 'backup-failed' || code === 'backup-overdue')),
+    Number(backups.notices().some(({ code }) => code in alertCodes)),
   );
 }
 
 export const backups = feature({
   name: 'backups',
+  alertCodes,
   storeKeys: [backupsKey],
   settings: backupSection,
   operations,
@@ -79,6 +83,11 @@ export const backups = feature({
       parts: { backups },
       running: backups,
       notices: () => backups.notices(),
+      conditions: () =>
+        backups
+          .notices()
+          .filter(({ code }) => code in alertCodes)
+          .map((notice) => conditionOf('backup-failed', notice)),
       metrics: (registry) => addBackupMetrics(registry, backups),
     };
   },

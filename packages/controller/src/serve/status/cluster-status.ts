@@ -145,7 +145,9 @@ export class ClusterStatus {
     const at = now();
     const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
     // The Git source has notices of its own, with more actions.
-    const active = alerts.notices().filter(({ code }) => code !== 'git-blocked');
+    const active = alerts
+      .notices(({ notice }) => notice === undefined)
+      .filter(({ code }) => code !== 'git-blocked');
     return [
       ...this.#deps.holds.notices(),
       ...takeoverNotices(controller),

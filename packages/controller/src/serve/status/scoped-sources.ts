@@ -20,7 +20,9 @@ export function scopedSources({ nodes, stats, alerts }: Sources, scope: Resolved
     stats: scopedStats(stats, scope),
     alerts: {
       notices: () =>
-        alerts.notices(({ code, subject: { kind, name }, nodes: measuredBy, usedBy = [] }) => {
+        alerts.notices(({ code, subject: { kind, name }, nodes: measuredBy, usedBy = [], notice }) => {
+          // Its feature decides who sees it.
+          if (notice !== undefined) return false;
           if (kind === 'certificate') {
             const inside = usedBy.flatMap((use) => use.nodes.map((node) => scope.has(node, use.service)));
             // A refusal quotes one of the services.

@@ -6,7 +6,7 @@ export interface NotifiedState {
   /** When it was last sent, ms since the epoch. */
   readonly at: number;
   readonly isResolved: boolean;
-  /** The threshold that an expiring certificate had reached. */
+  /** The threshold that an expiring certificate or license had reached. */
   readonly days?: number;
 }
 
@@ -26,7 +26,7 @@ interface Limits {
   readonly now: number;
   readonly afterMs: number;
   readonly repeatMs: number;
-  /** Also repeat early warnings about certificates, which last for weeks. Default: once for each threshold. */
+  /** Also repeat early warnings about an expiry, which last for weeks. Default: once for each threshold. */
   readonly repeatsAll?: boolean;
 }
 
