@@ -543,7 +543,7 @@ Updates:
 Licenses and leases:
   license-expiring:
     shows: ["The license … expires in …"]
-    means: The [license](docs/guides/licensing.md) expires soon, and no installed license follows it directly.
+    means: The [license](docs/guides/licensing.md) expires soon, and no installed license follows it directly. Receivers get one message on each of the license's warning days, by default 30, 15, 7 and 1 days before.
     remedy: &install Get a new license from your vendor, and run `shoal license install FILE`.
     rules: [ShoalLicenseEnding]
   license-grace:
@@ -566,13 +566,13 @@ Licenses and leases:
     remedy: Install a license that covers the gap.
   license-refused:
     shows: ["The license … is not in use: …"]
-    means: A license can't be used, for example because it is damaged or was issued for another cluster.
+    means: A license can't be used, for example because it is damaged or was issued for another cluster. While another license is in force, this is only a warning, and isn't sent.
     remedy: Run `shoal license show` for the reason. Install a valid license, and remove this one with `shoal license rm`.
     rules: [ShoalLicenseRefused, ShoalLicenseProblem]
   license-clock-wrong:
     shows: ["On the controller's host |the clock is …"]
-    means: The controller's clock has jumped, so Shoal doesn't trust it to decide whether a license is valid.
-    remedy: Correct the host's clock, for example with `timedatectl set-ntp true`.
+    means: The controller's clock has jumped, or its host was off. Shoal doesn't yet trust the clock to decide whether a license is valid.
+    remedy: If the host was off and `date` is right, wait an hour. Otherwise correct the host's clock, for example with `timedatectl set-ntp true`.
   license-nodes-exceeded:
     shows: ["… nodes are enrolled, but … allows …"]
     means: The cluster has more nodes than the license allows. They keep running, but no other node can join.
