@@ -223,7 +223,7 @@ test('a secret only exists where it is used', async (t) => {
       plan.output,
       /warning: services\.app: step shown: .*mode 0644 lets every user on the host read it/,
     );
-    t.match(await shoal('', 'apply', spec), { code: 0, output: /in with \[secret app-key\]/ });
+    t.match(await shoal('', 'apply', '--verbose', spec), { code: 0, output: /in with \[secret app-key\]/ });
     t.match(await shownConf(), `key = ${one}\n`);
     t.equal((await stat(join(cwd, 'controller/secrets.key'))).mode & 0o777, 0o600);
     t.equal((await stat(join(cwd, 'node-1/secrets.key'))).mode & 0o777, 0o600);
