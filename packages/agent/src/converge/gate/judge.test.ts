@@ -157,6 +157,7 @@ t.test('the reason is one sentence with both figures', (t) => {
     /^95 % of 500 requests took up to 3\d\d ms in the 5s after the change, up to 2 ms before; the limit is 8(\.1)? ms$/,
   );
   t.equal(reason(busy, traffic(5082, 0)), 'no requests in 5s, so there is nothing to compare');
+  t.match(reason(busy, traffic(5000, 1)), 'only 1 request in');
   t.equal(reason(busy, traffic(5000, 3)), 'only 3 requests in 5s, too few to compare (minimum 20)');
   t.match(
     reason(busy, traffic(5000, 2500, 2, [[1, 0.002]])),

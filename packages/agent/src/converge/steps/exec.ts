@@ -24,6 +24,8 @@ export const execHandler: StepHandler<RenderedExec, ExecUndo> = {
       );
     }
     if (result.code === 0) return holds;
+    // 1 is a check's ordinary "no", and would read like a failure.
+    if (result.code === 1) return { holds: false, difference: `${step.command[0]} must run` };
     const found = result.missing
       ? `${step.check[0]} isn't installed`
       : `its check exited with ${result.code}`;

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../base/config/duration.js';
+import { counted } from '../../base/text/listed.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
 import { abandonedRoute, brokenBodies } from './judge-bodies.js';
@@ -220,7 +221,7 @@ export function described(before: TrafficWindow | undefined, after: TrafficWindo
   const missing = missingFiles > 0 ? `; requests for hashed files that weren't found: ${missingFiles}` : '';
   if (requests === 0) return `no requests in ${time}, so there is nothing to compare${missing}`;
   if (requests < rules.minRequests)
-    return `only ${requests} requests in ${time}, too few to compare (minimum ${rules.minRequests})${missing}`;
+    return `only ${counted(requests, 'request')} in ${time}, too few to compare (minimum ${rules.minRequests})${missing}`;
   const p95 = quantile(after.latency, 0.95);
   const usual = before === undefined ? undefined : quantile(before.latency, 0.95);
   const latency =
