@@ -82,6 +82,7 @@ t.test('a service shows its problems first', async (t) => {
   const text = serviceText(service, paint);
   t.ok(text.indexOf('warning') < text.indexOf('NODE'));
   t.notMatch(text, 'BACKEND');
+  t.notMatch(serviceText({ ...service, hasTraffic: false }, paint), 'REQUESTS/S', 'without an access log');
 
   const short = { ...service, count: 2, members: { serving: 1 }, notices: [] };
   t.match(serviceTable([short], paint), /web +1\/2 .* 1 without a node\n/, 'a count that lacks nodes');

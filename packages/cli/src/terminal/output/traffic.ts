@@ -139,7 +139,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
   const unplaced = instancesOf(service)[withoutNode];
   const lack = unplaced === undefined ? '' : `, ${paint.bad(`${unplaced} ${withoutNode}`)}`;
   const count = service.count === undefined ? '' : `, count ${service.count}${lack}`;
-  const about = `${count}${hasTraffic ? '' : ', no requests in its logs'}`;
+  const about = `${count}${hasTraffic ? '' : ', no access log'}`;
   const members = formatTable(nodes, [
     { heading: 'NODE', cell: ({ node }) => node },
     { heading: 'LOCATION', cell: ({ site }) => printable(site) },
@@ -147,7 +147,7 @@ export function serviceText(service: ServiceView, paint: Palette): string {
     ...(nodes.some((one) => replicationText(one) !== '')
       ? [{ heading: 'REPLICATION', cell: replicationText }]
       : []),
-    ...figureColumns<ServiceView['nodes'][number]>(({ traffic }) => traffic, paint),
+    ...(hasTraffic ? figureColumns<ServiceView['nodes'][number]>(({ traffic }) => traffic, paint) : []),
     { heading: 'SINCE', cell: ({ since }) => ago(since) },
     { heading: 'REASON', cell: ({ reason }) => printable(reason) },
   ]);

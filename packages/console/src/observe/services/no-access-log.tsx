@@ -9,11 +9,14 @@ export function NoAccessLog({ blueprint }: { blueprint: string }): JSX.Element {
     <Section title="Traffic">
       <div class="empty">
         <p>
-          <strong>This service reports no requests,</strong> so rollouts can’t check its traffic either.
+          <strong>This service reports no requests.</strong> Only a load balancer in front of it can count
+          them.
         </p>
         <p>
-          To see requests, errors and latency, let it write an access log, and set <code>traffic</code> for
-          that log in the blueprint <Link to={blueprintPath(blueprint)}>{blueprint}</Link>.
+          For charts of its own, let it write an access log. For an application or a container, then set{' '}
+          <code>logFormat</code> and, for JSON or logfmt, <code>statusField</code>. Otherwise, set{' '}
+          <code>traffic</code> for that log in the blueprint{' '}
+          <Link to={blueprintPath(blueprint)}>{blueprint}</Link>.
         </p>
       </div>
     </Section>

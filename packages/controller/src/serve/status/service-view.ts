@@ -27,6 +27,8 @@ export interface KnownServices {
   readonly trafficSince?: number;
   /** The traffic of all nodes by service. */
   readonly totals: ReadonlyMap<string, TrafficFigures>;
+  /** See `servicesWithAccessLog`. */
+  readonly withAccessLog: ReadonlySet<string>;
   readonly backends: readonly FoundBackend[];
   /** See `TruncatedTags.reason`. */
   readonly whyUnlisted: (service: string, node: string) => string | undefined;
@@ -48,13 +50,14 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
   );
   const members: Record<string, number> = {};
   for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;
+  const traffic = known.totals.get(name) ?? noRequests;
   return {
     name,
     blueprint: blueprint === undefined ? service.blueprint : `${blueprint.name}@${blueprint.version}`,
     ...(service.count === undefined ? {} : { count: service.count }),
     members,
-    hasTraffic: blueprint?.logs?.some(({ traffic }) => traffic !== undefined) ?? false,
-    traffic: known.totals.get(name) ?? noRequests,
+    hasTraffic: known.withAccessLog.has(name) || traffic.requests > 0,
+    traffic,
     ...(known.trafficSince === undefined ? {} : { trafficSince: known.trafficSince }),
     notices: noticesOf(name, nodes, backends, known.alerts),
     nodes,

@@ -177,6 +177,36 @@ t.test('services are listed with their members and traffic', async (t) => {
   );
 });
 
+t.test('an access log that the parameters turn off gives no figures', async (t) => {
+  const logging = (name: string, when: string) => ({
+    ...blueprint(name, false),
+    parameters: { format: { type: 'string', description: 'Format', default: 'plain' } as const },
+    logs: [{ source: 'access', stdout: true as const, traffic: { status: 'status' }, when }],
+  });
+  const blueprints = createBlueprintSet([
+    logging('app', "params.format != 'plain' and params.format != ''"),
+    logging('unit', "params.format == 'plain' and supervisor == 'systemd'"),
+  ]);
+  const spec = parseSpec(
+    `cluster: shoal
+services:
+  by-host: { blueprint: unit, nodes: all }
+  json: { blueprint: app, nodes: all, params: { format: json } }
+  plain: { blueprint: app, nodes: all }
+  web: { blueprint: app, nodes: all }
+`,
+    'cluster.yaml',
+  );
+  const list = await services({
+    manifests: { content: async () => ({ spec, blueprints, secrets: {} }) },
+  }).list();
+  t.strictSame(
+    list.filter(({ hasTraffic }) => hasTraffic).map(({ name }) => name),
+    ['by-host', 'json', 'web'],
+    'web still reports requests, as after a rollback',
+  );
+});
+
 t.test('a service shows how load balancers see its nodes, and its own backends', async (t) => {
   const view = await services().get('web');
   t.strictSame(

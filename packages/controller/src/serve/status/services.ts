@@ -22,6 +22,7 @@ import type { Alerts } from '../../observe/alerts/alerts.js';
 import type { StatStorage, TrafficStorage } from '../../observe/telemetry/storage.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
+import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
 import { serviceAddresses } from './service-addresses.js';
@@ -196,6 +197,7 @@ export class Services {
       traffic,
       metrics,
       ...totals,
+      withAccessLog: await servicesWithAccessLog(spec.services, blueprints),
       backends: backendsOf({ spec, blueprints, nodes, traffic, latest: recent(latestMs), metrics }),
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };
