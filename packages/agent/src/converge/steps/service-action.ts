@@ -1,4 +1,4 @@
-import { canonicalJson, sha256 } from '@shoal/common';
+import { canonicalJson, listed, sha256 } from '@shoal/common';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import { digestOfFile } from '../adopt/config-files.js';
 import type { NotifyingFiles, RenderedService, RenderedStep } from '../model/rendered.js';
@@ -43,7 +43,11 @@ function neededAction(running: boolean, applied: Applied | undefined, wanted: Ap
   }
   if (changed.length === 0) return { action: 'none', reason: '' };
   const action = changed.some(([, file]) => file.notify === 'restart') ? 'restart' : 'reload';
-  const paths = changed.map(([path]) => path).join(', ');
+  changed.sort(([, a], [, b]) => Number(b.notify === action) - Number(a.notify === action));
+  const paths = listed(
+    changed.map(([path]) => path),
+    3,
+  );
   return {
     action,
     reason: applied === undefined ? `it may be running with an older ${paths}` : `${paths} changed`,

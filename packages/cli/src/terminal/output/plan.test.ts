@@ -154,6 +154,29 @@ test('nodes with the same changes are grouped, refusals first', async (t) => {
   t.equal(plannedNodesText([untouched], plain, false), '  n4: change (web)\n', 'no dry run');
 });
 
+test('a dry run ends with the services that would restart or reload', async (t) => {
+  const planned = (node: string, actions: Record<string, string>, problem = '') => {
+    const differences = Object.entries(actions).map(([service, action]) => ({
+      service,
+      step: 'run',
+      difference: action,
+      problem,
+      action,
+    }));
+    return { node, action: 'change', services: Object.keys(actions), differences, note: '', refused: '' };
+  };
+  const nodes = [
+    planned('n1', { lb: 'reload', db: 'restart' }),
+    planned('n2', { db: 'restart', shop: 'start' }),
+  ];
+  t.match(plannedNodesText(nodes, plain, true), /\n\nWould restart db on n1, n2\nWould reload lb on n1\n$/);
+  t.notMatch(
+    plannedNodesText([planned('n1', { db: 'restart' }, 'no')], plain, true),
+    'Would',
+    'it is refused',
+  );
+});
+
 test('revisions that only differ in the value of a secret are different', async (t) => {
   const same = { from: 10, to: 11, changes: [], secrets: [], text: '' };
   t.equal(diffOf(same, plain), 'Revisions 10 and 11 are the same.\n');

@@ -33,13 +33,26 @@ function isRefused({ refused, differences }: Planned): boolean {
   return refused !== '' || differences.some(({ problem }) => problem !== '');
 }
 
+/** One line for each service with this action, which is hard to find among long diffs. */
+function actionLines(nodes: readonly PlanNode[], action: 'restart' | 'reload'): string[] {
+  const byService = new Map<string, Set<string>>();
+  for (const { node, differences } of nodes)
+    for (const { service } of differences.filter((d) => d.action === action))
+      byService.set(service, (byService.get(service) ?? new Set<string>()).add(node));
+  return [...byService].map(
+    ([service, names]) => `Would ${action} ${printable(service)} on ${namedNodes([...names])}\n`,
+  );
+}
+
 /**
  * The planned changes by node. Nodes with the same changes are grouped, and refusals come first. `isAsked`:
  * the nodes did a dry run.
  */
 export function plannedNodesText(nodes: readonly PlanNode[], paint: Palette, isAsked: boolean): string {
-  return groupAlike(nodes)
+  const changes = groupAlike(nodes)
     .toSorted((a, b) => Number(isRefused(b.plan)) - Number(isRefused(a.plan)))
     .map((group) => `  ${namedNodes(group.nodes)}: ${nodeText(group.plan, paint, isAsked)}`)
     .join('');
+  const summary = [...actionLines(nodes, 'restart'), ...actionLines(nodes, 'reload')].join('');
+  return summary === '' || nodes.some(isRefused) ? changes : `${changes}\n${summary}`;
 }
