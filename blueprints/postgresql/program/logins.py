@@ -38,7 +38,7 @@ def warning(server: Server) -> str | None:
     if not names:
         return None
     return (
-        f"the users of databases that the spec doesn't list can still log in: {', '.join(names[:5])}. "
-        "List each under databases, or run: "
-        f"shoal service run {host.SERVICE} disable-login database={names[0]}"
+        f"the users of databases that the spec doesn't list can still log in: {', '.join(names[:5])} "
+        "(list each under databases, or run: "
+        f"shoal service run {host.SERVICE} disable-login database={names[0]})"
     )

@@ -54,7 +54,7 @@ t.test('a database that was removed earlier gets a notice', { bail: true }, asyn
   db.nodes = ['n1', 'n2', 'n3'];
   await apply();
   const notice = async () => /can still log in: [^"]*/.exec(await shoal('status --json'))?.[0];
-  t.match(await until('the notice', notice), /in: old\. .*shoal service run db disable-login database=old/);
+  t.match(await until('the notice', notice), /in: old \(.*shoal service run db disable-login database=old/);
   t.equal(await query('old', 'old'), 'ok');
   await cluster.controller.exec(
     procedure('After an upgrade from 1.1.0', { '=app': '=old' }, 'guides/postgresql-databases.md')('shoal'),
