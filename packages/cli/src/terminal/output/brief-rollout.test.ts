@@ -29,6 +29,8 @@ test('a diff is printed again only if it changes other lines', async (t) => {
   t.equal(event(diff('b', 'z ba9876543210'), 0), '', 'each node has its own digest');
   const long = step('a', 'site', 'started', `--- /a\n+++ /a\n@@ -1 +1 @@\n${' same\n'.repeat(20)}+z\n`);
   t.equal(event(long, 0), '  web/site /a\n    @@ -1 +1 @@\n    +z\n', 'a long one loses its context');
+  const huge = step('a', 'main', 'started', `--- /a\n+++ /a\n${'@@ -1 +1 @@\n+z\n'.repeat(20)}`);
+  t.equal(event(huge, 0), '  web/main /a\n    (42 lines)\n', 'many changes are only counted');
 });
 
 test('a new file is only printed if its node fails', async (t) => {

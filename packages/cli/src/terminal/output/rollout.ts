@@ -124,8 +124,7 @@ export function stepLine(
   const { head, body, isCut } = stepParts(e);
   const all = onlyDiff ? body.slice(body.findIndex((line) => line.startsWith('@@'))) : body;
   const changed = all.filter((line) => /^[@+-]/.test(line));
-  const short =
-    onlyDiff && changed.length <= shownLines ? changed : all.filter((line) => line.startsWith('@@'));
+  const short = onlyDiff && changed.length <= shownLines ? changed : [];
   const shown = isCut ? short : all;
   const lines = shown.map((line) => `    ${diffText(line, paint)}\n`).join('');
   const more = isCut && shown !== changed ? `    ${paint.dim(`(${body.length} lines)`)}\n` : '';
