@@ -1,5 +1,5 @@
 // HAProxy tests its lines one by one, so whatever a map can decide is left to the map.
-import { parseDuration } from '../../base/config/duration.js';
+import { isDuration, parseDuration } from '../../base/config/duration.js';
 import { firstOfEach, groupBy } from '../../base/maps.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import { type BalancerParams, bytesOf, levelsOf, withSlash } from '../routing/sites.js';
@@ -30,7 +30,7 @@ export function haproxyModel(params: BalancerParams): object {
     ...poolsModel(params),
     paths,
     maxBodyBytes: bytesOf(params.maxBodySize ?? '0'),
-    keepaliveProbes: keepaliveProbes(params.lostTimeout ?? '4s'),
+    keepaliveProbes: keepaliveProbes(params.lostTimeout),
     wildcardLabels: [...new Set(wildcardLabels)].sort((one, other) => one - other),
     redirectsToHttps: named.some((site) => site.redirectsToHttps),
     sites: named.map((site) => siteModel(site, params)),
@@ -50,7 +50,8 @@ const poolOf = ({ inForce }: CompiledRoute, backend: string): string =>
   `${inForce.compress ? 'gzip.' : ''}${backend}_pool`;
 
 /** One a second, after a second of silence. With fewer than three, a lost packet or two would end a connection. */
-function keepaliveProbes(lostTimeout: string): number {
+function keepaliveProbes(lostTimeout: unknown): number {
+  if (typeof lostTimeout !== 'string' || !isDuration(lostTimeout)) return 3;
   return Math.min(Math.max(Math.ceil(parseDuration(lostTimeout) / 1000), 4), 120) - 1;
 }
 

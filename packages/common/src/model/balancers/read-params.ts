@@ -56,7 +56,7 @@ const parameters = {
   healthPath: text,
   readyPath: text,
   maxBodySize: text,
-  lostTimeout: { type: 'string', pattern: '^[0-9]+(ms|s|m)$' },
+  lostTimeout: {},
   extraConfig: {},
   service: text,
   backendPort: number,

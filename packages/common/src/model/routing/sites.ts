@@ -117,7 +117,7 @@ export type BalancerParams = Partial<{
   readonly healthPath: string;
   readonly readyPath: string;
   readonly maxBodySize: string;
-  readonly lostTimeout: string;
+  readonly lostTimeout: unknown;
   readonly extraConfig: unknown;
   readonly service: string;
   readonly backendPort: number;
