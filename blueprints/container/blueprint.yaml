@@ -13,9 +13,18 @@ parameters:
     type: object
     properties:
       username: { type: string, description: User name for the login at the registry }
-      password: { type: string, secret: true, description: "Password or access token for the registry, as { secret: NAME }" }
+      password:
+        {
+          type: string,
+          secret: true,
+          description: "Password or access token for the registry, as { secret: NAME }",
+        }
       ca: { type: string, description: Additional CA certificates (PEM) to trust for the registry }
-      insecure: { type: boolean, description: "Allow plain HTTP and unverified certificates, even for sending the password" }
+      insecure:
+        {
+          type: boolean,
+          description: "Allow plain HTTP and unverified certificates, even for sending the password",
+        }
     additionalProperties: false
     default: {}
     description: Login and TLS settings for the image's registry
@@ -162,7 +171,8 @@ parameters:
           pattern: *address
           expected: *addressExpected
           description: IP address on which this port is published, or `node`. The default is the service's parameter `address`
-        protocol: { type: string, enum: [tcp, udp], description: Transport protocol of the port. The default is tcp }
+        protocol:
+          { type: string, enum: [tcp, udp], description: Transport protocol of the port. The default is tcp }
       required: [port]
       additionalProperties: false
     default: []

@@ -191,8 +191,8 @@ t.test('invalid changes and colliding services never reach the programs', async 
   t.match(planned.text, /^\+\s+lisen 8081;$/m, 'edited files are shown as a diff');
   const colliding = adopted.spec.replace('services:\n', '$&  all: { blueprint: nginx, nodes: all }\n');
   t.match(await withSpec(colliding, 'plan', '--on-nodes'), {
-    code: 7,
-    text: 'nginx.service is needed by two',
+    code: 2,
+    text: 'both need nginx.service on node web',
   });
   const before = await fingerprint();
   t.match(await withSpec(withFile(adopted.spec, 'nonsense on;'), 'apply'), { code: 7, text: '"nonsense"' });
