@@ -160,7 +160,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   routing: {
     summary:
-      'the load balancers beside earlier and hand-written configurations, and the cost of each rule (6 minutes; --trials N rounds, --seconds N each)',
+      'the load balancers beside hand-written configurations, and the cost of each rule (10 minutes; --trials N rounds, --seconds N each)',
     options: ['trials', 'seconds'],
     needs: () => [
       ...balancerNeeds,
@@ -178,7 +178,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   starts: {
     summary:
-      'the start of `shoal` beside that of Node, and `npm start` in a fresh clone beside a release (3 minutes; --trials N)',
+      'the start of `shoal` beside that of Node, and `npm start` in a fresh clone (2 minutes; --trials N)',
     options: ['trials'],
     needs: () => [program('git')],
     run: commandStarts,

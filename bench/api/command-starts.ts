@@ -6,17 +6,14 @@ import { installDirectory, installInto, packagedNode } from '../shared/installed
 import { type Figure, type Measurement, median } from '../shared/report.js';
 import { withFreshDemo } from './first-start.js';
 
-/** The release whose `npm start` is the peer. */
-const release = 'ef3ba15e';
-
-/** The start of `shoal` beside that of Node, and `npm start` in a fresh clone beside that of a release. */
+/** The start of `shoal` beside that of Node, and `npm start` in a fresh clone beside its `npm ci`. */
 export async function commandStarts({ trials = 15, progress }: BenchOptions): Promise<Measurement> {
   const directory = await installDirectory();
   try {
     const node = await packagedNode();
     const packaged = await installInto(directory, node);
     progress('npm start in a fresh clone of HEAD ...');
-    const { demo, commands } = await withFreshDemo('HEAD', (demo) => {
+    const { demo, commands } = await withFreshDemo((demo) => {
       progress('Starting commands ...');
       const checkout = [process.execPath, join(demo.clone, 'bin/shoal.js')];
       const commands = [
@@ -25,21 +22,10 @@ export async function commandStarts({ trials = 15, progress }: BenchOptions): Pr
       ];
       return { demo, commands };
     });
-    progress(`npm start in a fresh clone of ${release} ...`);
-    const peer = await withFreshDemo(release, (demo) => demo);
-    const beside = (name: string, value: number, other: number): Figure => ({
-      name,
-      value,
-      unit: 's',
-      ratio: { to: release, value: value / other, peer: other },
-    });
+    const ratio = { to: 'its npm ci', value: demo.seconds / demo.installing, peer: demo.installing };
     return {
       setup: { measured: 'elapsed time; commands without NODE_EXTRA_CA_CERTS', trials },
-      figures: [
-        ...commands,
-        { ...beside('npm start, until it serves', demo.seconds, peer.seconds), aim: 0.6 * peer.seconds },
-        beside('of that, installing packages', demo.installing, peer.installing),
-      ],
+      figures: [...commands, { name: 'npm start, until it serves', value: demo.seconds, unit: 's', ratio }],
     };
   } finally {
     await rm(directory, { recursive: true, force: true });

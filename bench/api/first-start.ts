@@ -14,11 +14,11 @@ export interface FreshDemo {
   readonly installing: number;
 }
 
-/** Runs `npm start` in a fresh clone of a commit, and `use` once it serves. It uses this machine's npm cache. */
-export async function withFreshDemo<T>(commit: string, use: (demo: FreshDemo) => T): Promise<T> {
+/** Runs `npm start` in a fresh clone of the newest commit, and `use` once it serves. It uses this machine's npm cache. */
+export async function withFreshDemo<T>(use: (demo: FreshDemo) => T): Promise<T> {
   const clone = await mkdtemp(join(tmpdir(), 'shoal-'));
   try {
-    const input = execFileSync('git', ['archive', commit], { cwd: root, maxBuffer: 2 ** 28 });
+    const input = execFileSync('git', ['archive', 'HEAD'], { cwd: root, maxBuffer: 2 ** 28 });
     execFileSync('tar', ['-x', '-C', clone], { input });
     // What `npm run bench` has set would describe this checkout, not the clone.
     const own = /^npm_(config_local_prefix|package_|lifecycle_|command)/;
@@ -34,7 +34,7 @@ export async function withFreshDemo<T>(commit: string, use: (demo: FreshDemo) =>
             output += text;
             if (output.includes('Ctrl-C stops everything')) resolve();
           });
-        ended.then(() => reject(new Error(`npm start ended at ${commit}:\n${output}`)), reject);
+        ended.then(() => reject(new Error(`npm start ended:\n${output}`)), reject);
       });
       const seconds = (performance.now() - begun) / 1000;
       const installing = Number(/^Installing packages: ([\d.]+) s$/m.exec(output)?.[1]);

@@ -92,7 +92,7 @@ export class ControllerProcess {
     const extra = (process.env['SHOAL_BENCH_NODE_ARGS'] ?? '').split(' ').filter((word) => word !== '');
     const start = (): ChildProcess =>
       spawn(node, [...extra, ...program], {
-        stdio: ['ignore', 'inherit', 'inherit'],
+        stdio: ['ignore', process.stderr, 'inherit'],
         env: { ...process.env, SHOAL_BLUEPRINTS: builtinBlueprintsDir() },
       });
     const child = start();

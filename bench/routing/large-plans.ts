@@ -5,7 +5,7 @@ import type { BenchOptions } from '../shared/arguments.js';
 import { root } from '../shared/installed.js';
 import { type Figure, type Measurement, median } from '../shared/report.js';
 
-/** `shoal plan` for the largest load balancer, beside the blueprints' last version that compiles routes in Liquid. */
+/** `shoal plan` for the largest load balancer, beside one with a tenth of its routes. */
 export function largePlans({ trials = 3, progress }: BenchOptions): Promise<Measurement> {
   return withDemo(join(root, 'packages/cli/bin/shoal.js'), async (demo) => {
     const figures: Figure[] = [];
@@ -14,15 +14,8 @@ export function largePlans({ trials = 3, progress }: BenchOptions): Promise<Meas
         const name = [blueprint, ...flags].join(' ');
         progress(`${name} ...`);
         const value = await seconds(demo, specOf(blueprint, 100), flags, trials);
-        const peers = {
-          'version 1.5.0': specOf(`${blueprint}@1.5.0`, 100),
-          '50 routes': specOf(blueprint, 10),
-        };
-        for (const [to, spec] of Object.entries(peers)) {
-          // On a slow host, the old version exceeds its time limit.
-          const peer = await seconds(demo, spec, flags, trials).catch(() => Number.NaN);
-          figures.push({ name, value, unit: 's', ratio: { to, value: value / peer, peer } });
-        }
+        const peer = await seconds(demo, specOf(blueprint, 10), flags, trials);
+        figures.push({ name, value, unit: 's', ratio: { to: '50 routes', value: value / peer, peer } });
       }
     }
     return { setup: { trials }, figures };
