@@ -294,6 +294,22 @@ t.test('a change has ended once it is in effect for members that joined meanwhil
   t.equal(await fetchText(`http://${address}:18125/`), '2');
 });
 
+t.test('a failed update to changed members is retried, although they change no more', async (t) => {
+  const directory = t.testdir();
+  const host = await startHost(t, { dataDir: join(directory, 'data'), retry: { first: 50, longest: 200 } });
+  const [path, fault] = [join(directory, 'members'), join(directory, 'fault')];
+  const validate = ['test', '!', '-e', fault];
+  const steps = [{ type: 'file', id: 'members', path, content: '{{ members.size }}', validate } as const];
+  await host.converge(manifestOf(1, toyService({ directory, port: 18126, body: '', steps })));
+  writeFileSync(fault, '');
+  host.members = [member('one', address), member('two', '127.40.0.2')];
+  host.converger.factsChanged();
+  await until('the failure', () => host.kinds().includes('members:failed'));
+  t.equal(readFileSync(path, 'utf8'), '1');
+  rmSync(fault);
+  await t.resolves(until('both members', () => readFileSync(path, 'utf8') === '2'));
+});
+
 t.test('an agent that starts again neither reloads nor restarts', async (t) => {
   const directory = t.testdir();
   const dataDir = join(directory, 'data');

@@ -96,6 +96,8 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
     router.update();
     host.converger.factsChanged();
     if (!stays) await until('the new configuration', () => digest() !== before);
+    const failed = host.events.find(({ kind }) => kind === 'failed');
+    if (failed) t.fail('the load balancer follows at the first attempt', { failed, output: host.output });
     router.update();
     // haproxy keeps answers for a moment, and nginx's old workers still accept connections.
     await pause(300);

@@ -1,4 +1,4 @@
-import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
+import { Backoff, type BackoffLimits, type Logger, type Manifest } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
 import type { BackgroundUpdates } from '../attempt/background-updates.js';
 import { cleanUpAfter } from '../attempt/clean-up.js';
@@ -38,6 +38,8 @@ const turnIntervalMs = 1000;
 /** How Shoal and other programs report a full or read-only disk. */
 const fullDisk = /no space left|quota exceeded|read-only file system/i;
 const fullDiskRetryMs = 10_000;
+/** Waits between failed updates to changed facts, in milliseconds. They get long, because one may restart a service. */
+const factsRetry: BackoffLimits = { first: 5000, longest: 600_000 };
 /** How long to collect changed certificates, in milliseconds. */
 const supplyDelayMs = 100;
 
@@ -50,6 +52,7 @@ export class ConvergeLoop {
   /** Holds an offer that will be retried. */
   readonly #retrySchedule: RetrySchedule;
   readonly #factsSchedule: FactsSchedule;
+  readonly #factsBackoff: Backoff;
   /** An attempt of an earlier agent. */
   #unfinished: Journal | undefined;
   #offer: PendingOffer | undefined;
@@ -72,6 +75,7 @@ export class ConvergeLoop {
   constructor(options: LoopOptions) {
     this.#options = options;
     this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.run(), options.retry);
+    this.#factsBackoff = new Backoff(options.retry ?? factsRetry);
     this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
       this.#factsDue = true;
       options.backgroundUpdates.factsChanged();
@@ -321,15 +325,17 @@ export class ConvergeLoop {
     const { isDue, isRescue, later, changesInMs } = await changedFacts.effectOn(manifest);
     if (changesInMs !== undefined) this.#factsSchedule.lookAgainIn(changesInMs);
     if (later.length > 0) this.#factsSchedule.lookIn(turnIntervalMs);
+    if (!isDue && later.length === 0) this.#factsBackoff.reset();
     if (!isDue || (onlyRescue && !isRescue)) return undefined;
     const outcome = await attempts.begin(
       { purpose: 'facts', ...running, manifest, later },
       isRescue ? neverSuperseded : superseded,
     );
     // Changed members aren't reported twice, so nothing else would repeat this attempt.
-    if (outcome.kind === 'failed' && fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`)) {
-      this.#factsSchedule.lookIn(fullDiskRetryMs);
-    }
+    if (outcome.kind === 'failed') {
+      const isDiskFull = fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`);
+      this.#factsSchedule.lookIn(isDiskFull ? fullDiskRetryMs : this.#factsBackoff.next());
+    } else this.#factsBackoff.reset();
     return outcome;
   }
 }
