@@ -1,7 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import {
   type ActionSummary,
-  formatDuration,
   longestActionMs,
   messageOf,
   type OperationInput,
@@ -73,7 +72,7 @@ async function run(
   if (question !== undefined && !yes) await confirm(`${printable(question)}. Continue?`);
   const result = await call({ confirmed: true, ...(preview && { node: preview.node }) });
   context.show(result, ({ output }) => lines(output));
-  context.progress(() => `Done on ${result.node} in ${formatDuration(result.durationMs)}.\n`);
+  context.progress(() => `Done on ${result.node} in ${(result.durationMs / 1000).toFixed(1)} s.\n`);
 }
 
 const lines = (text: string): string =>
