@@ -308,6 +308,7 @@ t.test('a failed update to changed members is retried, although they change no m
   t.equal(readFileSync(path, 'utf8'), '1');
   rmSync(fault);
   await t.resolves(until('both members', () => readFileSync(path, 'utf8') === '2'));
+  await until('the end of the attempt', () => host.converger.report().state === 'IDLE');
 });
 
 t.test('an agent that starts again neither reloads nor restarts', async (t) => {
