@@ -31,18 +31,18 @@ const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
   'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)': async () =>
-    (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
+  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-data':
+    async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
   'safety-redis': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
-  'protection-|truth-logs': async () =>
+  'protection-|truth-logs|manual-balancers': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
-  'deploy-(django|node|spring|databases)': async () =>
+  'deploy-(django|node|spring|databases|python)|/manual/': async () =>
     (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
   'deploy-django': () => framework('django', ['python3-venv']),
   'deploy-node': () => framework('node', []),
@@ -52,7 +52,7 @@ const slowParts = {
   'systems-firewall\\.': async () => (await lab('machine/cloud-layer.js')).ensureCloudLayers(),
   'systems-apparmor': async () => (await lab('subjects/systems/security-layers.js')).ensureAppArmorLayers(),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
-  'truth-': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
+  'truth-|manual-operations': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'routes-login|systems-proxy': () => script('programs/oauth2-proxy.mjs', '--install'),

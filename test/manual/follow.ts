@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { type Block, blocksOf, type Command, commandsOf, fileOf, placeOf } from './blocks.js';
 import { withFragment } from './fragments.js';
 import { difference } from './output.js';
@@ -5,8 +6,8 @@ import type { ByCommand, Scene } from './scene.js';
 
 /** The controller's host, on which a page is followed. */
 export interface Testbed {
-  /** Whether the nodes are real hosts, on which services run. */
-  readonly hasHosts: boolean;
+  /** The nodes by name, if they are real hosts, on which services run. */
+  readonly nodes?: Readonly<Record<string, Testbed>>;
   /** Runs a script with bash, as root. */
   exec(script: string): Promise<{ readonly code: number; readonly stdout: string }>;
   stop?(): Promise<void>;
@@ -27,6 +28,10 @@ const hostBound = program(
   'curl|systemctl(?! restart shoal-controller$)|journalctl|' +
     'shoal (?:logs|stats|drift|doctor|system-update|task (?:runs?|show)|service (?:run|report|restart|stop|start|purge))',
 );
+/** They change nothing, and show what takes a moment to arrive. A reader would run them again. */
+const repeatable =
+  /^(?:cat |files-\S+ deleted|shoal (?:logs|status|events|drift$|service (?:ls|report|run \S+ status)))/;
+const repeatForMs = 60_000;
 /** Only a terminal gets these. */
 const hiddenPrompts = /^.*(\(not shown\)|Repeat it|Password of \S+): *\n/gm;
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
@@ -46,9 +51,11 @@ export function exampleBlocks(text: string): Block[] {
 /** Follows a page like a reader: saves its files, adds its fragments to them, and runs its commands. */
 export async function* follow(text: string, scene: Scene, testbed: Testbed): AsyncGenerator<Outcome> {
   const pending = new Map(Object.entries(scene.before));
-  await prepare(testbed, scene.setup);
+  await setUp(testbed, scene.setup);
   for (const block of exampleBlocks(text)) {
-    if (lookUp(scene.skip, block) === undefined) await save(block, testbed);
+    const hostOf = (command?: Command) =>
+      testbed.nodes?.[lookUp(scene.onNode, block, command) ?? ''] ?? testbed;
+    if (lookUp(scene.skip, block) === undefined) await save(block, hostOf());
     for (const command of commandsOf(block)) {
       const skipped = whySkipped(command, block, scene, testbed);
       if (skipped !== undefined) {
@@ -56,8 +63,13 @@ export async function* follow(text: string, scene: Scene, testbed: Testbed): Asy
         continue;
       }
       for (const [key, script] of pending)
-        if (names(key, block, command) && pending.delete(key)) await prepare(testbed, script);
-      yield await run(command, lookUp(scene.input, block, command), testbed);
+        if (names(key, block, command) && pending.delete(key)) await setUp(testbed, script);
+      const attempt = () => run(command, lookUp(scene.input, block, command), hostOf(command));
+      const end = performance.now() + (repeatable.test(command.text) ? repeatForMs : 0);
+      let outcome = await attempt();
+      while (outcome.failure !== undefined && performance.now() < end)
+        outcome = await pause(1000).then(attempt);
+      yield outcome;
     }
   }
 }
@@ -80,13 +92,14 @@ function lookUp(table: ByCommand, block: Block, command?: Command): string | und
   return Object.entries(table).find(([key]) => names(key, block, command))?.[1];
 }
 
-function whySkipped(command: Command, block: Block, scene: Scene, { hasHosts }: Testbed): string | undefined {
+function whySkipped(command: Command, block: Block, scene: Scene, { nodes }: Testbed): string | undefined {
   const using = (programs: RegExp, reason: string) => programs.exec(command.text)?.[1]?.concat(reason);
   const always = lookUp(scene.skip, block, command) ?? using(foreign, ' needs other machines');
-  if (always !== undefined || hasHosts) return always;
+  if (always !== undefined || nodes !== undefined) return always;
   const asksController = /^curl .*:9897/s.test(command.text);
   return (
     lookUp(scene.needsHosts, block, command) ??
+    lookUp(scene.onNode, block, command)?.concat(' is no host') ??
     (asksController ? undefined : using(hostBound, ' needs hosts'))
   );
 }
@@ -119,6 +132,15 @@ async function run({ text, output }: Command, input: string | undefined, testbed
     printed,
     failure: output === undefined ? undefined : difference(compared(output), compared(printed)),
   };
+}
+
+/** Runs a scene's script. See `Scene.setup`. */
+async function setUp(testbed: Testbed, script: string): Promise<void> {
+  for (const part of script.split(/^(?=# on \S+$)/m)) {
+    const [, node] = /^# on (\S+)\n/.exec(part) ?? [];
+    const host = node === undefined ? testbed : testbed.nodes?.[node];
+    if (host !== undefined) await prepare(host, part);
+  }
 }
 
 async function prepare(testbed: Testbed, script: string): Promise<string> {

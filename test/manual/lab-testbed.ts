@@ -1,6 +1,10 @@
 import { createCluster } from '../lab/cluster/cluster.js';
 import type { Host } from '../lab/machine/host.js';
+import { sharedBackups } from '../lab/machine/shared-backups.js';
 import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.js';
+import { ensureDirectoryLayers } from '../lab/subjects/directory/directory-lab.js';
+import { ensureProtectionLayers } from '../lab/subjects/protection/protection-layer.js';
+import { ensureCaddyLayer } from '../lab/subjects/truth/truth-scene.js';
 import { root } from '../runner/repository.js';
 import type { Testbed } from './follow.js';
 import type { Scene } from './scene.js';
@@ -8,14 +12,22 @@ import type { Scene } from './scene.js';
 /** The network of the manual's examples. */
 const shownNetwork = '10.0.0.';
 
+const layersWith: Record<Scene['packages'], () => Promise<string>> = {
+  frameworks: ensureFrameworksLayers,
+  directory: async () => (await ensureDirectoryLayers()).installed,
+  protection: async () => (await ensureProtectionLayers()).installed,
+  caddy: ensureCaddyLayer,
+};
+
 /** Real hosts, which end with this process. The page's `.example` names point to the first node. */
-export async function labTestbed({ nodes, license }: Scene, page: string): Promise<Testbed> {
+export async function labTestbed({ nodes, license, packages }: Scene, page: string): Promise<Testbed> {
   const sites = new Map(nodes.map((node) => node.split('@') as [string, string | undefined]));
-  const layers = await ensureFrameworksLayers();
+  const layers = await layersWith[packages]();
   const { controller, nodes: hosts } = await createCluster({
     nodes: [...sites.keys()],
     layers: Object.fromEntries([...sites.keys()].map((name) => [name, layers])),
     binds: { '/opt/repository': root },
+    shared: { '/mnt/backups': sharedBackups() },
     license: license ? {} : null,
     async prepare(host) {
       const site = `[Service]\nEnvironment=SHOAL_AGENT_NODE_SITE=${sites.get(host.name) ?? 'default'}\n`;
@@ -24,14 +36,16 @@ export async function labTestbed({ nodes, license }: Scene, page: string): Promi
   });
   const names = [...new Set(page.match(/\b[\w.-]+\.example\b/g))];
   await controller.exec(`echo ${hosts[0]?.address} ${names.join(' ')} >> /etc/hosts`);
-  return testbedOn(controller);
+  return {
+    ...testbedOn(controller),
+    nodes: Object.fromEntries(hosts.map((host) => [host.name, testbedOn(host)])),
+  };
 }
 
 /** Runs commands on a host of the lab, with the lab's network in place of the manual's. */
-export function testbedOn(controller: Host): Testbed {
-  const network = controller.address.replace(/\d+$/, '');
+export function testbedOn(host: Host): Testbed {
+  const network = host.address.replace(/\d+$/, '');
   return {
-    hasHosts: true,
     async exec(script) {
       const command = [
         'env',
@@ -41,7 +55,7 @@ export function testbedOn(controller: Host): Testbed {
         '-c',
         script.replaceAll(shownNetwork, network),
       ];
-      const { code, stdout } = await controller.exec(command, { check: false, timeoutMs: 600_000 });
+      const { code, stdout } = await host.exec(command, { check: false, timeoutMs: 600_000 });
       return { code, stdout: stdout.replaceAll(network, shownNetwork) };
     },
   };

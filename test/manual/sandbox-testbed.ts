@@ -76,7 +76,6 @@ export async function sandboxTestbed({ nodes, license }: Scene): Promise<Testbed
   }
   await joined();
   return {
-    hasHosts: false,
     async stop() {
       await Promise.all(agents.map((agent) => agent.stop()));
       await controller.stop();

@@ -12,12 +12,16 @@ export interface Scene {
   readonly nodes: readonly string[];
   /** False: the free tier. */
   readonly license: boolean;
-  /** A script that runs before the page. */
+  /** Which packages the lab's hosts have. */
+  readonly packages: 'frameworks' | 'directory' | 'protection' | 'caddy';
+  /** A script that runs before the page. What follows a line `# on NODE` runs there, if there are hosts. */
   readonly setup: string;
   /** Scripts that run once, before a command. */
   readonly before: ByCommand;
   /** What the reader types or pastes. */
   readonly input: ByCommand;
+  /** Commands that the reader runs on a node, each with its name. */
+  readonly onNode: ByCommand;
   /** Commands that can't run in this test, each with the reason. */
   readonly skip: ByCommand;
   /** Commands that only run on the lab's hosts, each with the reason. */
@@ -27,9 +31,11 @@ export interface Scene {
 const defaults: Scene = {
   nodes: ['web-1', 'web-2', 'web-3'],
   license: true,
+  packages: 'frameworks',
   setup: '',
   before: {},
   input: {},
+  onNode: {},
   skip: {},
   needsHosts: {},
 };

@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { needs } from '@shoal/common/testing/needs';
 import type { Test } from 'tap';
 import { manual } from '../integration/manual-pages.js';
+import { guidesOnHosts } from '../runner/guides-on-hosts.js';
 import { root } from '../runner/repository.js';
 import type { Outcome } from './follow.js';
 
@@ -16,6 +17,12 @@ export function testPages(t: Test, names: RegExp): void {
     if (names.test(name) && blocks.some(({ language }) => language === 'console'))
       t.test(path, options, (t) => testPage(t, path));
   }
+}
+
+/** Unlike `testPages`, this also runs the commands that need running services, such as curl. */
+export function testPagesOnHosts(t: Test, group: keyof typeof guidesOnHosts): void {
+  for (const name of guidesOnHosts[group].split(' '))
+    t.test(name, { timeout: 600_000 }, (t) => testPage(t, `docs/guides/${name}.md`, '--hosts'));
 }
 
 /** Follows a page with `try.js`. Each command is an assertion, and those that can't run are listed with the reason. */

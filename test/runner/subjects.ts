@@ -1,3 +1,4 @@
+import { guidesOnHosts } from './guides-on-hosts.js';
 /**
  * Tests that start Shoal, or read its files, and the paths that they cover. Imports don't show those. All entries
  * are prefixes of paths. Code that every test depends on has no subject, so a change to it selects everything.
@@ -161,9 +162,8 @@ export const subjects: readonly Subject[] = [
     [lab('hosts/ membership/addresses.'), integration('node-')],
   ),
   subject([['docs/guides/', 'examples/', 'test/manual/']], [integration('manual-examples-')]),
-  subject(
-    [docs('guides/deploy.md guides/load-balancing.md guides/static-sites.md guides/tasks.md')],
-    [lab('deploy/manual-on-hosts.')],
+  ...Object.entries(guidesOnHosts).map(([group, names]) =>
+    subject([docs(names.replaceAll(/\S+/g, 'guides/$&.md'))], [lab(`manual/manual-${group}.`)]),
   ),
   subject([docs('start/tutorial.md')], [lab('hosts/manual-tutorial.'), integration('manual-examples-r-z.')]),
   subject(

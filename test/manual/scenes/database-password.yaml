@@ -1,2 +1,2 @@
-skip:
-  psql: runs on a node
+onNode:
+  psql: web-1

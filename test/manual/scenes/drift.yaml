@@ -1,2 +1,4 @@
-skip:
-  shoal drift: needs a file that was edited on a node
+setup: |
+  echo '{ cluster: shoal, services: { web: { blueprint: nginx, nodes: all, params: { listenPort: 8080 } } } }' | shoal apply -
+  # on web-2
+  echo '# by hand' >> /etc/nginx/nginx.conf

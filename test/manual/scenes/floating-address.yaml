@@ -1,2 +1,3 @@
+packages: protection
 needsHosts:
   shoal node: asks a real load balancer

@@ -1,2 +1,4 @@
-skip:
-  Change the limits: runs on a node
+setup: |
+  echo '{ cluster: shoal, services: { web: { blueprint: nginx, nodes: all, params: { listenPort: 8080 } } } }' | shoal apply -
+onNode:
+  Change the limits: web-1

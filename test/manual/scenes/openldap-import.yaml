@@ -1,2 +1,11 @@
-skip:
-  ldappasswd: runs on a node
+packages: directory
+setup: |
+  echo a-typed-value | shoal secret set ldap-admin
+  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/openldap.md | sed '$d' > cluster.yaml
+  shoal apply cluster.yaml
+  # on web-1
+  export LDAPCONF=/etc/shoal-openldap-client/ldap-client/ldap.conf
+input:
+  ldappasswd: "her-password\nher-password\na-typed-value"
+onNode:
+  ldappasswd: web-1

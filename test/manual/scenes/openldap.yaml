@@ -1,4 +1,4 @@
-input:
-  shoal secret set: a-typed-value
-skip:
-  ldapwhoami: runs on a node
+packages: directory
+onNode:
+  LDAPCONF: web-1
+  ldapwhoami: web-1

@@ -1,4 +1,7 @@
+setup: |
+  # on web-2
+  export REDISCLI_AUTH=a-typed-value
 input:
   shoal secret set: a-typed-value
-skip:
-  redis-cli: runs on a node
+onNode:
+  redis-cli: web-2

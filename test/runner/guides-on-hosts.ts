@@ -1,0 +1,10 @@
+/** The guides that each lab test `manual-NAME` follows on real hosts. */
+export const guidesOnHosts = {
+  balancers: 'load-balancing tcp-services outer-load-balancer floating-address backend-ports maintenance',
+  routes: 'virtual-hosts access headers canaries floods maintenance-page',
+  keys: 'import-certificate internal-tls cluster-ca signing-keys',
+  apps: 'deploy static-sites tasks migrations workers one-instance service-commands remove-service',
+  operations: 'drift outages log-files busy-logs first-blueprint',
+  postgresql: 'postgresql postgresql-backups database-password',
+  data: 'redis redis-backups openldap openldap-import openldap-recovery files files-recovery',
+} as const;
