@@ -31,7 +31,7 @@ const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
   'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-data':
+  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),

@@ -33,7 +33,7 @@ const repeatable =
   /^(?:cat |files-\S+ deleted|shoal (?:logs|status|events|drift$|service (?:ls|report|run \S+ status)))/;
 const repeatForMs = 60_000;
 /** Only a terminal gets these. */
-const hiddenPrompts = /^.*(\(not shown\)|Repeat it|Password of \S+): *\n/gm;
+const hiddenPrompts = /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: */gm;
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
 const hostLines =
   /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n)|^[\w-]+: (?:not verified|warning).*\n/gm;
@@ -64,7 +64,8 @@ export async function* follow(text: string, scene: Scene, testbed: Testbed): Asy
       }
       for (const [key, script] of pending)
         if (names(key, block, command) && pending.delete(key)) await setUp(testbed, script);
-      const attempt = () => run(command, lookUp(scene.input, block, command), hostOf(command));
+      const numbersVary = lookUp(scene.numbersVary, block, command) !== undefined;
+      const attempt = () => run(command, hostOf(command), lookUp(scene.input, block, command), numbersVary);
       const end = performance.now() + (repeatable.test(command.text) ? repeatForMs : 0);
       let outcome = await attempt();
       while (outcome.failure !== undefined && performance.now() < end)
@@ -80,7 +81,7 @@ export async function* followSection(text: string, title: string, testbed: Testb
   if (blocks.length === 0) throw new Error(`the page has no code below "${title}"`);
   for (const block of blocks) {
     await save(block, testbed);
-    for (const command of commandsOf(block)) yield await run(command, undefined, testbed);
+    for (const command of commandsOf(block)) yield await run(command, testbed);
   }
 }
 
@@ -114,7 +115,12 @@ async function save(block: Block, testbed: Testbed): Promise<void> {
   await write(place.file, withFragment(old, place.path, block.code));
 }
 
-async function run({ text, output }: Command, input: string | undefined, testbed: Testbed): Promise<Outcome> {
+async function run(
+  { text, output }: Command,
+  testbed: Testbed,
+  input?: string,
+  numbersVary = false,
+): Promise<Outcome> {
   const asks = output?.includes('[y/N]') === true;
   const line = asks ? `script -E never -qec ${quoted(text)} /dev/null` : text;
   const { code, stdout: printed } = await shell(
@@ -124,7 +130,9 @@ async function run({ text, output }: Command, input: string | undefined, testbed
   );
   const isRollout = /^revision \d+/m.test(printed);
   const compared = (lines: string) =>
-    (isRollout ? lines.replaceAll(hostLines, '') : lines).replaceAll(hiddenPrompts, '');
+    (isRollout ? lines.replaceAll(hostLines, '') : lines)
+      .replaceAll(hiddenPrompts, '')
+      .replaceAll(/-?\d+(?:\.\d+)?/g, numbersVary ? '0' : '$&');
   const showsFailure = (/^error\b/im.test(printed) ? /^error\b/im : /\w/).test(output ?? '');
   if (code !== 0 && !showsFailure) return { command: text, printed, failure: `exit code ${code}` };
   return {

@@ -7,7 +7,7 @@ const variable: readonly (readonly [RegExp, string])[] = [
   [/\b(?:shoal1|age1)\S+|(?=[\w+-]*[A-Z\d])[\w+-]{22,}=*/g, 'ID'],
   [/\b(?:\d+(?:\.\d+)? ?(?:ms|s|min|m|h|d|(?:second|minute|hour|day)s?)(?![a-z]) ?)+/g, 'DURATION '],
   [/\b\d+(?:\.\d+)? ?(?:[kKMG]i?B|B|bytes)\b/g, 'SIZE'],
-  [/\b(pid|PID) \d+/g, '$1'],
+  [/\b(pid|PID) \d+|^(Done on) \S+/g, '$1$2'],
   [/\b\d+\.\d+\.\d+\b/g, 'VERSION'],
   [/\s+/g, ' '],
 ];

@@ -26,7 +26,7 @@ export function testPagesOnHosts(t: Test, group: keyof typeof guidesOnHosts): vo
 }
 
 /** Follows a page with `try.js`. Each command is an assertion, and those that can't run are listed with the reason. */
-export async function testPage(t: Test, page: string, ...flags: string[]): Promise<void> {
+async function testPage(t: Test, page: string, ...flags: string[]): Promise<void> {
   const args = [join(import.meta.dirname, 'try.js'), '--json', ...flags, page];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root, timeout: 550_000 });
   const outcomes: Outcome[] = stdout

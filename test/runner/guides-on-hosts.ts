@@ -4,7 +4,8 @@ export const guidesOnHosts = {
   routes: 'virtual-hosts access headers canaries floods maintenance-page',
   keys: 'import-certificate internal-tls cluster-ca signing-keys',
   apps: 'deploy static-sites tasks migrations workers one-instance service-commands remove-service',
-  operations: 'drift outages log-files busy-logs first-blueprint',
+  operations: 'drift troubleshooting logs outages log-files busy-logs first-blueprint',
   postgresql: 'postgresql postgresql-backups database-password',
-  data: 'redis redis-backups openldap openldap-import openldap-recovery files files-recovery',
+  redis: 'redis redis-backups',
+  directory: 'openldap openldap-import openldap-recovery files files-recovery',
 } as const;

@@ -1,4 +1,5 @@
 import { guidesOnHosts } from './guides-on-hosts.js';
+
 /**
  * Tests that start Shoal, or read its files, and the paths that they cover. Imports don't show those. All entries
  * are prefixes of paths. Code that every test depends on has no subject, so a change to it selects everything.

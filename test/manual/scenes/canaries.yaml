@@ -1,2 +1,2 @@
-skip:
-  uniq -c: the counts are random
+numbersVary:
+  uniq -c: the backend is chosen at random

@@ -1,2 +1,6 @@
-skip:
-  shoal logs: needs a service with failed requests
+setup: |
+  echo '{ cluster: shoal, services: { web: { blueprint: nginx, nodes: all, params: { listenPort: 8080 } } } }' | shoal apply -
+  # on web-2
+  sh $REPOSITORY/test/manual/scenes/break-checkout.sh
+numbersVary:
+  shoal logs: requests keep arriving

@@ -4,3 +4,5 @@ setup: |
   shoal apply cluster.yaml
 before:
   shoal service run db backup: timeout 120 sh -c 'until shoal service run db backups | grep -q full; do sleep 2; done'
+numbersVary:
+  db backup: names and sizes of backups differ

@@ -1,2 +1,4 @@
 input:
   shoal secret set: a-typed-value
+numbersVary:
+  db switchover: either replica can become synchronous

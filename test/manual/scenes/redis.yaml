@@ -5,3 +5,5 @@ input:
   shoal secret set: a-typed-value
 onNode:
   redis-cli: web-2
+numbersVary:
+  service report: the lag is measured

@@ -1,2 +1,8 @@
-skip:
-  Follow an error to its cause: needs traffic, and a file that was edited on a node
+setup: |
+  echo '{ cluster: shoal, services: { web: { blueprint: nginx, nodes: all, params: { listenPort: 8080 } } } }' | shoal apply -
+  # on web-2
+  sh $REPOSITORY/test/manual/scenes/break-checkout.sh
+needsHosts:
+  Follow an error to its cause: needs traffic
+numbersVary:
+  Follow an error to its cause: requests keep arriving
