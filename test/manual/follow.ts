@@ -32,8 +32,9 @@ const hostBound = program(
 const repeatable =
   /^(?:cat |files-\S+ deleted|shoal (?:logs|status|events|drift$|service (?:ls|report|run \S+ status)))/;
 const repeatForMs = 60_000;
-/** Only a terminal gets these. */
-const hiddenPrompts = /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: */gm;
+/** Prompts that only a terminal gets, and progress that a quick command leaves out. */
+const optionalLines =
+  /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: *|^Waiting for .* \.\.\.\n/gm;
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
 const hostLines =
   /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n)|^[\w-]+: (?:not verified|warning).*\n/gm;
@@ -131,7 +132,7 @@ async function run(
   const isRollout = /^revision \d+/m.test(printed);
   const compared = (lines: string) =>
     (isRollout ? lines.replaceAll(hostLines, '') : lines)
-      .replaceAll(hiddenPrompts, '')
+      .replaceAll(optionalLines, '')
       .replaceAll(/-?\d+(?:\.\d+)?/g, numbersVary ? '0' : '$&');
   const showsFailure = (/^error\b/im.test(printed) ? /^error\b/im : /\w/).test(output ?? '');
   if (code !== 0 && !showsFailure) return { command: text, printed, failure: `exit code ${code}` };
