@@ -9,6 +9,7 @@ const variable: readonly (readonly [RegExp, string])[] = [
   [/\b\d+(?:\.\d+)? ?(?:[kKMG]i?B|B|bytes)\b/g, 'SIZE'],
   [/\b(pid|PID) \d+|^(Done on) \S+/g, '$1$2'],
   [/\b\d+\.\d+\.\d+\b/g, 'VERSION'],
+  [/@@ .* @@/g, 'LINES'],
   [/\s+/g, ' '],
 ];
 
