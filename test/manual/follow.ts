@@ -165,7 +165,7 @@ set -a -o pipefail
 cd; SHOAL_VERBOSE=0 NO_COLOR=1 TERM=dumb
 [ ! -e /run/reader ] || . /run/reader
 cd "$PWD"; trap 'export -p > /run/reader' EXIT
-sudo() { "$@"; }
+sudo() { if [ "$1" = -u ]; then runuser -u "$2" -- "\${@:3}"; else "$@"; fi; }
 curl() { command curl --no-progress-meter "$@"; }
 ${script}`);
 }
