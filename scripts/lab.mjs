@@ -55,7 +55,7 @@ const slowParts = {
   'truth-|manual-operations': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
-  'routes-login|systems-proxy': () => script('programs/oauth2-proxy.mjs', '--install'),
+  'routes-login|systems-proxy|edge-speed': () => script('programs/oauth2-proxy.mjs', '--install'),
   'routes-login|guards-directory': async () => {
     script('programs/oauth2-proxy-release.mjs');
     await (await lab('machine/repository-layer.js')).ensureLoginLayer();
