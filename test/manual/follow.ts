@@ -101,7 +101,7 @@ function whySkipped(command: Command, block: Block, scene: Scene, { nodes }: Tes
   const asksController = /^curl .*:9897/s.test(command.text);
   return (
     lookUp(scene.needsHosts, block, command) ??
-    lookUp(scene.onNode, block, command)?.concat(' is no host') ??
+    lookUp(scene.onNode, block, command)?.concat(' must be a real host') ??
     (asksController ? undefined : using(hostBound, ' needs hosts'))
   );
 }
