@@ -91,9 +91,10 @@ async function restoreBackup(backup: string, path: string): Promise<void> {
     await rm(backup, { force: true });
     return;
   }
-  // Update the time, or systemd would keep using the replaced unit file.
-  const now = new Date();
-  await lutimes(backup, now, now);
+  // systemd keeps using the replaced unit file unless this one is newer. The clock alone isn't enough for that: it has
+  // only whole milliseconds, and may have been set back.
+  const newer = new Date(Math.max(Date.now(), Math.ceil(present?.mtimeMs ?? 0) + 1));
+  await lutimes(backup, newer, newer);
   await rename(backup, path);
   await syncDirectory(dirname(path));
 }

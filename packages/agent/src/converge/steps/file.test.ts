@@ -28,10 +28,12 @@ t.test('a file that is put back looks changed to what goes by its time, as syste
   const { path, undo } = await oldFile(directory);
   const replacement = join(directory, 'replacement');
   await writeFile(replacement, 'new');
+  const aheadOfClock = new Date(Date.now() + 60_000);
+  await utimes(replacement, aheadOfClock, aheadOfClock);
   await rename(replacement, path);
   const replacedAt = (await stat(path)).mtimeMs;
   await fileHandler.undo(undo, unused);
-  t.ok((await stat(path)).mtimeMs >= replacedAt, 'not older than what it replaces');
+  t.ok((await stat(path)).mtimeMs > replacedAt, 'newer than what it replaces');
   t.matchOnlyStrict(await fileHandler.undo(undo, unused), `${path} was already restored`);
 });
 
