@@ -38,6 +38,8 @@ const optionalLines =
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
 const hostLines =
   /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n)|^[\w-]+: (?:not verified|warning).*\n/gm;
+/** For scenes: `spec_of GUIDE` prints the `cluster.yaml` of another guide. */
+const specOf = "spec_of() { sed -n '/^# cluster.yaml/,$ {/^```/q;p}' $REPOSITORY/docs/guides/$1.md; }";
 
 const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -65,8 +67,8 @@ export async function* follow(text: string, scene: Scene, testbed: Testbed): Asy
       }
       for (const [key, script] of pending)
         if (names(key, block, command) && pending.delete(key)) await setUp(testbed, script);
-      const numbersVary = lookUp(scene.numbersVary, block, command) !== undefined;
-      const attempt = () => run(command, hostOf(command), lookUp(scene.input, block, command), numbersVary);
+      const varies = lookUp(scene.varies, block, command);
+      const attempt = () => run(command, hostOf(command), lookUp(scene.input, block, command), varies);
       const end = performance.now() + (repeatable.test(command.text) ? repeatForMs : 0);
       let outcome = await attempt();
       while (outcome.failure !== undefined && performance.now() < end)
@@ -120,7 +122,7 @@ async function run(
   { text, output }: Command,
   testbed: Testbed,
   input?: string,
-  numbersVary = false,
+  varies = '',
 ): Promise<Outcome> {
   const asks = output?.includes('[y/N]') === true;
   const line = asks ? `script -E never -qec ${quoted(text)} /dev/null` : text;
@@ -133,7 +135,7 @@ async function run(
   const compared = (lines: string) =>
     (isRollout ? lines.replaceAll(hostLines, '') : lines)
       .replaceAll(optionalLines, '')
-      .replaceAll(/-?\d+(?:\.\d+)?/g, numbersVary ? '0' : '$&');
+      .replaceAll(new RegExp(varies, 'gm'), '');
   const showsFailure = (/^error\b/im.test(printed) ? /^error\b/im : /\w/).test(output ?? '');
   if (code !== 0 && !showsFailure) return { command: text, printed, failure: `exit code ${code}` };
   return {
@@ -148,7 +150,7 @@ async function setUp(testbed: Testbed, script: string): Promise<void> {
   for (const part of script.split(/^(?=# on \S+$)/m)) {
     const [, node] = /^# on (\S+)\n/.exec(part) ?? [];
     const host = node === undefined ? testbed : testbed.nodes?.[node];
-    if (host !== undefined) await prepare(host, part);
+    if (host !== undefined) await prepare(host, `${specOf}\n${part}`);
   }
 }
 

@@ -22,8 +22,8 @@ export interface Scene {
   readonly input: ByCommand;
   /** Commands that the reader runs on a node, each with its name. */
   readonly onNode: ByCommand;
-  /** Commands whose output may have other numbers, each with the reason. */
-  readonly numbersVary: ByCommand;
+  /** Commands whose output differs between runs, each with a regular expression for what isn't compared. */
+  readonly varies: ByCommand;
   /** Commands that can't run in this test, each with the reason. */
   readonly skip: ByCommand;
   /** Commands that only run on the lab's hosts, each with the reason. */
@@ -38,7 +38,7 @@ const defaults: Scene = {
   before: {},
   input: {},
   onNode: {},
-  numbersVary: {},
+  varies: {},
   skip: {},
   needsHosts: {},
 };

@@ -5,7 +5,7 @@ export const guidesOnHosts = {
   keys: 'import-certificate internal-tls cluster-ca signing-keys',
   apps: 'deploy static-sites tasks migrations workers one-instance service-commands remove-service',
   operations: 'drift troubleshooting logs outages log-files busy-logs first-blueprint',
-  postgresql: 'postgresql postgresql-backups database-password',
-  redis: 'redis redis-backups',
+  postgresql: 'postgresql postgresql-backups postgresql-recovery database-password applications',
+  redis: 'redis redis-backups redis-recovery',
   directory: 'openldap openldap-import openldap-recovery files files-recovery',
 } as const;

@@ -1,3 +1,3 @@
 setup: |
   sh $REPOSITORY/test/manual/scenes/make-build.sh
-  cp build/server shop
+  sed 's|^exec|cd /tmp; touch healthz; exec|' build/server > shop; chmod +x shop

@@ -1,2 +1,3 @@
-numbersVary:
-  uniq -c: the backend is chosen at random
+varies:
+  # The backend is chosen at random.
+  uniq -c: '\d+(?= Version)'

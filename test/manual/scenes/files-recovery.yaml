@@ -1,6 +1,6 @@
 packages: directory
 setup: |
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/files.md | sed '$d' > cluster.yaml
+  spec_of files > cluster.yaml
   shoal apply cluster.yaml
   # on web-1
   echo hello > /srv/uploads/note.txt

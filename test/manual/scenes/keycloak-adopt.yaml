@@ -1,3 +1,3 @@
 setup: |
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/keycloak-adopt.md | sed '/^  id:/,$d' > cluster.yaml
+  spec_of keycloak-adopt | sed '/^  id:/,$d' > cluster.yaml
   shoal apply cluster.yaml

@@ -1,5 +1,5 @@
 setup: |
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/keycloak.md | sed '$d' > cluster.yaml
+  spec_of keycloak > cluster.yaml
   shoal apply cluster.yaml
 input:
   shoal secret set: a-typed-value

@@ -1,7 +1,7 @@
 packages: directory
 setup: |
   echo a-typed-value | shoal secret set ldap-admin
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/openldap.md | sed '$d' > cluster.yaml
+  spec_of openldap > cluster.yaml
   shoal apply cluster.yaml
   # on web-1
   export LDAPCONF=/etc/shoal-openldap-client/ldap-client/ldap.conf

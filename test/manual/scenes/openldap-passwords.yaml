@@ -1,4 +1,4 @@
 setup: |
   echo a-typed-value | shoal secret set ldap-admin
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/openldap.md | sed '$d' > cluster.yaml
+  spec_of openldap > cluster.yaml
   shoal apply cluster.yaml

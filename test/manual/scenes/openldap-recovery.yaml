@@ -1,7 +1,8 @@
 packages: directory
 setup: |
   echo a-typed-value | shoal secret set ldap-admin
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/openldap.md | sed '$d' > cluster.yaml
+  spec_of openldap > cluster.yaml
   shoal apply cluster.yaml
-numbersVary:
-  service report: the IDs are random
+varies:
+  # Random IDs, and the measured lag and clock.
+  service report: '\d+(?= +open)|[\d.]+ +-?[\d.]+(?= +-$)'

@@ -2,5 +2,6 @@ packages: directory
 onNode:
   LDAPCONF: web-1
   ldapwhoami: web-1
-numbersVary:
-  service report: the IDs are random
+varies:
+  # Random IDs, and the measured lag and clock.
+  service report: '\d+(?= +open)|[\d.]+ +-?[\d.]+(?= +-$)'

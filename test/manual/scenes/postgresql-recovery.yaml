@@ -1,4 +1,7 @@
 setup: |
   echo a-typed-value | shoal secret set db-password
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/postgresql.md | sed '$d' > cluster.yaml
+  spec_of postgresql > cluster.yaml
   shoal apply cluster.yaml
+varies:
+  # Either replica can become synchronous.
+  db status: "synchronous|replica"

@@ -1,4 +1,5 @@
 input:
   shoal secret set: a-typed-value
-numbersVary:
-  db switchover: either replica can become synchronous
+varies:
+  # Either replica can become synchronous.
+  db switchover: "web-[13](?= is its)"

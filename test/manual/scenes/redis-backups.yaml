@@ -1,6 +1,7 @@
 setup: |
   echo a-typed-value | shoal secret set cache-password
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/redis.md | sed '$d' > cluster.yaml
+  spec_of redis > cluster.yaml
   shoal apply cluster.yaml
-numbersVary:
-  cache backup: any node can make it
+varies:
+  # Any node can make it.
+  cache backup: '(?<=cache_)web-\d'

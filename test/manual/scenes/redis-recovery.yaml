@@ -1,4 +1,7 @@
 setup: |
   echo a-typed-value | shoal secret set cache-password
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/redis.md | sed '$d' > cluster.yaml
+  spec_of redis > cluster.yaml
   shoal apply cluster.yaml
+varies:
+  # The measured lag and clock.
+  service report: '[\d.]+(?= +running)|(?<=running +3 +)-?[\d.]+'

@@ -5,5 +5,6 @@ input:
   shoal secret set: a-typed-value
 onNode:
   redis-cli: web-2
-numbersVary:
-  service report: the lag is measured
+varies:
+  # The measured lag and clock.
+  service report: '[\d.]+(?= +running)|(?<=running +3 +)-?[\d.]+'

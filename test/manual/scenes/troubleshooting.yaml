@@ -4,5 +4,7 @@ setup: |
   sh $REPOSITORY/test/manual/scenes/break-checkout.sh
 needsHosts:
   Follow an error to its cause: needs traffic
-numbersVary:
-  Follow an error to its cause: requests keep arriving
+varies:
+  # Requests keep arriving.
+  shoal status: '\d+(?= %)'
+  --fields: '\d+(?= +100\.0%)'

@@ -1,4 +1,4 @@
 setup: |
-  sed -n '/^# cluster.yaml/,/^```/p' $REPOSITORY/docs/guides/rollouts.md | grep -v '```' > cluster.yaml
+  spec_of rollouts > cluster.yaml
   sed s/Welcome/Hello/ cluster.yaml | shoal apply -
   shoal apply cluster.yaml
