@@ -53,7 +53,7 @@ class Monitor:
         self._primary = ""
         self._confirmed_at = self._sampled_at = self._standby_at = self._provided_at = 0.0
         self._published_drain: bool | None = None
-        self._lasting = Lasting()
+        self._lasting, self._surplus = Lasting(), Lasting()
         self._logged = ""
         # New connections in a row that the server didn't accept.
         self._hangs = 0
@@ -67,6 +67,7 @@ class Monitor:
             ("etcd", 1, self._follow_members),
             ("marks", 1, self._write_mark),
             ("drain", 1, self._drain),
+            ("synchronous replicas", 5, self._keep_one_synchronous),
             ("databases", 0.5, self._provide),
             ("the checks", 5, self._inspect),
             ("backup", 5, self._back_up),
@@ -207,6 +208,13 @@ class Monitor:
             self._published_drain = is_drained
         if is_drained and self.is_primary() and len(self.members) > 1:
             switchover.switch()
+
+    def _keep_one_synchronous(self) -> None:
+        """A switchover that couldn't clean up leaves all replicas synchronous, so that writes wait for the slowest."""
+        own = self.own
+        names = sorted(name for name, state in own.senders.items() if state == "sync") if own else []
+        if self._surplus.filter(time.monotonic(), names[1:], 2 * switchover.BEGIN_SECONDS):
+            switchover.set_synchronous_count(host.ADDRESS, None)
 
     def _provide(self) -> None:
         wanted, state = host.read("databases.json"), host.state()

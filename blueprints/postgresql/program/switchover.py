@@ -9,6 +9,9 @@ from api import Etcd, Member, patroni
 from database import Server
 from judge import Refused, Sample, Succession, failover_loss, keeps_majority, primary_of, takeover_problem
 
+# How long a switchover waits for Patroni to accept its candidate.
+BEGIN_SECONDS = 20
+
 
 def servers(etcd: Etcd | None = None) -> dict[str, Server]:
     return {member.name: Server(member.name, member.address) for member in (etcd or Etcd()).members() if member.name}
@@ -90,17 +93,22 @@ def switch(wanted: str | None = None, is_leaving: bool = False) -> None:
     # Patroni only promotes a synchronous replica.
     is_async = primary.senders.get(name) != "sync"
     if is_async:
-        patroni(address, "PATCH", "/config", {"synchronous_node_count": len(nodes) - 1})
+        set_synchronous_count(address, len(nodes) - 1)
     try:
-        problem = retry(20, lambda: ask_patroni(address, primary.name, name))
+        problem = retry(BEGIN_SECONDS, lambda: ask_patroni(address, primary.name, name))
     finally:
         if is_async:
-            patroni(nodes[name].address or "", "PATCH", "/config", {"synchronous_node_count": None})
+            set_synchronous_count(nodes[name].address or "", None)
     if problem is not None:
         raise Refused(f"Patroni refused the switchover: {problem}")
     await_primary(nodes[name])
     if (len(nodes) > 2 or not is_leaving) and not await_successor(nodes[name]):
         raise Refused(f"{name} is the primary, but no replica became synchronous, so there is no failover. See: {host.COMMAND} status")
+
+
+def set_synchronous_count(address: str, count: int | None) -> None:
+    """None restores the default of one."""
+    patroni(address, "PATCH", "/config", {"synchronous_node_count": count})
 
 
 def await_primary(node: Server) -> None:

@@ -127,6 +127,16 @@ t.test('a reverted primary returns as a replica, also a second time', { bail: tr
   t.equal(await lostAfterRecovery(), 0);
 });
 
+t.test('after an interrupted switchover, only one replica stays synchronous', async (t) => {
+  const count = async () =>
+    (await database.command('db2', 'status', '--json')).stdout.match(/"synchronous"/g)?.length;
+  await db2.exec(`cd /etc/shoal-postgresql/db/program
+python3 -Bc 'import host, switchover; switchover.set_synchronous_count(host.ADDRESS, 2)'`);
+  await until('two synchronous replicas', async () => (await count()) === 2);
+  await until('one synchronous replica', async () => (await count()) === 1);
+  t.equal(await lostAfterRecovery(), 0);
+});
+
 t.test('a damaged etcd joins again, while its database keeps running', async (t) => {
   const host = lab.host((await database.settled('db2')).primary);
   const pid = await host.mainPid('postgresql-db');
