@@ -15,6 +15,7 @@ from judge import (
     etcd_failure,
     failover_loss,
     keeps_majority,
+    lacks_majority,
     major_version,
     primary_of,
     takeover_problem,
@@ -107,6 +108,15 @@ class Judge(unittest.TestCase):
     def test_a_restart_must_leave_a_majority(self) -> None:
         cases = [(1, 0), (3, 2), (3, 1), (5, 3), (5, 2)]
         self.assertEqual([keeps_majority(*case) for case in cases], [True, True, False, True, False])
+
+    def test_a_minority_is_cut_off(self) -> None:
+        cases = [("a", ""), ("ab", "b"), ("abc", "b"), ("abc", "bc"), ("abcde", "de"), ("abcde", "cde")]
+        self.assertEqual([lacks_majority(voters, lost, voters) for voters, lost in cases], [False, True, False, True, False, True])
+
+    def test_outdated_voters_never_keep_etcd_from_starting(self) -> None:
+        self.assertFalse(lacks_majority("", "", "abc"))
+        self.assertFalse(lacks_majority("ab", "b", "a"))
+        self.assertFalse(lacks_majority("abc", "bc", "abcde"))
 
     def test_backups_follow_the_schedule(self) -> None:
         made = [("full", 0.0), ("incr", 10.0)]

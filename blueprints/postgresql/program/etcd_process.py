@@ -24,6 +24,7 @@ JOIN_SECONDS = 60
 
 def run(command: list[str]) -> int:
     """Returns the unit's exit code: with 0, systemd doesn't start it again."""
+    reverts.wait_while_cut_off()
     reverts.wait_while_ahead()
     if host.REJOIN.exists():
         membership.set_etcd_aside()
@@ -48,7 +49,7 @@ def run(command: list[str]) -> int:
             is_joining = False
             if is_learner():
                 host.REJOIN.touch()
-        if host.AHEAD.exists() or host.REJOIN.exists():
+        if host.AHEAD.exists() or host.REJOIN.exists() or host.CUT_OFF.exists():
             return True
         if not newer:
             return False

@@ -29,6 +29,8 @@ DATA = HOME / "data"
 ETCD_DATA = HOME / "etcd"
 # Flags: this node was reverted to older data; the others were; its etcd must start again without its data.
 REVERTED, AHEAD, REJOIN = HOME / "reverted", HOME / "ahead", HOME / "rejoin"
+# Flag: no majority can be reached, so its etcd must not run. See reverts.py.
+CUT_OFF = HOME / "cut-off"
 PROGRAMS = Path("/usr/lib/postgresql")
 CERTIFICATE = str(CONFIG / "node.pem")
 AUTHORITY = str(CONFIG / "ca.pem")
@@ -39,6 +41,7 @@ def state() -> dict[str, Any]:
     What this node remembers.
 
     membership: "first", "joined" or "left"; password: the superuser's; hosts: where to find the others;
+    voters: the addresses of etcd's voting members, by name;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.

@@ -160,6 +160,12 @@ def keeps_majority(voters: int, others_up: int) -> bool:
     return voters <= 2 or others_up > voters // 2
 
 
+def lacks_majority(voters: Collection[str], unreachable: Collection[str], listed: Collection[str]) -> bool:
+    """Whether etcd certainly can't decide. `voters` may be outdated: nodes join and leave as they are `listed` in the spec."""
+    lost = {*unreachable} & {*listed}
+    return bool(lost) and len({*voters, *listed} - lost) <= len(voters) // 2
+
+
 def covers(ours: Marks, theirs: Marks) -> bool:
     """Whether they have seen nothing that we haven't."""
     return all(mark <= ours.get(name, 0) for name, mark in theirs.items())

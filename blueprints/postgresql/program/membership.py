@@ -56,6 +56,7 @@ def is_member() -> bool:
 def prepare() -> None:
     """Gets the data and the password. The node joins etcd when that starts."""
     forget_marks()
+    host.remember(voters={})
     etcd = find(peer_addresses())
     if etcd is None:
         require_first()

@@ -179,11 +179,15 @@ class Monitor:
     def _follow_members(self) -> float:
         etcd = Etcd()
         try:
-            self.members = {member.name: member.address for member in etcd.members() if member.name}
-            host.remember(hosts=sorted(self.members.values()))
+            members = [member for member in etcd.members() if member.name]
+            self.members = {member.name: member.address for member in members}
+            voters = {member.name: member.address for member in members if not member.is_learner}
+            host.remember(hosts=sorted(self.members.values()), voters=voters)
             # Members are listed even without a majority.
             etcd.get("initialize")
         except Refused as error:
+            if reverts.is_cut_off():
+                host.CUT_OFF.touch()
             # It may have joined again while Patroni kept running.
             membership.promote()
             raise Refused(host.state().get("etcdProblem") or str(error)) from error

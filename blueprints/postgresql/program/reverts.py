@@ -6,10 +6,12 @@ was reverted. If etcd has a lower one, the majority was.
 """
 
 import json
+import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
+from itertools import compress
 
 import first_data
 import host
@@ -17,7 +19,7 @@ import membership
 import postmaster
 import switchover
 from api import Etcd
-from judge import Marks, Refused, covers
+from judge import Marks, Refused, covers, lacks_majority
 
 STANDBY_STATES = ("in archive recovery", "shut down in recovery")
 
@@ -82,6 +84,37 @@ def problem() -> str | None:
     if host.REVERTED.exists():
         return "this node was reverted to older data, and waits for another node to be the primary"
     return None
+
+
+def is_cut_off() -> bool:
+    """Whether too few hosts answer for a majority. A refused connection is an answer."""
+    voters: dict[str, str] = host.state().get("voters", {})
+
+    def is_unreachable(name: str) -> bool:
+        try:
+            socket.create_connection((voters[name], host.settings["etcdPeerPort"]), timeout=1).close()
+        except OSError as error:
+            return not isinstance(error, ConnectionRefusedError)
+        return False
+
+    others = [name for name in voters if name != host.NAME]
+    with ThreadPoolExecutor() as pool:
+        unreachable = list(compress(others, pool.map(is_unreachable, others)))
+    return lacks_majority(voters, unreachable, host.read("current.json")["all"])
+
+
+def wait_while_cut_off() -> None:
+    """
+    The others may be reverted meanwhile. A running etcd could then win an election before `check` notices that,
+    and append its own history to theirs.
+    """
+    while is_cut_off():
+        host.CUT_OFF.touch()
+        host.remember(etcdProblem="this node reaches no majority of the service's nodes, so its etcd waits for them")
+        time.sleep(0.5)
+    if host.CUT_OFF.exists():
+        host.CUT_OFF.unlink()
+        host.remember(etcdProblem=None)
 
 
 def is_ahead() -> bool:

@@ -14,6 +14,8 @@ BEGIN_SECONDS = 20
 
 
 def servers(etcd: Etcd | None = None) -> dict[str, Server]:
+    if host.CUT_OFF.exists():
+        return {name: Server(name, address) for name, address in host.state()["voters"].items()}
     return {member.name: Server(member.name, member.address) for member in (etcd or Etcd()).members() if member.name}
 
 

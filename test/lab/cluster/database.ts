@@ -92,10 +92,11 @@ with psycopg2.connect(target_session_attrs="any") as connection, connection.curs
       if (!primary || !synchronous || !replica) throw new Error(stdout);
       return { primary, synchronous, replica };
     };
-    return this.cluster.lab.waitFor(roles, {
-      what: 'all nodes to be up to date',
-      timeoutMs: 180_000,
-      intervalMs: 1000,
+    const options = { what: 'all nodes to be up to date', timeoutMs: 180_000, intervalMs: 1000 };
+    return this.cluster.lab.waitFor(roles, options).catch(async (error) => {
+      // A test that bails out skips its teardown.
+      console.error(await this.journals());
+      throw error;
     });
   }
 

@@ -28,6 +28,10 @@ const reports = (host: Host, text: string) =>
     (await host.exec('shoal status --local', { check: false })).stdout.includes(text),
   );
 const rebuild = (host: Host) => database.command(host.name, 'rebuild', '--yes');
+const python = async (host: Host, code: string) =>
+  (await host.exec(`cd /etc/shoal-postgresql/db/program && python3 -Bc '${code}'`)).stdout;
+const electionTerm = (host: Host) =>
+  python(host, 'import api; print(api.Etcd().call("maintenance/status")["raftTerm"])');
 
 /** Adds a row, and returns how many of all that were added are missing. */
 async function lostRows(): Promise<number> {
@@ -106,15 +110,18 @@ t.test('a node that was only cut off keeps its data too, until rebuild', { bail:
   await until('the older data', () => database.query('delete from rows'));
   rows = 0;
   t.match(await rebuild(db4), { code: 1, stderr: /may have the last good copy/ });
+  await until('its etcd to stop', () => db4.exec('! grep -qx etcd /proc/*/comm'));
+  t.match(await database.command('db4', 'status'), {
+    stdout: /db2 .* doesn't answer/,
+    stderr: /no majority/,
+  });
+  const term = await electionTerm(db2);
   await lab.heal();
   await reports(db4, 'the other nodes were reverted');
   t.equal(await db4.read(`${home}/data/witness`), 'kept');
   t.match(await db4.exec(`${home}/bin/pg_rewind --version`, { check: false }), { code: 1 });
-  await until('rebuild to be accepted', async () => {
-    // It may have taken the primary's role just before it stopped. Otherwise these are refused.
-    for (const node of ['db2', 'db3']) await database.command(node, 'failover', node, '--yes');
-    return (await rebuild(db4)).code === 0;
-  });
+  t.equal(await electionTerm(db2), term, "its return doesn't disturb the others' etcd");
+  t.match(await rebuild(db4), { code: 0 });
   t.equal(await lostAfterRecovery(), 0);
 });
 
@@ -130,8 +137,7 @@ t.test('a reverted primary returns as a replica, also a second time', { bail: tr
 t.test('after an interrupted switchover, only one replica stays synchronous', async (t) => {
   const count = async () =>
     (await database.command('db2', 'status', '--json')).stdout.match(/"synchronous"/g)?.length;
-  await db2.exec(`cd /etc/shoal-postgresql/db/program
-python3 -Bc 'import host, switchover; switchover.set_synchronous_count(host.ADDRESS, 2)'`);
+  await python(db2, 'import host, switchover; switchover.set_synchronous_count(host.ADDRESS, 2)');
   await until('two synchronous replicas', async () => (await count()) === 2);
   await until('one synchronous replica', async () => (await count()) === 1);
   t.equal(await lostAfterRecovery(), 0);
