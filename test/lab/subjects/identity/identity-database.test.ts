@@ -225,12 +225,16 @@ t.test('a full disk is named, and the database returns when there is space', asy
     /No space left on device/,
   );
 
+  // etcd gives its reserved space back when it ends, so the disk is filled again and again.
+  const fill = `cat /dev/zero >> ${smallDisk}/filler`;
   await host.exec(
-    `systemctl stop postgresql-copy; cat /dev/zero >> ${smallDisk}/filler; systemctl start postgresql-copy`,
+    `systemctl stop postgresql-copy; ${fill}
+systemd-run --unit filler sh -c 'while sleep 0.1; do ${fill}; done'
+systemctl start postgresql-copy`,
     { timeoutMs: 180_000 },
   );
   await health('db4', new RegExp(`PostgreSQL doesn't answer: the disk of ${smallDisk} is full`));
-  await host.exec(['rm', `${smallDisk}/filler`]);
+  await host.exec(`systemctl stop filler; rm ${smallDisk}/filler`);
   await health('db4', /^primary/);
   await database.query('create table more as table rows', host.address, 5432);
 });
