@@ -96,7 +96,12 @@ t.test('a single instance is reported until an operator restarts it', async (t) 
     '/etc/systemd/system/dnf-automatic.timer',
     '[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n',
   );
-  const { stdout } = await n1.exec('systemctl enable dnf-automatic.timer; shoal doctor', { check: false });
+  await n1.exec('systemctl enable dnf-automatic.timer');
+  // The agent lists no restarts for a while after the previous test's upgrade.
+  const { stdout } = await lab.waitFor(() => n1.exec("shoal doctor | grep -A 99 'needs a restart'"), {
+    what: 'the doctor to list a restart',
+    timeoutMs: 60_000,
+  });
   t.comment(`${notice}\n${stdout}`);
   t.match(stdout, /single needs a restart.*unattended-upgrades may reboot.*dnf-automatic installs/s);
   await cluster.shoal(['service', 'restart', 'single'], { timeoutMs: 120_000 });
