@@ -105,12 +105,14 @@ def is_cut_off() -> bool:
 
 def wait_while_cut_off() -> None:
     """
-    The others may be reverted meanwhile. A running etcd could then win an election before `check` notices that,
-    and append its own history to theirs.
+    The others may be reverted meanwhile. A running etcd could then win an election before `check` notices
+    that, and append its own history to theirs.
     """
     while is_cut_off():
         host.CUT_OFF.touch()
-        host.remember(etcdProblem="this node reaches no majority of the service's nodes, so its etcd waits for them")
+        host.remember(
+            etcdProblem="this node reaches no majority of the service's nodes, so its etcd waits for them"
+        )
         time.sleep(0.5)
     if host.CUT_OFF.exists():
         host.CUT_OFF.unlink()
