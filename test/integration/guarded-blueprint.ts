@@ -9,6 +9,7 @@ steps:
     type: file
     path: "{{ service.directory }}/nginx.conf"
     content: |
+      worker_processes 1;
       daemon off; pid nginx.pid; error_log stderr; events {}
       http {
         access_log off;

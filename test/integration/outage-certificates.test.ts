@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { caExpiry, createLogger, isRolloutEnded } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
+import { untilOldWorkersStop } from '@shoal/common/testing/old-workers';
 import { ownNetwork } from '@shoal/common/testing/own-network';
 import { until } from '@shoal/common/testing/until';
 import { type Actor, startController } from '@shoal/controller';
@@ -83,6 +84,7 @@ async function createCluster(t: Test, ageDays = 0) {
     },
     /** The status with which n1 answers a client that has this key, and knows only the first CA. */
     async ask(key: string) {
+      await untilOldWorkersStop();
       const socket = connect({ host: `${network}.11`, port: 8443, servername: 'n1', ca, cert: key, key });
       socket.write('GET / HTTP/1.0\r\n\r\n');
       return Number((await socket.toArray()).join('').split(' ')[1]);

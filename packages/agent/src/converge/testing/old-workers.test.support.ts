@@ -1,37 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { until } from '@shoal/common/testing/until';
+import { untilOldWorkersStop } from '@shoal/common/testing/old-workers';
 import { type Probe, probeHealth } from '../context/health.js';
 
-/**
- * A health check that also waits until the old worker of a reloaded nginx accepts no more connections. nginx tells it
- * 100 ms after starting the new one. The blueprints' `healthyFor` covers that, but tests shorten it.
- */
+/** A health check that also waits for nginx's old worker. The blueprints' `healthyFor` does that, but tests shorten it. */
 export const probeAfterReload: Probe = async (health) => {
   const result = await probeHealth(health);
-  if (result.healthy) await until("nginx's old worker", () => !childrenOf(process.pid).some(hasOldWorker));
+  if (result.healthy) await untilOldWorkersStop();
   return result;
 };
-
-/** Only for an nginx with one worker. A worker changes its title when it stops accepting. */
-function hasOldWorker(pid: number): boolean {
-  const [, config] = /^nginx: master process .* -c (\S+)/.exec(titleOf(pid)) ?? [];
-  if (config === undefined || !/^worker_processes 1;/m.test(read(config))) return false;
-  return childrenOf(pid).filter((child) => titleOf(child) === 'nginx: worker process').length > 1;
-}
-
-function childrenOf(pid: number): number[] {
-  return read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean).map(Number);
-}
-
-function titleOf(pid: number): string {
-  return read(`/proc/${pid}/cmdline`).replaceAll('\0', ' ').trim();
-}
-
-/** Empty if the process or file is gone. */
-function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
