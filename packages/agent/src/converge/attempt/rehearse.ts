@@ -112,13 +112,23 @@ async function compare(
 ): Promise<Compared[]> {
   const { journal, host, signals } = attempt;
   const rules = gateRules(journal.begin.gate, false, service);
-  const pageLoader = new PageLoader(
-    journal.begin.gate?.rehearsals?.find((one) => one.service === service)?.excluded,
-  );
+  const rehearsal = journal.begin.gate?.rehearsals?.find((one) => one.service === service);
+  const pageLoader = new PageLoader(rehearsal?.excluded);
+  // Clients follow a new redirect to the service's port for HTTPS. A load balancer in front of it wouldn't.
+  const secureOrigin = rehearsal?.backendPorts?.length
+    ? undefined
+    : requests.map(({ question }) => question.origin).find((origin) => origin.startsWith('https:'));
+  const visit = async (request: Rehearsed): Promise<Compared> => {
+    const { question, before } = request;
+    const compared = { ...request, after: await pageLoader.visit(question, before) };
+    const hasMoved = compared.after.wantsHttps && differenceOf(compared) === 'changed';
+    if (!hasMoved || secureOrigin === undefined || question.origin === secureOrigin) return compared;
+    return visit({ ...request, question: { ...question, origin: secureOrigin } });
+  };
   const begun = host.clock.elapsed();
   return mapUntilDeadline(requests, longestMs + retryForMs.slow, attempt, async (request) => {
     for (let tries = 1; ; tries += 1) {
-      const compared = { ...request, after: await pageLoader.visit(request.question, request.before) };
+      const compared = await visit(request);
       const end = begun + retryForMs[isSlow(compared) ? 'slow' : isDrained ? 'drained' : 'usual'];
       // A redirect or a 404 is no sign of a program that is still starting.
       const isSettled = differenceOf(compared) === 'changed' || host.clock.elapsed() >= end;

@@ -34,7 +34,7 @@ export interface TestHost {
   health?: TemplateFacts['health'];
   offer(manifest: Manifest, retryFailed?: boolean, gate?: GatePolicy): string;
   /** Offers it and waits for its outcome. */
-  converge(manifest: Manifest, retryFailed?: boolean): Promise<NodeReport>;
+  converge(manifest: Manifest, retryFailed?: boolean, gate?: GatePolicy): Promise<NodeReport>;
   /** Waits for the end of the changes that have begun. The report alone says `IDLE` during side attempts. */
   settled(): Promise<void>;
   /** Kinds of events, as `step:kind`. */
@@ -115,8 +115,8 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
       converger.offer(manifest, hash, { retryFailed, ...(gate === undefined ? {} : { gate }) });
       return hash;
     },
-    converge: async (manifest, retryFailed = false) => {
-      const hash = host.offer(manifest, retryFailed);
+    converge: async (manifest, retryFailed = false, gate) => {
+      const hash = host.offer(manifest, retryFailed, gate);
       return until('the attempt to end', () => endedWith(converger.report(), hash));
     },
   };

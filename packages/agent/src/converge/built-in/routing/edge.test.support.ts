@@ -4,7 +4,7 @@ import { createServer as createSecureServer, type ServerOptions } from 'node:htt
 import { connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { MemberView, Params } from '@shoal/common';
+import type { GatePolicy, MemberView, Params } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { ask, type Reply } from '../../testing/backend.test.support.js';
 import { member, startHost, type TestCase, type TestHost } from '../../testing/harness.test.support.js';
@@ -108,11 +108,15 @@ export class Edge {
   }
 
   /** Throws if the change fails. Without `service`, there are only sites. */
-  async apply(params: Params): Promise<void> {
+  async apply(params: Params, gate?: GatePolicy): Promise<void> {
     const base = { service: '', port: 0, listenOn: 'node', listenPort: 8080, tlsPort: 8443 };
     const all = { ...base, ...fewer[this.#balancer], ...params };
     this.#revision += 1;
-    const { failedHash, failure } = await this.host.converge(manifest(this.#balancer, this.#revision, all));
+    const { failedHash, failure } = await this.host.converge(
+      manifest(this.#balancer, this.#revision, all),
+      false,
+      gate,
+    );
     if (failedHash !== '') throw new Error(`${failure?.message}\n${failure?.output}`);
   }
 
