@@ -17,7 +17,9 @@ import {
 } from '@shoal/common';
 import { answeringServer } from './answering-server.js';
 import { type Context, loginEnded } from './contexts.js';
+import { installedCredentialsFile } from './credentials.js';
 import { type Connection, withFailover } from './failover.js';
+import { waitWhileStarting } from './starting-controller.js';
 
 /** A controller, and how to prove one's identity to it: by certificate and key, or by API token. */
 export interface Target {
@@ -89,6 +91,10 @@ export async function withConnection<T>(
   use: (client: ControllerClient) => Promise<T>,
   options?: { timeoutMs?: number },
 ): Promise<T> {
+  if (to.file === installedCredentialsFile) {
+    const servers = [to.server, ...(to.otherControllers?.flat() ?? [])];
+    await waitWhileStarting(() => answeringServer(servers, to.caPem, 1000));
+  }
   const client = connect(to, options);
   try {
     return await use(client);
