@@ -78,6 +78,9 @@ async function underTraffic(
 t.test('a first start needs no copy', { bail: true }, async (t) => {
   t.match(await release('v1'), /^0: (?!.*second copy on)/);
   for (const host of [lb, web]) await serves('v1 8080', host);
+  // Workers from before the reload, which know no backend, accept connections for another 100 ms.
+  const hasSettled = `test "$(curl -s --rate 20/s -H 'Connection: close' -w '\\n' '${lb.address}/?[1-10]' | uniq)" = 'v1 8080'`;
+  await lab.waitFor(() => lb.exec(hasSettled), { what: 'ten good answers in a row' });
 });
 
 t.test('a release starts beside the old version, and takes over', (t) =>

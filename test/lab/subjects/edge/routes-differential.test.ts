@@ -213,11 +213,15 @@ t.test(
       headers: { host: 'other.example' },
       client: `${network}.1`,
     };
-    for (const balancer of balancers)
-      await until(
-        `${balancer} to know the service`,
-        async () => statusOf(await demo.send(balancer, first)) === 200,
-      );
+    for (const balancer of balancers) {
+      // Workers from before the reload, which know no backend, accept connections for another 100 ms.
+      let inARow = 0;
+      const hasSettled = async () => {
+        inARow = statusOf(await demo.send(balancer, first)) === 200 ? inARow + 1 : 0;
+        return inARow === 5;
+      };
+      await until(`${balancer} to know the service`, hasSettled, { intervalMs: 100 });
+    }
 
     const random = seededRandom(seed);
     const requests = Array.from({ length: total }, () => generate(random, network));
