@@ -37,14 +37,16 @@ const slowParts = {
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
   'safety-redis': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
-  'protection-|truth-logs|manual-balancers': async () =>
+  'protection-|truth-logs|manual-(balancers|sites)': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
   'deploy-(django|node|spring|databases|python)|/manual/': async () =>
     (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
+  'manual-(hosts|monitoring|sites)': async () => (await lab('../manual/lab-testbed.js')).ensureServersLayer(),
   'deploy-django': () => framework('django', ['python3-venv']),
+  'deploy-python|/manual/': () => framework('python', ['python3-venv']),
   'deploy-node': () => framework('node', []),
   'deploy-spring': () => framework('spring', ['maven', 'default-jdk-headless']),
   'systems-firewall-rules': async () =>
@@ -53,8 +55,8 @@ const slowParts = {
   'systems-apparmor': async () => (await lab('subjects/systems/security-layers.js')).ensureAppArmorLayers(),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-|manual-operations': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks': async () =>
-    (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
+  'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks|manual-sites':
+    async () => (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'routes-login|systems-proxy|edge-speed': () => script('programs/oauth2-proxy.mjs', '--install'),
   'routes-login|guards-directory': async () => {
     script('programs/oauth2-proxy-release.mjs');

@@ -6,7 +6,7 @@ import type { ByCommand, Scene } from './scene.js';
 
 /** The controller's host, on which a page is followed. */
 export interface Testbed {
-  /** The nodes by name, if they are real hosts, on which services run. */
+  /** All hosts by name, if they are real ones, on which services run. */
   readonly nodes?: Readonly<Record<string, Testbed>>;
   /** Runs a script with bash, as root. */
   exec(script: string): Promise<{ readonly code: number; readonly stdout: string }>;
@@ -23,14 +23,14 @@ export interface Outcome {
 }
 
 const program = (names: string) => new RegExp(`(?:^|[|;&(]|\\b(?:sudo|do) ) *(${names})(?= |$)`, 'm');
-const foreign = program('apt|apt-get|dnf|ssh|scp|npm|npx|mvn|pip|podman|docker|editor|shoal host \\w+');
+const foreign = program('dnf|npm|npx|mvn|pip|podman|docker|editor');
 const hostBound = program(
-  'curl|systemctl(?! restart shoal-controller$)|journalctl|' +
+  'apt|apt-get|ssh|scp|curl|systemctl(?! restart shoal-controller$)|journalctl|shoal host \\w+|' +
     'shoal (?:logs|stats|drift|doctor|system-update|task (?:runs?|show)|service (?:run|report|restart|stop|start|purge))',
 );
 /** They change nothing, and show what takes a moment to arrive. A reader would run them again. */
 const repeatable =
-  /^(?:cat |files-\S+ deleted|shoal (?:logs|status|events|drift$|service (?:ls|report|run \S+ status)))/;
+  /^(?:(?:ssh \S+ )?cat |curl \S+\/healthz$|dig |promtool query|files-\S+ deleted|shoal (?:logs|status|events|drift$|recovery show|service (?:ls|report|run \S+ status)))/;
 const repeatForMs = 60_000;
 /** Prompts that only a terminal gets, and progress that a quick command leaves out. */
 const optionalLines =
@@ -38,8 +38,6 @@ const optionalLines =
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
 const hostLines =
   /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n)|^[\w-]+: (?:not verified|warning).*\n/gm;
-/** For scenes: `spec_of GUIDE` prints the `cluster.yaml` of another guide. */
-const specOf = "spec_of() { sed -n '/^# cluster.yaml/,$ {/^```/q;p}' $REPOSITORY/docs/guides/$1.md; }";
 
 const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -126,11 +124,12 @@ async function run(
 ): Promise<Outcome> {
   const asks = output?.includes('[y/N]') === true;
   const line = asks ? `script -E never -qec ${quoted(text)} /dev/null` : text;
-  const { code, stdout: printed } = await shell(
+  const { code, stdout } = await shell(
     testbed,
     line,
     input ?? (asks ? 'y' : 'typed-by-the-reader-0123456789ab'),
   );
+  const printed = stdout.replaceAll('\r\n', '\n');
   const isRollout = /^revision \d+/m.test(printed);
   const compared = (lines: string) =>
     (isRollout ? lines.replaceAll(hostLines, '') : lines)
@@ -148,9 +147,9 @@ async function run(
 /** Runs a scene's script. See `Scene.setup`. */
 async function setUp(testbed: Testbed, script: string): Promise<void> {
   for (const part of script.split(/^(?=# on \S+$)/m)) {
-    const [, node] = /^# on (\S+)\n/.exec(part) ?? [];
-    const host = node === undefined ? testbed : testbed.nodes?.[node];
-    if (host !== undefined) await prepare(host, `${specOf}\n${part}`);
+    const [, listed] = /^# on (\S+)\n/.exec(part) ?? [];
+    for (const host of listed?.split(',').map((name) => testbed.nodes?.[name]) ?? [testbed])
+      if (host !== undefined) await prepare(host, `. $REPOSITORY/test/manual/scenes/functions.sh\n${part}`);
   }
 }
 

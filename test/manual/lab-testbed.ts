@@ -1,6 +1,12 @@
 import { createCluster } from '../lab/cluster/cluster.js';
+import { ensureInstalledLayer } from '../lab/cluster/installed-layer.js';
 import type { Host } from '../lab/machine/host.js';
+import { ensureRepositoryLayer } from '../lab/machine/repository-layer.js';
 import { sharedBackups } from '../lab/machine/shared-backups.js';
+import { createOperator, enableSsh, trustHosts } from '../lab/machine/ssh.js';
+import { buildImage } from '../lab/subjects/containers/containers-images.js';
+import { ensureContainersLayers } from '../lab/subjects/containers/containers-layer.js';
+import { ensureDependencies } from '../lab/subjects/deploy/frameworks.js';
 import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.js';
 import { ensureDirectoryLayers } from '../lab/subjects/directory/directory-lab.js';
 import { ensureProtectionLayers } from '../lab/subjects/protection/protection-layer.js';
@@ -17,16 +23,40 @@ const layersWith: Record<Scene['packages'], () => Promise<string>> = {
   directory: async () => (await ensureDirectoryLayers()).installed,
   protection: async () => (await ensureProtectionLayers()).installed,
   caddy: ensureCaddyLayer,
+  containers: async () => (await ensureContainersLayers()).installed,
+  servers: ensureServersLayer,
 };
 
+/** The repository has programs that readers run beside Shoal. The controller's host gets it too. */
+export function ensureServersLayer(): Promise<string> {
+  return ensureRepositoryLayer('servers', [
+    'bind9',
+    'bind9-dnsutils',
+    'python3-dnspython',
+    'prometheus',
+    'tinyproxy',
+    'ufw',
+  ]);
+}
+
 /** Real hosts, which end with this process. The page's `.example` names point to the first node. */
-export async function labTestbed({ nodes, license, packages }: Scene, page: string): Promise<Testbed> {
+export async function labTestbed(scene: Scene, page: string): Promise<Testbed> {
+  const { nodes, spares, ssh, license, packages } = scene;
   const sites = new Map(nodes.map((node) => node.split('@') as [string, string | undefined]));
   const layers = await layersWith[packages]();
-  const { controller, nodes: hosts } = await createCluster({
+  const {
+    lab,
+    controller,
+    nodes: hosts,
+  } = await createCluster({
     nodes: [...sites.keys()],
-    layers: Object.fromEntries([...sites.keys()].map((name) => [name, layers])),
-    binds: { '/opt/repository': root },
+    spares,
+    layers: {
+      ...Object.fromEntries([...sites.keys(), ...spares].map((name) => [name, layers])),
+      ...(packages === 'servers' && { controller: await ensureInstalledLayer(['shoal'], layers) }),
+    },
+    containers: packages === 'containers',
+    binds: { '/opt/repository': root, '/etc/xdg/pip': await ensureDependencies('python') },
     shared: { '/mnt/backups': sharedBackups() },
     license: license ? {} : null,
     async prepare(host) {
@@ -34,11 +64,19 @@ export async function labTestbed({ nodes, license, packages }: Scene, page: stri
       await host.write('/etc/systemd/system/shoal-agent.service.d/site.conf', site);
     },
   });
+  if (ssh.length > 0) {
+    await enableSsh(ssh.map(lab.host), { publicKey: await createOperator(controller) });
+    await trustHosts(controller, ssh.map(lab.host));
+  }
+  if (packages === 'containers') {
+    const { file } = await buildImage({ version: '1.4', name: 'registry.example/team/app:1.4' });
+    await controller.copyIn(file, '/root/app.tar');
+  }
   const names = [...new Set(page.match(/\b[\w.-]+\.example\b/g))];
   await controller.exec(`echo ${hosts[0]?.address} ${names.join(' ')} >> /etc/hosts`);
   return {
     ...testbedOn(controller),
-    nodes: Object.fromEntries(hosts.map((host) => [host.name, testbedOn(host)])),
+    nodes: Object.fromEntries(lab.hosts.map((host) => [host.name, testbedOn(host)])),
   };
 }
 

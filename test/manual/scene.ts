@@ -10,17 +10,21 @@ export type ByCommand = Readonly<Record<string, string>>;
 export interface Scene {
   /** `NAME` or `NAME@SITE`. */
   readonly nodes: readonly string[];
+  /** More hosts of the lab, without Shoal. */
+  readonly spares: readonly string[];
+  /** The hosts on which the reader can log in as `ops`. */
+  readonly ssh: readonly string[];
   /** False: the free tier. */
   readonly license: boolean;
   /** Which packages the lab's hosts have. */
-  readonly packages: 'frameworks' | 'directory' | 'protection' | 'caddy';
-  /** A script that runs before the page. What follows a line `# on NODE` runs there, if there are hosts. */
+  readonly packages: 'frameworks' | 'directory' | 'protection' | 'caddy' | 'containers' | 'servers';
+  /** A script that runs before the page. What follows a line `# on HOST,HOST` runs there, if there are hosts. */
   readonly setup: string;
   /** Scripts that run once, before a command. */
   readonly before: ByCommand;
   /** What the reader types or pastes. */
   readonly input: ByCommand;
-  /** Commands that the reader runs on a node, each with its name. */
+  /** Commands that the reader runs on another host, each with its name. */
   readonly onNode: ByCommand;
   /** Commands whose output differs between runs, each with a regular expression for what isn't compared. */
   readonly varies: ByCommand;
@@ -32,6 +36,8 @@ export interface Scene {
 
 const defaults: Scene = {
   nodes: ['web-1', 'web-2', 'web-3'],
+  spares: [],
+  ssh: [],
   license: true,
   packages: 'frameworks',
   setup: '',

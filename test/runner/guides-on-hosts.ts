@@ -8,4 +8,9 @@ export const guidesOnHosts = {
   postgresql: 'postgresql postgresql-backups postgresql-recovery database-password applications',
   redis: 'redis redis-backups redis-recovery',
   directory: 'openldap openldap-import openldap-recovery files files-recovery',
+  hosts: 'hosts remove-hosts hosts-file http-proxy firewalls adopt change-nodes system-updates',
+  controller: 'restore move-controller recover-controller reverse-proxy signed-packages',
+  monitoring: 'doctor full-disk alerts prometheus log-collector',
+  sites: 'https bans dns-failover containers',
+  python: 'python second-application recipes',
 } as const;

@@ -1,9 +1,12 @@
-setup: |
-  cat > cluster.yaml <<END
-  cluster: shoal
-  services:
-    shop: { blueprint: nginx, nodes: [web-1, web-2, web-3], params: { listenPort: 8080 } }
-  END
-  shoal apply cluster.yaml
-skip:
-  readdress: needs a second address; the lab's hosts-names runs it
+setup: apply_shop Hello
+before:
+  readdress: |
+    shoal rollout watch
+    shoal node rename shop-1 web-1
+    shoal rollout watch
+    # on web-1
+    ip address add 10.1.0.7/24 dev host0
+    # on controller,web-2,web-3
+    ip route add 10.1.0.0/24 dev host0
+needsHosts:
+  readdress: needs a second address

@@ -1,5 +1,6 @@
+packages: containers
 setup: |
-  sh $REPOSITORY/test/manual/scenes/make-image.sh
+  [ -e app.tar ] || sh $REPOSITORY/test/manual/scenes/make-image.sh
   shoal image add app.tar
 needsHosts:
   shoal service ls: only real nodes count requests

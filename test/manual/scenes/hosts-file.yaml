@@ -1,7 +1,5 @@
+ssh: [web-1]
 setup: |
-  cat > cluster.yaml <<END
-  cluster: shoal
-  services:
-    shop: { blueprint: nginx, nodes: [web-1, web-2, web-3], params: { listenPort: 8080 } }
-  END
-  shoal apply cluster.yaml
+  apply_shop Hello
+  # on web-1
+  sed -i '/ web-/d' /etc/hosts

@@ -1,1 +1,5 @@
-nodes: [web-1, web-2, web-3, web-4]
+spares: [web-4]
+ssh: [web-4]
+packages: servers
+needsHosts:
+  shoal node ls: lists the added host

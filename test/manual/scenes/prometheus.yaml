@@ -1,7 +1,7 @@
+packages: servers
 setup: |
-  mkdir -p /etc/prometheus
-  echo prometheus:x:0:0::/:/bin/false >> /etc/passwd
-skip:
-  /usr/share/doc: needs the installed package
-  systemctl reload: needs Prometheus, which prometheus.test.ts runs
-  promtool: needs Prometheus, which prometheus.test.ts runs
+  # on controller
+  apt-get install -y --no-install-recommends prometheus
+  wait_for curl -f 127.0.0.1:9090/-/ready
+needsHosts:
+  Set up Prometheus: needs Prometheus

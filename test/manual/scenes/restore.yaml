@@ -1,3 +1,13 @@
-skip:
-  shoal restore: needs an installed controller; the lab's operate-restore runs it
-  shoal recovery: needs an installed controller; the lab's operate-restore runs it
+setup: |
+  apply_shop Hello
+  shoal backup key > shoal-backup.key
+  shoal backup --output cluster.age
+  apply_shop Welcome
+before:
+  # The page shows both choices.
+  recovery apply: |
+    shoal restore cluster.age --key shoal-backup.key --yes
+    wait_for sh -c 'shoal recovery show | grep "Newer state"'
+needsHosts:
+  shoal restore: needs an installed controller
+  shoal recovery: needs an installed controller

@@ -1,2 +1,5 @@
-skip:
-  upgrade sign: needs packages; the lab's operate-upgrade runs it
+nodes: [web-1]
+before:
+  upgrade sign: cp /opt/shoal-packages/*.deb .
+needsHosts:
+  upgrade sign: needs packages

@@ -1,2 +1,14 @@
-skip:
-  system-update: needs pending updates; the lab's operate-system-update runs it
+setup: |
+  # on controller
+  cat > cluster.yaml <<END
+  cluster: shoal
+  services:
+    shop: { blueprint: nginx, nodes: [web-1, web-2], params: { listenPort: 8080 } }
+    balancer: { blueprint: haproxy, nodes: [web-3], params: { service: shop } }
+  END
+  shoal apply cluster.yaml
+  # on web-1,web-2
+  sh $REPOSITORY/test/manual/scenes/offer-update.sh
+varies:
+  # The command reads the progress at intervals, so it can miss a short phase.
+  --yes: '^\S+ +(preparing|updating|checking):.*'

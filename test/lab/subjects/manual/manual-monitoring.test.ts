@@ -1,0 +1,4 @@
+import { t } from 'tap';
+import { testPagesOnHosts } from '../../../manual/test-pages.js';
+
+testPagesOnHosts(t, 'monitoring');
