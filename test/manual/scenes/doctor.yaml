@@ -5,3 +5,6 @@ setup: |
   nft add rule inet closed output oif lo tcp dport 9896 reject with tcp reset
 before:
   --bundle: nft delete table inet closed
+varies:
+  # They depend on this machine, for example on its free space.
+  shoal doctor: '\d+ warnings?$'

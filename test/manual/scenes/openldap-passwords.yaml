@@ -1,3 +1,4 @@
+packages: directory
 setup: |
   echo a-typed-value | shoal secret set ldap-admin
   spec_of openldap > cluster.yaml

@@ -1,3 +1,4 @@
+packages: containers
 setup: |
-  sh $REPOSITORY/test/manual/scenes/make-image.sh
+  [ -e app.tar ] || sh $REPOSITORY/test/manual/scenes/make-image.sh
   shoal image add app.tar
