@@ -86,6 +86,11 @@ function onlyLoses({ next, back }: KnownForRollout): boolean {
   return kept.every((service) => had.some((old) => isDeepStrictEqual(old, service)));
 }
 
+function refreshes({ measured, isOutstanding }: KnownForRollout): boolean {
+  const isApplying = measured?.state === 'converging' || measured?.state === 'gating';
+  return isApplying && measured.convergingHash === measured.runningHash && !isOutstanding;
+}
+
 /** Converts what is known about a node to what a rollout needs. */
 export function observeNode(known: KnownForRollout): ObservedNode {
   const { measured, next, back, target, touched, drainAsked } = known;
@@ -108,6 +113,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     good: target?.good ?? 0,
     attempt: target?.attempt ?? 0,
   };
+  if (refreshes(known)) observed.refreshes = true;
   const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]);
   if (extraTimeMs > 0) observed.extraTimeMs = extraTimeMs;
   if (measured?.retry !== undefined) observed.retry = measured.retry;

@@ -47,6 +47,8 @@ export interface ObservedNode {
   } | null;
   /** False while it is converging to something. */
   readonly settled: boolean;
+  /** It only applies what it already runs again, for example with other members in a pool. */
+  readonly refreshes?: true;
   /** Where it is in its change; absent: it is settled, or hasn't reported a step. */
   readonly lastEvent?: LastEvent;
   /** What it is retrying; absent: nothing. */

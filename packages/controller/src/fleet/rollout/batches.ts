@@ -8,7 +8,7 @@ type Named = readonly [name: string, observed: ObservedNode];
  * Whether the rollout must change the node: it runs something else, is about to, or failed to undo a change.
  */
 export function isTouched(seen: ObservedNode): boolean {
-  return !(seen.running === seen.hash && seen.settled) || isHalfUndone(seen);
+  return !(seen.running === seen.hash && (seen.settled || seen.refreshes)) || isHalfUndone(seen);
 }
 
 /** Sorts nodes by the policy's site order, then by dependencies between services, then unhealthy ones first, then by name. */

@@ -2,7 +2,7 @@ import { isRolloutEnded } from '@shoal/common';
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { refusalAfterTask, withTaskRules } from './after-task.js';
-import { updateNodes } from './batches.js';
+import { isTouched, updateNodes } from './batches.js';
 import { withExtraTime } from './extra-time.js';
 import { nodeNames } from './node-names.js';
 import { offerNext } from './offer-next.js';
@@ -170,7 +170,8 @@ function judge(
     return { ...node, status: 'failed', endedAt: at, failure: refusal };
   if ((node.status !== 'offered' && !isWaiting(node)) || verdict === 'watch') return node;
   const { revision } = state;
-  if (runs(seen, seen.hash) && refusal === null) {
+  const needsNothing = node.batch === 0 && seen.presence === 'connected' && !isTouched(seen);
+  if ((needsNothing || runs(seen, seen.hash)) && refusal === null) {
     targets.push({ node: node.node, revision, good: revision, attempt: seen.attempt, undo: false });
     return { ...node, ...verdict, status: 'succeeded', endedAt: at };
   }

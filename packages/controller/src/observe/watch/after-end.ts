@@ -34,6 +34,8 @@ export function restoreObstacle(
 ): string | undefined {
   if (onFailure !== 'undo') return 'rollout.onFailure is stop';
   for (const { node, before, after, lasting } of changes) {
+    // A restore doesn't change this node, and its report is about an earlier revision.
+    if (isDeepStrictEqual(before, after)) continue;
     if (lasting === undefined) return `${node} didn't report whether its steps can be undone`;
     if (lasting.length > 0) return `the step ${lasting[0]} can't be undone`;
     for (const name of new Set([...after, ...before].map((service) => service.name))) {

@@ -134,6 +134,11 @@ t.test('a restore must be able to undo everything, and must leave services, secr
   t.equal(obstacle({}), undefined);
   t.equal(restoreObstacle('stop', []), 'rollout.onFailure is stop');
   t.equal(obstacle({ lasting: ['app/migrate'] }), "the step app/migrate can't be undone");
+  t.equal(
+    obstacle({ after: [db, app], lasting: ['app/migrate'] }),
+    undefined,
+    'an earlier revision ran that',
+  );
   t.match(obstacle({ lasting: undefined }), "didn't report");
   t.equal(obstacle({ before: [db] }), 'that would remove app from one');
   t.match(
