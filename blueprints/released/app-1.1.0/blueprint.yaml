@@ -1,0 +1,514 @@
+# yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
+name: app
+version: 1.1.0
+description: Runs your own program from a binary, an archive or a package, as a hardened systemd unit
+checks: checks.liquid
+
+parameters:
+  upload:
+    type: string
+    insteadOf: [url, sha256, urlHeaders, format]
+    pattern: '^(\w[\w.-]*@sha256:[0-9a-f]{64})?$'
+    expected: a reference as shoal upload add prints it
+    default: ""
+    description: >-
+      Reference to an uploaded release, which shoal deploy sets for you. If you apply a spec that names no upload or
+      other source, the service keeps its current upload
+  url:
+    type: string
+    basic: true
+    pattern: '^(https?://\S+)?$'
+    expected: an http or https URL
+    default: ""
+    examples: ["https://downloads.example/shop-1.0.tar.gz"]
+    description: URL from which each node downloads the program, or an archive that contains it. Needs `sha256`
+  sha256:
+    type: string
+    basic: true
+    pattern: "^([0-9a-fA-F]{64})?$"
+    expected: a SHA-256 of 64 hexadecimal digits
+    default: ""
+    examples: [9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08]
+    description: SHA-256 checksum of the file at `url`, as sha256sum prints it. Nodes refuse a download that doesn't match
+  urlHeaders:
+    type: object
+    propertyNames: { pattern: "^[A-Za-z0-9_-]+$", expected: the name of an HTTP header }
+    additionalProperties: { type: string }
+    default: {}
+    examples: [{ Accept: application/octet-stream }]
+    description: HTTP headers for the request to `url`, such as Authorization. Values can be secrets. They aren't sent after a redirect to another host, port or protocol
+  format:
+    type: string
+    enum: [auto, binary, tar, tar.gz, zip]
+    default: auto
+    description: File format of the download. With `auto`, the extension of its name decides
+  stripDirectory:
+    type: boolean
+    default: false
+    description: Unpack a tar archive without its top directory, such as shop-1.0/
+  package:
+    type: string
+    basic: true
+    pattern: "^([A-Za-z0-9][A-Za-z0-9+._-]+)?$"
+    expected: a package's name
+    default: ""
+    description: Name of a system package that contains the program. For runtimes and libraries, use `packages`
+  packageVersion:
+    type: string
+    pattern: "^([0-9A-Za-z][0-9A-Za-z.+:~_^-]*)?$"
+    expected: a package's version
+    default: ""
+    description: Exact version of `package` to install. If empty, any version is accepted
+  packages:
+    type: array
+    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
+    uniqueItems: true
+    maxItems: 100
+    default: []
+    examples: [[python3-venv, libpq5]]
+    description: System packages to install before the program starts, such as its runtime and libraries
+  prepare:
+    type: array
+    items: { type: string, expected: "a text; put numbers in quotes" }
+    expected: a list of the program and its arguments, such as [npm, ci]
+    default: []
+    examples: [[npm, ci]]
+    description: Command that installs dependencies or builds files. Each node runs it once in a new release's directory, while the old version still serves
+  prepareTimeout:
+    type: string
+    pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
+    expected: a length of time such as 90s, 5m or 1h
+    default: 15m
+    description: How long the `prepare` command may run before the release fails
+  assetPaths:
+    type: array
+    items:
+      type: string
+      pattern: '^(\./)?\.?[\w@][\w.@+-]*(/\.?[\w@][\w.@+-]*)*/?$'
+      expected: a directory in the release, such as dist/assets
+    maxItems: 20
+    default: []
+    examples: [[dist/assets]]
+    description: Directories in the release that contain scripts and styles with hashed names. The previous release's files are copied into them, for pages that are still open
+  command:
+    type: array
+    basic: true
+    items: { type: string, expected: "a text; put numbers in quotes" }
+    default: []
+    examples: [[./bin/shop, serve]]
+    description: The program to start and its arguments, without a shell. Begin with ./ for a file in the release. Can be empty if the release is a single binary
+  tasksOnly:
+    type: boolean
+    default: false
+    description: Start no long-running process. The service then only runs its tasks
+  environment:
+    type: object
+    basic: true
+    propertyNames: { pattern: "^[A-Za-z_][A-Za-z0-9_]*$", expected: the name of an environment variable }
+    # YAML would turn 1.10 into 1.1, and 007 into 7.
+    additionalProperties: { type: string, expected: "a text; put numbers and booleans in quotes" }
+    default: {}
+    examples: [{ LOG_LEVEL: info }]
+    description: Environment variables of the program, its tasks and `prepare`. Values can be secrets
+  files:
+    type: object
+    propertyNames:
+      pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$"
+      expected: a file name of letters, digits, '_', '.' and '-'
+    additionalProperties: { type: string }
+    default: {}
+    examples: [{ shop.toml: "debug = false\n" }]
+    description: "Files to create in /run/shoal-app/SERVICE, by file name. Each is a text, { secret: NAME }, or { certificate: NAME } for a certificate's chain and key"
+  port:
+    type: integer
+    basic: true
+    minimum: 0
+    maximum: 65535
+    default: 0
+    examples: [8080]
+    description: TCP port that the program listens on. It gets the number in the variable PORT. Use 0 if it doesn't listen
+  surgePort:
+    type: integer
+    minimum: 0
+    maximum: 65535
+    default: 0
+    examples: [8081]
+    description: Free TCP port for a temporary second copy of the program, which serves requests while the service's only instance restarts. With 0, no copy runs
+  healthPath:
+    type: string
+    pattern: '^(/\S*)?$'
+    expected: a path such as /healthz
+    default: ""
+    description: URL path that the health check requests on `port`. It must answer with 2xx or 3xx. If empty, the port only has to accept connections
+  healthHost:
+    type: string
+    pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,252}(:[0-9]{1,5})?)?$"
+    expected: a host name such as shop.example
+    default: ""
+    description: Host header that the health check sends. If empty, it tries the service's host names in the load balancer, and then the node's address
+  startTimeout:
+    type: string
+    pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
+    expected: a length of time such as 90s, 5m or 1h
+    default: 1m
+    description: How long the program may take to become healthy before the change is rolled back
+  user:
+    type: string
+    pattern: "^([a-z_][a-z0-9_-]{0,31})?$"
+    expected: a user's name of up to 32 characters
+    default: ""
+    description: Linux user that runs the program, created if it doesn't exist. If empty, the user is app-SERVICE
+  writablePaths:
+    type: array
+    items:
+      type: string
+      pattern: '^(/(?!\.\.?(/|$))[\w.@+-]+)+$'
+      expected: an absolute path of letters, digits and '_.@+-'
+    default: []
+    description: Existing directories that the program may write to, besides /var/lib/shoal-app/SERVICE and its private /tmp
+  memory:
+    type: string
+    pattern: "^([1-9][0-9]{0,8}[MG]iB)?$"
+    expected: a size such as 512MiB or 2GiB
+    default: ""
+    description: Memory limit of each instance, such as 512MiB. If empty, there is no limit
+  reloadSignal:
+    type: string
+    enum: ["", SIGHUP, SIGUSR1, SIGUSR2]
+    default: ""
+    description: Signal that `shoal service reload` sends to the program. If empty, that command restarts it
+  stopSignal:
+    type: string
+    enum: [SIGTERM, SIGQUIT, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGWINCH]
+    default: SIGTERM
+    description: Signal that asks the program to stop gracefully. Its main process gets the signal before the child processes
+  stopTimeout:
+    type: string
+    pattern: "^(24h|(1?[0-9]|2[0-3])h([1-5]?[0-9]m)?|[1-9][0-9]{0,2}m([1-5]?[0-9]s)?|(0|[1-9][0-9]{0,3})s)$"
+    expected: a length of time from 0s to 24h, such as 30s, 10m or 2h
+    default: 30s
+    description: How long the program may take to exit after the stop signal before it is killed with SIGKILL
+  signalAll:
+    type: boolean
+    default: false
+    description: Send the stop signal to all of the program's processes at once. Use this if a wrapper doesn't pass the signal on
+  logFormat:
+    type: string
+    enum: [logfmt, json, combined, plain]
+    default: logfmt
+    description: Format of the program's output, used to split log lines into searchable fields. Lines in another format are kept as plain text
+  statusField:
+    type: string
+    default: ""
+    description: Name of the log field with the HTTP status, if `logFormat` is `logfmt` or `json`. Lines with this field are counted as requests. If empty, none are
+  secondsField:
+    type: string
+    minLength: 1
+    default: duration
+    description: Name of the log field with a request's response time in seconds. Only used with `statusField`
+
+variables:
+  unit: shoal-app-{{ service.name }}.service
+  surgeUnit: shoal-surge-{{ service.name }}.service
+  prepareUnit: shoal-prepare-{{ service.name }}.service
+  unitFile: /etc/systemd/system/{{ unit }}
+  account: "{% if params.user == '' %}app-{{ service.name }}{% else %}{{ params.user }}{% endif %}"
+  config: /etc/shoal-app/{{ service.name }}
+  home: /var/lib/shoal-app/{{ service.name }}
+  releases: /opt/shoal-app/{{ service.name }}
+  checksum: "{{ params.upload | split: ':' | last | default: params.sha256 | downcase }}"
+  # The name of a release that is a single file.
+  file: "{{ params.upload | split: '@' | first | default: service.name }}"
+  # Another `prepare` makes another release, so that the running one stays as it is.
+  release: |-
+    {{ releases }}/{{ checksum | slice: 0, 16 }}
+    {%- if params.prepare.size > 0 %}{{ params.prepare | json | append: account | sha256 | slice: 0, 8 }}{% endif -%}
+  format: |-
+    {%- assign source = params.upload | split: "@" | first | default: params.url -%}
+    {%- assign endings = source | split: "?" | first | default: "" | downcase | append: "|" -%}
+    {%- if source == "" -%}
+    {%- elsif params.format != "auto" -%}{{ params.format }}
+    {%- elsif endings contains ".tar.gz|" or endings contains ".tgz|" -%}tar.gz
+    {%- elsif endings contains ".tar|" -%}tar
+    {%- elsif endings contains ".zip|" -%}zip
+    {%- else -%}binary{%- endif -%}
+  program: |-
+    {%- assign first = params.command | first | default: "" -%}
+    {%- assign start = first | slice: 0, 2 -%}
+    {%- if params.tasksOnly and format != "binary" -%}/bin/true
+    {%- elsif first == "" -%}{{ release }}/files/{{ file }}
+    {%- elsif start == "./" -%}{{ release }}/files/{{ first | slice: 2, 4096 }}
+    {%- else -%}{{ first }}{%- endif -%}
+  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  backslash: \
+  # All releases in $0 except the wanted one, $1, and two others: the one that the file $2 names, then the newest.
+  oldReleases: |-
+    { grep -os "$0/[0-9a-f]*/" "$2"; ls -dt "$0"/*/ 2> /dev/null; } | awk -v wanted="$1/" '$0 != wanted && !seen[$0]++' | tail -n +3
+
+steps:
+  - id: supported
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint app needs the supervisor systemd.\n"
+    validate: [sh, -c, 'test "$0" = systemd || { cat "$1"; exit 1; }', "{{ supervisor }}", "{{ staged }}"]
+  - { id: user, type: user, name: "{{ account }}", system: true }
+
+  - { id: presets, type: directory, path: /etc/systemd/system-preset, when: params.package != '' }
+  # The package's own unit would start the program without its settings, and take its port.
+  - id: preset
+    type: file
+    path: /etc/systemd/system-preset/10-shoal-app-{{ service.name }}.preset
+    content: "disable {{ params.package }}.service\n"
+    when: params.package != ''
+  - id: package
+    type: package
+    name: "{{ params.package }}"
+    version: "{{ params.packageVersion }}"
+    when: params.package != ''
+  - { id: packages, type: package, name: "{{ params.packages }}" }
+
+  - id: old-releases
+    type: exec
+    check: [sh, -c, 'test -z "$({{ oldReleases }})"', "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    command:
+      [sh, -c, "{{ oldReleases }} | xargs -r rm -rf", "{{ releases }}", "{{ release }}", "{{ unitFile }}"]
+    # They can be downloaded again.
+    undo: ["true"]
+  - { id: releases, type: directory, path: "{{ releases }}", when: format != '' }
+  - { id: release, type: directory, path: "{{ release }}", when: format != '' }
+  - { id: directory, type: directory, path: "{{ release }}/files", when: format == 'binary' }
+  - id: binary
+    type: download
+    upload: "{{ params.upload }}"
+    headers: &headers |
+      {% for header in params.urlHeaders %}{{ header[0] }}: {{ header[1] }}
+      {% endfor %}
+    url: "{{ params.url }}"
+    sha256: "{{ params.sha256 }}"
+    path: "{{ release }}/files/{{ file }}"
+    mode: "0755"
+    when: format == 'binary'
+  - { id: unzip, type: package, name: unzip, when: format == 'zip' }
+  - id: download
+    type: download
+    upload: "{{ params.upload }}"
+    headers: *headers
+    url: "{{ params.url }}"
+    sha256: "{{ params.sha256 }}"
+    path: "{{ release }}/download.{{ format }}"
+    when: format != '' and format != 'binary'
+  - id: unpack
+    type: archive
+    source: "{{ release }}/download.{{ format }}"
+    path: "{{ release }}/files"
+    notify: restart
+    when: format != '' and format != 'binary' and params.stripDirectory == false
+  - id: unpack-stripped
+    type: archive
+    source: "{{ release }}/download.{{ format }}"
+    path: "{{ release }}/files"
+    strip: 1
+    notify: restart
+    when: params.stripDirectory
+
+  - { id: config, type: directory, path: "{{ config }}" }
+  # It has its own copies of variables and files, because the old version may restart meanwhile.
+  - id: prepare-environment
+    type: file
+    path: "{{ config }}/prepare-environment"
+    template: environment.liquid
+    mode: "0600"
+    when: params.prepare.size > 0 or params.assetPaths.size > 0
+  - id: prepare-files
+    type: file
+    path: "{{ config }}/prepare-files.sh"
+    template: files.sh.liquid
+    owner: "{{ account }}"
+    mode: "0400"
+    when: params.prepare.size > 0 or params.assetPaths.size > 0
+  - id: prepare-script
+    type: file
+    path: "{{ config }}/prepare"
+    template: prepare.sh.liquid
+    mode: "0755"
+    when: params.prepare.size > 0 or params.assetPaths.size > 0
+  - id: prepare-unit
+    type: file
+    path: /etc/systemd/system/{{ prepareUnit }}
+    template: prepare-unit.liquid
+    when: params.prepare.size > 0 or params.assetPaths.size > 0
+  - id: prepare
+    type: exec
+    check: ["{{ config }}/prepare", check, "{{ release }}"]
+    command: ["{{ config }}/prepare", start, "{{ release }}"]
+    undo:
+      [
+        sh,
+        -c,
+        '{ systemctl stop "$0"; systemctl reset-failed "$0"; } 2> /dev/null || true',
+        "{{ prepareUnit }}",
+      ]
+    timeout: "{{ params.prepareTimeout }}"
+    when: params.prepare.size > 0 or params.assetPaths.size > 0
+  - { id: stop-script, type: file, path: "{{ config }}/stop.sh", template: stop.sh.liquid }
+  - id: environment
+    type: file
+    path: "{{ config }}/environment"
+    template: environment.liquid
+    mode: "0600"
+    notify: restart
+  - id: files
+    type: file
+    path: "{{ config }}/files.sh"
+    template: files.sh.liquid
+    owner: "{{ account }}"
+    mode: "0400"
+    notify: restart
+  - { id: unit, type: file, path: "{{ unitFile }}", template: unit.liquid, notify: restart }
+  # The second copy's unit is never enabled. The agent starts and stops it.
+  - id: surge-environment
+    type: file
+    path: "{{ config }}/surge-environment"
+    content: "PORT={{ params.surgePort }}\n"
+    when: params.surgePort > 0
+  - id: surge-unit
+    type: file
+    path: /etc/systemd/system/{{ surgeUnit }}
+    template: unit.liquid
+    when: params.surgePort > 0
+  - id: surge-settings
+    type: dropin
+    unit: "{{ surgeUnit }}"
+    name: shoal
+    notify: nothing
+    content: |
+      [Unit]
+      Description=Second copy of {{ service.name }} during its restart (Shoal)
+      CollectMode=inactive-or-failed
+
+      [Service]
+      EnvironmentFile={{ config }}/surge-environment
+      RuntimeDirectory=
+      RuntimeDirectory=%N
+      TemporaryFileSystem=/run/shoal-app
+      BindPaths=/run/%N:/run/shoal-app/{{ service.name }}
+    when: params.surgePort > 0
+  - { id: enable, type: unit, unit: "{{ unit }}", enabled: true }
+  - id: run
+    type: service
+    # The old process still serves. Bytes 18 and 19 of an ELF file name its processor.
+    validate:
+      - sh
+      - -c
+      - |
+        refuse() { echo "$1"; exit 1; }
+        bytes() { od -An -tx1 -j"$2" -N"$3" "$1" 2> /dev/null | tr -d ' '; }
+        case $0 in /*) file=$0 ;; *) file=$(command -v "$0") || refuse "$0 isn't installed. Set \"package\", or write ./$0 for a downloaded file" ;; esac
+        [ -e "$file" ] || [ ! -L "$file" ] || refuse "$file is a link to $(readlink -m "$file"), which this host doesn't have. Install it with \"packages\", or build with \"prepare\""
+        [ -f "$file" ] || refuse "$file doesn't exist. The download has: $(ls "$2" 2> /dev/null | head -n 20 | tr '\n' ' ')"
+        runuser -u "$1" -- test -x "$file" || refuse "$file isn't executable for the user $1"
+        case $(bytes "$file" 0 4) in
+        2321*)
+          interpreter=$(head -c 256 "$file" | sed -n '1s/^#![[:blank:]]*\(\/[^[:blank:]]*\).*/\1/p')
+          [ -e "${interpreter:-/}" ] || refuse "The first line of $file names $interpreter, which this host doesn't have. Install it with \"packages\". Create a virtualenv with \"prepare\", because it can't be moved" ;;
+        7f454c46) [ "$(bytes "$file" 18 2)" = "$(bytes /bin/sh 18 2)" ] || refuse "$file is for another processor; this host has $(uname -m)" ;;
+        *) refuse "$file is no program for Linux. For an archive, set \"format\"" ;;
+        esac
+      - "{{ program }}"
+      - "{{ account }}"
+      - "{{ release }}/files"
+
+process:
+  unit: "{{ unit }}"
+  stopTimeout: "{{ params.stopTimeout }}"
+
+tasks:
+  version: [upload, sha256, package, packageVersion]
+  before: unit
+  # A run has its own copy of the files, at the same path. Those of the process go when it restarts.
+  settings: |
+    RuntimeDirectory=%N
+    TemporaryFileSystem=/run/shoal-app
+    BindPaths=/run/%N:/run/shoal-app/{{ service.name }}
+    User={{ account }}
+    WorkingDirectory={% if format == "" %}{{ home }}{% else %}{{ release }}/files{% endif %}
+    EnvironmentFile={{ config }}/environment
+    ExecStartPre=/bin/sh {{ config }}/files.sh
+    StateDirectory=shoal-app/{{ service.name }}
+    StateDirectoryMode=0750
+    RuntimeDirectoryMode=0700
+    {% if params.memory != "" %}MemoryMax={{ params.memory | remove: "iB" }}
+    {% endif -%}
+    {% for path in params.writablePaths %}ReadWritePaths={{ path }}
+    {% endfor -%}
+    {% if params.port > 0 and params.port < 1024 %}AmbientCapabilities=CAP_NET_BIND_SERVICE
+    CapabilityBoundingSet=CAP_NET_BIND_SERVICE
+    {% else %}CapabilityBoundingSet=
+    {% endif -%}
+    NoNewPrivileges=yes
+    ProtectSystem=strict
+    ProtectHome=yes
+    PrivateTmp=yes
+    PrivateDevices=yes
+    ProtectClock=yes
+    ProtectHostname=yes
+    ProtectControlGroups=yes
+    ProtectKernelLogs=yes
+    ProtectKernelModules=yes
+    ProtectKernelTunables=yes
+    ProtectProc=invisible
+    RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK
+    RestrictNamespaces=yes
+    RestrictRealtime=yes
+    RestrictSUIDSGID=yes
+    LockPersonality=yes
+    SystemCallArchitectures=native
+    SystemCallFilter=@system-service
+    SystemCallErrorNumber=EPERM
+
+ports:
+  - { name: http, port: "{{ params.port }}" }
+  - { name: surge, port: "{{ params.surgePort }}" }
+
+# At the address that load balancers use: a program that only listens on 127.0.0.1 isn't healthy.
+health:
+  host: "{{ params.healthHost }}"
+  url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ host }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
+  deadline: "{{ params.startTimeout }}"
+
+# Without a log of requests, nothing shows whether the load balancers have stopped sending them.
+drain:
+  settle: 5s
+  from: environment
+  surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
+
+logs:
+  - { source: surge, unit: "{{ surgeUnit }}", when: params.surgePort > 0 }
+  - { source: output, unit: "{{ unit }}", when: params.logFormat == 'plain' }
+  - source: output
+    unit: "{{ unit }}"
+    parser: combined
+    traffic: { status: status }
+    when: params.logFormat == 'combined'
+  - {
+      source: output,
+      unit: "{{ unit }}",
+      parser: logfmt,
+      when: params.logFormat == 'logfmt' and params.statusField == '',
+    }
+  - {
+      source: output,
+      unit: "{{ unit }}",
+      parser: json,
+      when: params.logFormat == 'json' and params.statusField == '',
+    }
+  - source: output
+    unit: "{{ unit }}"
+    parser: logfmt
+    traffic: &traffic { status: "{{ params.statusField }}", seconds: "{{ params.secondsField }}" }
+    when: params.logFormat == 'logfmt' and params.statusField != ''
+  - source: output
+    unit: "{{ unit }}"
+    parser: json
+    traffic: *traffic
+    when: params.logFormat == 'json' and params.statusField != ''

@@ -1,0 +1,131 @@
+"""The blueprint's step that brings the folders to the spec, and its rollback."""
+
+import os
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import sets
+import shared
+import syncthing
+from kit_host import Memory, Refused, run
+from settings import COMMAND, FIXED, HOME, MEMORY, USER, Folder, folders, joined
+
+# What the last attempt replaced. A rollback runs before the old spec is back, so it can't use that.
+BEFORE = Memory(HOME / "before.json")
+BACKUPS = Path(FIXED["backupDirectory"])
+
+
+@contextmanager
+def naming(folder: Folder) -> Iterator[None]:
+    try:
+        yield
+    except (Refused, OSError) as error:
+        raise Refused(f"folder {folder.name}: {error}") from error
+
+
+def has_wrong_permissions(folder: Folder) -> bool:
+    return not shared.absence(folder) and shared.permissions(folder) != [*folder.ids(), folder.mode]
+
+
+def staying() -> dict[str, dict[str, str]]:
+    """What `joined` should be: without the folders that left the spec, and with the paths of those that were moved."""
+    return {
+        folder.name: joined()[folder.name] | ({} if shared.absence(folder) else {"path": str(folder.path)})
+        for folder in filter(shared.has_joined, folders(shared=True))
+    }
+
+
+def is_prepared() -> bool:
+    return (
+        all(map(sets.is_current, folders(shared=False)))
+        and not any(shared.must_join(folder) or has_wrong_permissions(folder) for folder in folders(shared=True))
+        and joined() == staying()
+        and BACKUPS.exists()
+    )
+
+
+def prepare() -> None:
+    """Checks and builds everything before the first folder changes."""
+    BEFORE.remember(links={}, permissions={}, joined=None)
+    os.umask(0o022)
+    for folder in folders(shared=False) + folders(shared=True):
+        folder.ids()
+    joining = list(filter(shared.must_join, folders(shared=True)))
+    for folder in joining:
+        with naming(folder):
+            shared.need_joinable(folder)
+    built = []
+    for folder in folders(shared=False):
+        if not sets.is_current(folder):
+            with naming(folder):
+                sets.need_free_path(folder)
+                built.append((folder, build(folder)))
+    BEFORE.remember(links={str(folder.path): state_of(folder) for folder, _ in built})
+    for folder, version in built:
+        with naming(folder):
+            folder.path.parent.mkdir(parents=True, exist_ok=True)
+            sets.link(folder.path, version)
+    if MEMORY.all().get("hasLeft") and syncthing.connections() is None:
+        MEMORY.remember(joined={}, hasLeft=False)
+    BEFORE.remember(joined=joined())
+    MEMORY.remember(joined=staying())
+    for folder in joining:
+        with naming(folder):
+            folder.path.parent.mkdir(parents=True, exist_ok=True)
+            shared.join(folder)
+    if syncthing.connections() is not None and syncthing.outdated(syncthing.stored_config()):
+        run("systemctl", "try-restart", f"{COMMAND}.service")
+    wrong = list(filter(has_wrong_permissions, folders(shared=True)))
+    BEFORE.remember(permissions={folder.name: shared.permissions(folder) for folder in wrong})
+    for folder in wrong:
+        shared.permit(folder, *folder.ids(), folder.mode)
+    # If this fails, so will the backups, which is a warning.
+    with suppress(OSError):
+        BACKUPS.mkdir(0o700, parents=True)
+        shutil.chown(BACKUPS, USER)
+
+
+def build(folder: Folder) -> Path:
+    # The archive can hold secrets.
+    before = os.umask(0o077)
+    try:
+        return sets.build(folder)
+    finally:
+        os.umask(before)
+        sets.prune(folder)
+
+
+def state_of(folder: Folder) -> str:
+    return str(sets.active(folder) or ("directory" if folder.path.is_dir() else "missing"))
+
+
+def undo() -> None:
+    before = BEFORE.all()
+    for name, state in before.get("links", {}).items():
+        path = Path(name)
+        if state not in ("directory", "missing"):
+            sets.link(path, Path(state))
+        elif path.is_symlink():
+            path.unlink()
+            if state == "directory":
+                path.mkdir()
+                path.chmod(0o755)
+    for folder in folders(shared=True):
+        if permissions := before.get("permissions", {}).get(folder.name):
+            shared.permit(folder, *permissions)
+    if (joins := before.get("joined")) is not None:
+        # A folder that joined again has lost its old marker and index, so that can't be undone.
+        again = {name: join for name, join in joined().items() if name in joins and join["marker"] != joins[name]["marker"]}
+        MEMORY.remember(joined=joins | again)
+    BEFORE.remember(links={}, permissions={}, joined=None)
+
+
+def repair(folder: Folder) -> None:
+    with naming(folder):
+        sets.need_free_path(folder)
+        before = sets.active(folder)
+        sets.link(folder.path, build(folder))
+    kept = f" The replaced files are in {before}." if before and before != sets.active(folder) else ""
+    print(f"{folder.path} matches the spec.{kept}")

@@ -1,0 +1,125 @@
+"""Brings wanted.json to Keycloak: realms and their keys."""
+
+from typing import Any
+
+import admin
+import definition
+import directories
+import host
+import keys
+import logins
+import realms
+from judge import Refused, digest
+
+APPLIED = host.HOME / "applied.json"
+
+
+def definitions(settings: dict[str, Any], wanted: dict[str, Any]) -> dict[str, dict[str, Any]]:
+    """Refuses what is wrong in any state of Keycloak."""
+    found = {}
+    for name, realm in wanted["realms"].items():
+        found[name] = definition.of(name, realm.get("definition", {}), settings["version"], host.COMMAND)
+        definition.need_real_secrets(f"realms.{name}.definition", found[name], settings["moreOptions"])
+        if mistake := name in wanted["keys"] and keys.mistake(name, wanted["keys"][name], found[name]):
+            raise Refused(mistake)
+    return found
+
+
+def mark(realm: dict[str, Any]) -> str:
+    return digest([realm.get("definition"), realm.get("overwrite")])
+
+
+def servers(realm: str) -> str:
+    """The URLs of a realm's directory. Empty until a node runs it."""
+    return host.load(host.CONFIG / "directories.json").get(realm, "")
+
+
+def validate(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin | None) -> None:
+    """Changes nothing."""
+    applied = host.load(APPLIED)
+    for name, defined in definitions(settings, wanted).items():
+        realm = wanted["realms"][name]
+        found = api and applied.get(f"realm {name}") != mark(realm) and realms.compared(api, name, defined)
+        if found:
+            realms.refuse_conflicts(name, defined, found, realm.get("overwrite", False), settings["version"])
+
+
+def provide(settings: dict[str, Any], wanted: dict[str, Any], reset: bool = False) -> float:
+    """
+    Applies only what has changed since this node last did. So a node with an older revision doesn't undo a newer one.
+    Returns when it must run again, in seconds since the epoch; 0 for never.
+    """
+    applied = {} if reset else host.load(APPLIED)
+    connect = admin.Admin if applied.get("access") == digest(wanted["secret"]) else admin.with_access
+    api = connect(settings, wanted["secret"])
+    database = api.call("GET", "/master")["id"]
+    applied = applied if applied.get("database") == database else {}
+
+    def note(key: str, value: Any) -> None:
+        if applied.get(key) != value:
+            applied[key] = value
+            host.store(APPLIED, applied)
+
+    note("database", database)
+    note("access", digest(wanted["secret"]))
+    refusals, due = [], []
+    for name, defined in definitions(settings, wanted).items():
+        realm, own, is_new = wanted["realms"][name], wanted["keys"].get(name), False
+        try:
+            if applied.get(f"realm {name}") != mark(realm):
+                # If this fails halfway, the rollback has to apply the former definition again.
+                note(f"realm {name}", None)
+                is_new = realms.apply(api, name, defined, reset or realm.get("overwrite", False), settings["version"])
+                note(f"realm {name}", mark(realm))
+            source, urls = realm.get("directory"), servers(name)
+            marked = source and digest([source, urls])
+            enabled = directories.enabled_users(source, urls)
+            is_due = applied.get(f"directory {name}") != marked or enabled not in (None, applied.get(f"enabled {name}"))
+            if is_due and (urls or not source):
+                directories.apply(api, name, source, urls, enabled)
+                note(f"directory {name}", marked)
+                note(f"enabled {name}", enabled)
+        except Refused as refusal:
+            refusals.append(str(refusal))
+        try:
+            live = own and api.call("GET", f"/{name}", allowed=404)
+            if live and (applied.get(f"keys {name}") != digest(own) or keys.is_behind(own, keys.record_in(live))):
+                note(f"keys {name}", None)
+                due.append(keys.apply(api, name, own, live, is_new, reset))
+                note(f"keys {name}", None if due[-1] else digest(own))
+        except Refused as refusal:
+            refusals.append(str(refusal))
+    clients = wanted.get("logins", [])
+    if reset or applied.get("logins", digest([])) != digest(clients):
+        try:
+            note("logins", "in progress")
+            logins.apply(api, clients)
+            note("logins", digest(clients))
+        except Refused as refusal:
+            refusals.append(str(refusal))
+    if refusals:
+        raise Refused("; ".join(refusals))
+    return min(filter(None, due), default=0)
+
+
+def problems(settings: dict[str, Any], wanted: dict[str, Any], api: admin.Admin) -> list[str]:
+    """How Keycloak differs from the spec."""
+    found, reset = [], f"run: {host.COMMAND} reset --yes"
+    for name, defined in definitions(settings, wanted).items():
+        now = realms.compared(api, name, defined)
+        if now is None:
+            found.append(f"realm {name} is missing. To create it again, {reset}")
+            continue
+        if drift := now.of("drift", "deleted"):
+            found.append(f"realm {name} was changed in Keycloak: {realms.listed(drift)}. Change the spec too, or {reset}")
+        if other := now.live.get("attributes", {}).get("frontendUrl"):
+            found.append(f"realm {name} has the frontend URL {other}, which overrides publicUrl")
+        if problem := name in wanted["keys"] and keys.problem(name, wanted["keys"][name], now.live):
+            found.append(problem)
+        source = wanted["realms"][name].get("directory")
+        if problem := source and directories.problem(api, name, source, servers(name)):
+            found.append(problem)
+    for login in wanted.get("logins", []):
+        if logins.differs(api, login):
+            found.append(f"realm {login['realm']}: the client {login['clientId']} is missing or was changed in Keycloak. To restore it, {reset}")
+    return found

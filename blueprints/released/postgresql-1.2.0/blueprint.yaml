@@ -1,0 +1,609 @@
+# yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
+name: postgresql
+version: 1.2.0
+description: PostgreSQL with replicas, automatic failover and backups, by Patroni, etcd and pgBackRest
+checks: checks.liquid
+
+peers:
+  # etcd needs a majority, so an even number survives no more losses than one node less.
+  counts: [1, 3, 5, 7]
+  immutable: [hostname, listenPort, healthPort, patroniPort, etcdPort, etcdPeerPort]
+  certificate: certificate
+
+parameters:
+  certificate:
+    type: string
+    certificateFor: hostname
+    examples: [{ certificate: postgresql }]
+    description: >-
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
+  hostname:
+    type: string
+    pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
+    expected: a host name in lower case
+    default: postgresql.internal
+    description: Host name in the service's certificate, which its nodes and clients verify. It can't be changed later
+  majorVersion:
+    type: integer
+    enum: [0, 15, 16, 17, 18]
+    default: 0
+    description: >-
+      Major version of PostgreSQL to install. With 0, a new service gets its first host's default version, and keeps
+      it. Existing data isn't upgraded
+  databases:
+    type: object
+    maxProperties: 100
+    propertyNames:
+      pattern: "^[a-z][a-z0-9_]{0,62}$"
+      expected: a name of up to 63 characters from a-z, 0-9 and '_', starting with a letter
+    additionalProperties:
+      type: object
+      properties:
+        password:
+          type: string
+          minLength: 1
+          secret: true
+          description: Password of the database's user, who has the same name as the database
+        secondPassword:
+          type: string
+          minLength: 1
+          secret: true
+          description: >-
+            Password of a second user, DATABASE-2, who has the same rights. To rotate passwords without failed logins,
+            alternate between the two users
+        extensions:
+          type: array
+          maxItems: 50
+          items:
+            type: string
+            pattern: "^[a-z][a-z0-9_-]{0,62}$"
+            expected: an extension's name, such as pg_trgm
+          description: >-
+            PostgreSQL extensions to create in the database, with their dependencies. Removing one from the list
+            doesn't drop it
+      required: [password]
+      additionalProperties: false
+    default: {}
+    description: >-
+      Databases to create, by name. Each gets a user of the same name as its owner. Removing an entry disables that
+      user's login, and keeps the data
+  clients:
+    type: array
+    items:
+      type: string
+      pattern: "^(all|[0-9A-Fa-f:.]+/[0-9]{1,3})$"
+      expected: all, or a network such as 10.0.0.0/8
+    default: [all]
+    description: Networks from which the databases' users can connect, in CIDR notation, or all. TLS is always required
+  packages:
+    type: array
+    items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9+._-]+$", expected: a package's name }
+    uniqueItems: true
+    maxItems: 100
+    default: []
+    examples: [[postgresql-15-postgis-3]]
+    description: Additional apt packages to install on each node, for extensions that don't come with PostgreSQL
+  maxConnections:
+    type: integer
+    minimum: 20
+    maximum: 10000
+    default: 200
+    description: Maximum number of simultaneous connections to each server (max_connections)
+  settings:
+    type: object
+    propertyNames:
+      pattern: "^[a-z][a-z0-9_.]{0,126}$"
+      expected: the name of a PostgreSQL setting, in lower case
+    additionalProperties:
+      type: [string, number, boolean]
+      pattern: "^[^\\r\\n]*$"
+      expected: a number, true, false, or one line of text
+    default: {}
+    examples: [{ shared_buffers: 2GB }]
+    description: Additional settings for postgresql.conf, by name. A change restarts the servers, one at a time
+  failoverAfter:
+    type: string
+    pattern: "^([7-9]|[1-9][0-9]|[1-2][0-9]{2})s$"
+    expected: 7s to 299s
+    default: 10s
+    description: >-
+      Time for which the primary can be unresponsive before a replica replaces it. On Debian 13, at least 20s applies
+  maxLag:
+    type: string
+    pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
+    expected: 10s to 999s, or 1m to 59m
+    default: 30s
+    description: Replication lag above which a replica is unhealthy
+  backupRepository:
+    type: object
+    propertyNames:
+      pattern: "^[a-z][a-z0-9-]{0,62}$"
+      expected: a repository option of pgBackRest without "repo-", such as path or s3-bucket
+    properties: &credentials
+      s3-key:
+        &credential {
+          type: [string, integer],
+          pattern: "^[^\\r\\n]+$",
+          expected: one line of text,
+          secret: true,
+        }
+      s3-key-secret: *credential
+      s3-token: *credential
+      s3-sse-customer-key: *credential
+      azure-key: *credential
+      cipher-pass: *credential
+      sftp-private-key-passphrase: *credential
+    additionalProperties:
+      type: [string, integer]
+      pattern: "^[^\\r\\n]+$"
+      expected: one line of text
+    default: {}
+    examples: [{ path: /mnt/backups }]
+    description: >-
+      Backup storage that all nodes can reach, as pgBackRest's repository options without the prefix repo-. If empty,
+      no backups are made
+  backupEvery:
+    type: string
+    pattern: "^[1-9][0-9]{0,3}[mhd]$"
+    expected: minutes, hours or days, such as 12h
+    default: 1d
+    description: Time between scheduled backups. Needs backupRepository
+  fullBackupEvery:
+    type: string
+    pattern: "^[1-9][0-9]{0,3}[mhd]$"
+    expected: minutes, hours or days, such as 7d
+    default: 7d
+    description: Time between full backups. The backups in between are incremental
+  fullBackupsKept:
+    type: integer
+    minimum: 1
+    maximum: 1000
+    default: 2
+    description: Number of full backups to keep. Older ones are deleted, with their incremental backups
+  restore:
+    type: object
+    properties:
+      service:
+        type: string
+        pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
+        expected: a service's name
+        description: Name of the service that made the backup
+      repository:
+        type: object
+        propertyNames: { pattern: "^[a-z][a-z0-9-]{0,62}$" }
+        properties: *credentials
+        additionalProperties: { type: [string, integer], pattern: "^[^\\r\\n]+$" }
+        description: Storage that holds the backup, written like the original service's backupRepository
+      time:
+        type: string
+        pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,6})?(Z|[+-][0-9]{2}(:[0-9]{2})?)$"
+        expected: a time with its zone, such as 2027-03-01T12:00:00Z
+        description: "Point in time to restore, with its time zone. Default: the newest data in the repository"
+    additionalProperties: false
+    default: {}
+    description: Backup from which a new service gets its data. Ignored once the service has data
+  listenPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 5432
+    description: TCP port on which PostgreSQL accepts clients and replicas
+  healthPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8009
+    description: TCP port for health checks and metrics over HTTP (/health, /primary and /metrics)
+  patroniPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 8008
+    description: TCP port of the API of Patroni, which manages failover. Only the service's nodes use it
+  etcdPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 2479
+    description: Client port (TCP) of the service's own etcd, in which the nodes elect the primary
+  etcdPeerPort:
+    type: integer
+    minimum: 1024
+    maximum: 65535
+    default: 2480
+    description: TCP port on which the members of the service's own etcd replicate
+
+variables:
+  unit: postgresql-{{ service.name }}
+  command: /usr/local/sbin/postgresql-{{ service.name }}
+  config: /etc/shoal-postgresql/{{ service.name }}
+  program: "{{ config }}/program"
+  home: /var/lib/postgresql/shoal-{{ service.name }}
+  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  monitor: http://{{ host }}:{{ params.healthPort }}
+  backslash: \
+  twoBackslashes: \\
+
+steps:
+  # A file, because a plan on the nodes runs its validation.
+  - id: supported
+    type: file
+    path: "{{ service.directory }}/requirements"
+    content: "The blueprint postgresql needs systemd, apt, and Python 3.10 or later.\n"
+    validate:
+      - sh
+      - -c
+      - >-
+        test "$0" = systemd && test -x /usr/bin/apt-get &&
+        ! /usr/bin/python3 -V 2>&1 | grep -q '^Python 3\.[0-9]\.' || { cat "$1"; exit 1; }
+      - "{{ supervisor }}"
+      - "{{ staged }}"
+  - {
+      id: python,
+      type: package,
+      name: python3,
+      minVersion: "3.10",
+      hint: "Use a newer system, such as Debian 12",
+    }
+  # The package creates it too, but files are checked before anything is installed.
+  - { id: user, type: user, name: postgres, system: true, home: /var/lib/postgresql, shell: /bin/bash }
+  # Debian's packages would start servers of their own. Those that a host already has aren't affected.
+  - { id: presets, type: directory, path: /etc/systemd/system-preset }
+  - id: preset
+    type: file
+    path: /etc/systemd/system-preset/10-shoal-postgresql.preset
+    content: |
+      disable etcd.service
+      disable patroni.service
+  - { id: defaults, type: directory, path: /etc/postgresql-common/createcluster.d }
+  - id: no-main-cluster
+    type: file
+    path: /etc/postgresql-common/createcluster.d/shoal.conf
+    content: |
+      create_main_cluster = false
+  - { id: postgresql, type: package, name: postgresql, minVersion: "15", when: params.majorVersion == 0 }
+  - id: postgresql-15
+    type: package
+    name: postgresql-15
+    hint: &pgdg Add PostgreSQL's repository (https://wiki.postgresql.org/wiki/Apt), or choose another majorVersion
+    when: params.majorVersion == 15
+  - { id: postgresql-16, type: package, name: postgresql-16, hint: *pgdg, when: params.majorVersion == 16 }
+  - { id: postgresql-17, type: package, name: postgresql-17, hint: *pgdg, when: params.majorVersion == 17 }
+  - { id: postgresql-18, type: package, name: postgresql-18, hint: *pgdg, when: params.majorVersion == 18 }
+  # 3.3 can't check the host name in a peer's certificate, and has no learners.
+  - id: etcd
+    type: package
+    name: etcd-server
+    minVersion: "3.4"
+    hint: Run this service on Debian 12, Ubuntu 24.04 or later. Its clients can stay on this host
+  - { id: etcd-library, type: package, name: python3-etcd }
+  - { id: stunnel, type: package, name: stunnel4 }
+  # Older versions ignore failsafe_mode.
+  - { id: patroni, type: package, name: patroni, minVersion: "3.0" }
+  - { id: pgbackrest, type: package, name: pgbackrest }
+  - { id: packages, type: package, name: "{{ params.packages }}" }
+
+  - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
+  - { id: config, type: directory, path: "{{ config }}" }
+  - { id: program, type: directory, path: "{{ program }}" }
+  - { id: revocation-py, type: file, path: "{{ program }}/revocation.py", template: revocation.py, notify: restart }
+  - { id: ledger-py, type: file, path: "{{ program }}/ledger.py", template: ledger.py, notify: restart }
+  - { id: provision-py, type: file, path: "{{ program }}/provision.py", template: provision.py, notify: restart }
+  - { id: extensions-py, type: file, path: "{{ program }}/extensions.py", template: extensions.py, notify: restart }
+  - { id: logins-py, type: file, path: "{{ program }}/logins.py", template: logins.py, notify: restart }
+  - { id: fence-py, type: file, path: "{{ program }}/fence.py", template: fence.py, notify: restart }
+  - { id: judge-py, type: file, path: "{{ program }}/judge.py", template: judge.py, notify: restart }
+  - { id: host-py, type: file, path: "{{ program }}/host.py", template: host.py, notify: restart }
+  - { id: api-py, type: file, path: "{{ program }}/api.py", template: api.py, notify: restart }
+  - { id: database-py, type: file, path: "{{ program }}/database.py", template: database.py, notify: restart }
+  - { id: backups-py, type: file, path: "{{ program }}/backups.py", template: backups.py, notify: restart }
+  - { id: first-data-py, type: file, path: "{{ program }}/first_data.py", template: first_data.py, notify: restart }
+  - { id: membership-py, type: file, path: "{{ program }}/membership.py", template: membership.py, notify: restart }
+  - { id: switchover-py, type: file, path: "{{ program }}/switchover.py", template: switchover.py, notify: restart }
+  - { id: postmaster-py, type: file, path: "{{ program }}/postmaster.py", template: postmaster.py, notify: restart }
+  - { id: reverts-py, type: file, path: "{{ program }}/reverts.py", template: reverts.py, notify: restart }
+  - { id: etcd-process-py, type: file, path: "{{ program }}/etcd_process.py", template: etcd_process.py, notify: restart }
+  - { id: monitor-py, type: file, path: "{{ program }}/monitor.py", template: monitor.py, notify: restart }
+  - { id: serve-py, type: file, path: "{{ program }}/serve.py", template: serve.py, notify: restart }
+  - { id: start-py, type: file, path: "{{ program }}/start.py", template: start.py, notify: restart }
+  - { id: commands-py, type: file, path: "{{ program }}/commands.py", template: commands.py, notify: restart }
+  - { id: main-py, type: file, path: "{{ program }}/main.py", template: main.py, notify: restart }
+  - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
+  - id: rewind
+    type: file
+    path: "{{ config }}/pg_rewind"
+    mode: "0755"
+    content: |
+      #!/bin/sh
+      [ "$1" = --help ] || {{ command }} may-rewind || exit
+      exec "$(dirname "$(readlink {{ home }}/bin/postgres)")/pg_rewind" "$@"
+
+  - id: certificate
+    type: file
+    path: "{{ config }}/node.pem"
+    content: "{{ certificates[params.certificate].chain }}{{ certificates[params.certificate].key }}"
+    owner: postgres
+    mode: "0600"
+    notify: reload
+  - {
+      id: authority,
+      type: file,
+      path: "{{ config }}/ca.pem",
+      content: "{{ certificates[params.certificate].ca }}",
+      notify: restart,
+    }
+  - id: crl
+    type: file
+    path: "{{ config }}/crl.pem"
+    content: "{{ certificates[params.certificate].crl | default: '' }}"
+    notify: reload
+  - id: postgresql-conf
+    type: file
+    path: "{{ config }}/postgresql.conf"
+    template: postgresql.conf.liquid
+    owner: postgres
+    mode: "0600"
+    validate:
+      - sh
+      - -c
+      - |
+        version=$(cat "$1/data/PG_VERSION" 2> /dev/null || echo "$2")
+        server=$(ls -v /usr/lib/postgresql/$version/bin/postgres 2> /dev/null | tail -n 1)
+        [ -z "$server" ] || "$server" -C port -D / -c config_file="$0" > /dev/null
+      - "{{ staged }}"
+      - "{{ home }}"
+      - "{% if params.majorVersion == 0 %}*{% else %}{{ params.majorVersion }}{% endif %}"
+    notify: restart
+  - {
+      id: patroni-yaml,
+      type: file,
+      path: "{{ config }}/patroni.yaml",
+      template: patroni.yaml.liquid,
+      notify: reload,
+    }
+  - id: stunnel-conf
+    type: file
+    path: "{{ config }}/stunnel.conf"
+    notify: restart
+    content: |
+      foreground = yes
+      pid =
+      syslog = no
+      debug = warning
+
+      [etcd]
+      accept = {{ node.address }}:{{ params.etcdPort }}
+      connect = {{ home }}/etcd.sock:0
+      cert = {{ config }}/node.pem
+      CAfile = {{ config }}/ca.pem
+      {% if certificates[params.certificate].crl %}CRLfile = {{ config }}/crl.pem{% endif %}
+      verifyChain = yes
+      checkHost = {{ params.hostname }}
+  - {
+      id: settings,
+      type: file,
+      path: "{{ config }}/settings.json",
+      template: settings.json.liquid,
+      notify: restart,
+    }
+  # These are read each time that they are needed.
+  - id: current
+    type: file
+    path: "{{ config }}/current.json"
+    template: current.json.liquid
+    validate:
+      - sh
+      - -c
+      - |
+        version=$(cat "$0/data/PG_VERSION" 2> /dev/null) || exit 0
+        case $1 in 0 | "$version") exit 0 ;; esac
+        echo "majorVersion is $1, but the data is from PostgreSQL $version. The blueprint doesn't upgrade data. Set majorVersion: $version"
+        exit 1
+      - "{{ home }}"
+      - "{{ params.majorVersion }}"
+  - id: databases
+    type: file
+    path: "{{ config }}/databases.json"
+    content: '{ "digest": "{{ digest }}", "databases": {{ params.databases | json }} }'
+    owner: postgres
+    mode: "0600"
+  - {
+      id: backup,
+      type: file,
+      path: "{{ config }}/pgbackrest.conf",
+      template: pgbackrest.conf.liquid,
+      owner: postgres,
+      mode: "0600",
+    }
+  - id: restore
+    type: file
+    path: "{{ config }}/pgbackrest-restore.conf"
+    template: pgbackrest-restore.conf.liquid
+    owner: postgres
+    mode: "0600"
+    when: params.restore.repository
+
+  - id: etcd-unit
+    type: file
+    path: /etc/systemd/system/{{ unit }}-etcd.service
+    notify: restart
+    content: |
+      [Unit]
+      Description=etcd of the database {{ service.name }} (Shoal)
+      Wants=network-online.target
+      After=network-online.target
+      PartOf={{ unit }}.service
+      StartLimitIntervalSec=0
+
+      [Service]
+      User=postgres
+      ExecStart={{ command }} run-etcd
+      SyslogIdentifier={{ unit }}-etcd
+      # If it loses its majority while it stops, it can hang, and the others need its next start. Its log is on disk.
+      TimeoutStopSec=5
+      # It ends with 0 when it was removed from the members.
+      Restart=on-failure
+      RestartSec=2
+      RestartForceExitStatus=SIGTERM SIGINT SIGHUP SIGPIPE
+
+      [Install]
+      WantedBy=multi-user.target
+  - id: tunnel-unit
+    type: file
+    path: /etc/systemd/system/{{ unit }}-tunnel.service
+    notify: restart
+    content: |
+      [Unit]
+      Description=TLS for the etcd of the database {{ service.name }} (Shoal)
+      Wants=network-online.target
+      After=network-online.target
+      PartOf={{ unit }}.service
+      ReloadPropagatedFrom={{ unit }}.service
+      StartLimitIntervalSec=0
+
+      [Service]
+      User=postgres
+      ExecStart=stunnel4 {{ config }}/stunnel.conf
+      ExecReload=kill -HUP $MAINPID
+      Restart=always
+
+      [Install]
+      WantedBy=multi-user.target
+  - id: monitor-unit
+    type: file
+    path: /etc/systemd/system/{{ unit }}-monitor.service
+    notify: restart
+    content: |
+      [Unit]
+      Description=Monitor of the database {{ service.name }} (Shoal)
+      Wants=network-online.target
+      After=network-online.target
+      PartOf={{ unit }}.service
+      StartLimitIntervalSec=0
+
+      [Service]
+      User=postgres
+      ExecStart={{ command }} run-monitor
+      Restart=always
+
+      [Install]
+      WantedBy=multi-user.target
+  - id: unit-file
+    type: file
+    path: /etc/systemd/system/{{ unit }}.service
+    notify: restart
+    content: |
+      [Unit]
+      Description=Database {{ service.name }}: PostgreSQL under Patroni (Shoal)
+      Wants={{ unit }}-etcd.service {{ unit }}-tunnel.service {{ unit }}-monitor.service
+      After={{ unit }}-etcd.service {{ unit }}-tunnel.service
+      StartLimitIntervalSec=0
+
+      [Service]
+      User=postgres
+      ExecStart={{ command }} run-patroni
+      ExecReload=kill -HUP $MAINPID
+      # A server that outlived Patroni would keep the port, and nobody would control it.
+      KillMode=mixed
+      TimeoutStopSec=120
+      Restart=always
+      RestartSec=2
+
+      [Install]
+      WantedBy=multi-user.target
+  - { id: enable-etcd, type: unit, unit: "{{ unit }}-etcd.service", enabled: true }
+  - { id: enable-tunnel, type: unit, unit: "{{ unit }}-tunnel.service", enabled: true }
+  - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
+  - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
+
+  - id: members
+    type: exec
+    check: ["{{ command }}", is-tidy]
+    command: ["{{ command }}", tidy]
+  - id: data
+    type: exec
+    check: ["{{ command }}", is-member]
+    command: ["{{ command }}", prepare]
+    undo: ["{{ command }}", leave]
+    timeout: 24h
+  - id: provision
+    type: exec
+    check: [grep, -qsF, '"databases": "{{ files.databases.digest }}"', "{{ home }}/state.json"]
+    command: ["{{ command }}", request-databases]
+    undo: ["{{ command }}", cancel-databases]
+  - { id: run, type: service, validate: ["{{ command }}", load] }
+
+process:
+  unit: "{{ unit }}.service"
+
+ports:
+  - { name: postgresql, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
+  - { name: patroni, port: "{{ params.patroniPort }}", address: "{{ node.address }}" }
+  - { name: etcd, port: "{{ params.etcdPort }}", address: "{{ node.address }}" }
+  - { name: etcd-peers, port: "{{ params.etcdPeerPort }}", address: "{{ node.address }}" }
+
+drain:
+  handOver: ["{{ command }}", hand-over]
+  # After the hand-over it has no clients to wait for.
+  quiet: 0s
+  settle: 0s
+
+health:
+  url: "{{ monitor }}/health"
+  primary: "{{ monitor }}/primary"
+  probes: ["{{ monitor }}/provided/{{ files.databases.digest }}"]
+  interval: 2s
+  healthyFor: 2s
+  deadline: 2m
+
+charts:
+  - { title: Replication lag, metric: postgresql_replication_lag_seconds, unit: seconds }
+  - { title: Connections, metric: postgresql_connections, unit: connections }
+  - { title: Commits, metric: postgresql_commits_total, unit: commits }
+  - { title: Streaming replicas, metric: postgresql_streaming_replicas, unit: replicas }
+
+metrics:
+  - { type: prometheus, url: "{{ monitor }}/metrics" }
+
+logs:
+  - { source: postgresql, file: "/var/log/postgresql/{{ service.name }}-*.log", bounded: true }
+  - { source: patroni, unit: "{{ unit }}.service" }
+  - { source: etcd, unit: "{{ unit }}-etcd.service" }
+  - { source: monitor, unit: "{{ unit }}-monitor.service" }
+
+actions:
+  - name: status
+    description: Compare each node's data with the primary's
+    command: ["{{ command }}", status]
+  - name: switchover
+    description: Make a replica the primary, without losing writes
+    command: ["{{ command }}", switchover]
+    parameters: [{ name: to, description: "The new primary (default: a replica that is up to date)" }]
+  - name: failover
+    description: Promote a node after the primary is lost
+    command: ["{{ command }}", failover]
+    parameters: [{ name: to, description: The new primary, required: true }]
+    role: admin
+    confirm: Writes that only the former primary has will be lost
+    previews: true
+  - name: backup
+    description: Make a backup now
+    command: ["{{ command }}", backup]
+    parameters: [{ name: full, type: flag, description: "Copy everything, not only the changes" }]
+    node: primary
+    timeout: 1h
+  - name: backups
+    description: List the backups
+    command: ["{{ command }}", backups]
+  - name: disable-login
+    description: Disable the login of a removed database's users
+    command: ["{{ command }}", disable-login]
+    parameters: [{ name: database, description: The removed database, required: true }]
+    node: primary
+  - name: rebuild
+    description: Replace a replica's data with a new copy
+    command: ["{{ command }}", rebuild]
+    role: admin
+    node: named
+    confirm: This node's data will be deleted

@@ -1,0 +1,53 @@
+"""The extensions of databases. Most need the superuser, so a migration can't create them."""
+
+from contextlib import closing, suppress
+from difflib import get_close_matches
+from pathlib import Path
+from typing import Any
+
+from psycopg2 import sql
+
+import host
+import switchover
+from database import Server
+from judge import Refused
+
+
+def check(databases: dict[str, Any]) -> None:
+    """Each node needs their files, or queries would fail after a failover. Raises Refused."""
+    wanted = sorted({name for database in databases.values() for name in database.get("extensions", [])})
+    if not wanted:
+        return
+    version = host.version()
+    own = [file.stem for file in Path(f"/usr/share/postgresql/{version}/extension").glob("*.control")]
+    for node, available in ({host.NAME: own} | available_on_others()).items():
+        for name in wanted:
+            if name not in available:
+                guess = "".join(
+                    f' Did you mean "{one}"?' for one in get_close_matches(name, available, 1, 0.8)
+                )
+                raise Refused(
+                    f'PostgreSQL {version} on {node} has no extension "{name}".{guess} '
+                    'If it needs a package, add that to "packages", and apply this before the extension'
+                )
+
+
+def available_on_others() -> dict[str, list[str]]:
+    """By node. Those that don't answer check for themselves when they get the change."""
+    found = {}
+    with suppress(Refused):
+        for node, server in switchover.servers().items():
+            with suppress(Refused), closing(server):
+                found[node] = [name for (name,) in server.query("select name from pg_available_extensions")]
+    return found
+
+
+def create(primary: Server, database: str, names: list[str]) -> None:
+    with closing(Server(primary.name, primary.address, patience=60, database=database)) as server:
+        for name in names:
+            try:
+                server.query(
+                    sql.SQL("create extension if not exists {} cascade").format(sql.Identifier(name))
+                )
+            except Refused as error:
+                raise Refused(f'the extension "{name}" can\'t be created in {database}: {error}') from error

@@ -1,0 +1,75 @@
+"""
+Runs Patroni with a fence around its leader key: `fence.py CONFIGURATION`.
+
+Patroni accepts stale reads from etcd. After a partition or a freeze, a former primary can believe that it
+still leads. Version 3.0.2 then overwrites the key of the real primary, which discards its writes to follow.
+No setting or hook prevents that, so the fence wraps the one method through which Patroni calls etcd.
+"""
+
+import json
+import re
+from base64 import b64decode, b64encode
+from collections.abc import Callable, Mapping
+from importlib import import_module
+from typing import Any
+
+Message = dict[str, Any]
+Call = Callable[[str, Message], Message]
+
+
+def may_lead(name: str, records: Mapping[str, str]) -> bool:
+    """Whether a node may write the leader key. `records`: the values of Patroni's keys, by their names."""
+    if "leader" in records:
+        return records["leader"] == name
+    sync, failover = (json.loads(records.get(key) or "{}") for key in ("sync", "failover"))
+    successors = [sync.get("leader"), *(sync.get("sync_standby") or "").split(","), failover.get("member")]
+    return not sync.get("leader") or name in successors
+
+
+def fenced(call: Call, method: str, request: Message) -> Message:
+    """Makes reads linearizable, and lets a write of the leader key fail unless `may_lead` allows it."""
+    if method == "/kv/range":
+        return call(method, {**request, "serializable": False})
+    put = request if method == "/kv/put" else request.get("success", [{}])[0].get("request_put", {})
+    claim = re.fullmatch("(/service/[^/]+)/leader", decode(put.get("key", "")))
+    if claim is None:
+        return call(method, request)
+    found = call("/kv/range", {"key": encode(f"{claim[1]}/"), "range_end": encode(f"{claim[1]}0")})
+    keys = {decode(one["key"]).removeprefix(f"{claim[1]}/"): one for one in found.get("kvs", [])}
+    name = decode(put["value"])
+    is_allowed = may_lead(name, {key: decode(one.get("value", "")) for key, one in keys.items()})
+    if method == "/kv/txn":
+        return call(method, request) if is_allowed else {"succeeded": False}
+    revision = keys.get("leader", {}).get("mod_revision", 0)
+    is_unchanged = {"key": put["key"], "target": "MOD", "mod_revision": revision}
+    if is_allowed:
+        result = call("/kv/txn", {"compare": [is_unchanged], "success": [{"request_put": put}]})
+        if result.get("succeeded"):
+            return result
+    # Patroni ignores the result of a plain put.
+    raise PermissionError(f"{name} isn't the leader any more")
+
+
+def encode(text: str) -> str:
+    return b64encode(text.encode()).decode()
+
+
+def decode(text: str) -> str:
+    return b64decode(text).decode()
+
+
+def install() -> None:
+    """Fences all of this process's clients of etcd."""
+    client = import_module("patroni.dcs.etcd3").Etcd3Client
+    call_rpc = client.call_rpc
+
+    def fenced_rpc(self: object, method: str, fields: Message, retry: object = None) -> Message:
+        return fenced(lambda path, request: call_rpc(self, path, request, retry), method, fields)
+
+    client.call_rpc = fenced_rpc
+
+
+# Patroni imports this file again in the process that starts PostgreSQL.
+if __name__ == "__main__":
+    install()
+    import_module("patroni.__main__").main()

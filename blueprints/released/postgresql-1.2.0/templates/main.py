@@ -1,0 +1,85 @@
+"""The command postgresql-SERVICE."""
+
+import os
+import sys
+from argparse import ArgumentParser
+
+import commands
+import host
+import logins
+import membership
+import provision
+import reverts
+import serve
+import start
+import switchover
+from judge import Refused
+
+
+def hand_over() -> None:
+    is_removal = os.environ.get("SHOAL_CHANGE") == "removal"
+    switchover.hand_over(is_removal)
+    if is_removal:
+        membership.leave()
+
+
+# For the blueprint's steps and units.
+INTERNAL = {
+    "load": membership.check_start,
+    "is-member": lambda: int(not membership.is_member()),
+    "is-tidy": lambda: int(not membership.is_tidy()),
+    "may-rewind": lambda: int(reverts.is_ahead()),
+    "prepare": membership.prepare,
+    "tidy": membership.tidy,
+    "request-databases": provision.request,
+    "cancel-databases": provision.cancel,
+    "leave": membership.leave,
+    "hand-over": hand_over,
+    "run-etcd": start.etcd,
+    "run-patroni": start.patroni,
+    "run-monitor": serve.serve,
+}
+
+
+def parser() -> ArgumentParser:
+    top = ArgumentParser(prog=host.COMMAND, description=f"Inspect and operate the database service {host.SERVICE}")
+    below = top.add_subparsers(required=True, metavar="COMMAND")
+
+    def command(name: str, text: str, run: object) -> ArgumentParser:
+        made = below.add_parser(name, help=text, description=text)
+        made.set_defaults(run=run)
+        return made
+
+    status = command("status", "Compare each node's data with the primary's", lambda given: commands.status(given.json))
+    switch = command("switchover", "Make a replica the primary", lambda given: switchover.switch(given.node))
+    switch.add_argument("node", nargs="?", help="the new primary (default: the synchronous replica)")
+    failover = command(
+        "failover",
+        "Promote a replica after the primary is lost, even if writes are lost",
+        lambda given: switchover.fail_over(given.node, given.yes),
+    )
+    failover.add_argument("node", help="the new primary")
+    failover.add_argument("--yes", action="store_true", help="accept the loss (default: only show it)")
+    backup = command("backup", "Make a backup now", lambda given: commands.back_up(given.full))
+    backup.add_argument("--full", action="store_true", help="copy everything, not only the changes")
+    listing = command("backups", "List the backups", lambda given: commands.list_backups(given.json))
+    disable = command("disable-login", "Disable the login of a removed database's users", lambda given: logins.disable(given.database))
+    disable.add_argument("database", help="the removed database")
+    rebuild = command("rebuild", "Replace this replica's data with a new copy", lambda _: commands.rebuild())
+    rebuild.add_argument("--yes", action="store_true", required=True, help="confirm that this node's data is deleted")
+    for one in (status, listing):
+        one.add_argument("--json", action="store_true", help="print JSON")
+    return top
+
+
+def main() -> int | None:
+    if len(sys.argv) == 2 and sys.argv[1] in INTERNAL:
+        return INTERNAL[sys.argv[1]]()
+    given = parser().parse_args()
+    return given.run(given)
+
+
+try:
+    sys.exit(main())
+except Refused as refusal:
+    sys.exit(str(refusal))

@@ -1,0 +1,208 @@
+"""Joining and leaving the service's nodes. Their etcd grows and shrinks by one member at a time."""
+
+import secrets
+import shutil
+import time
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
+
+import first_data
+import host
+import postmaster
+from api import Etcd, Member, Unreachable
+from database import Server
+from judge import Refused, primary_of
+
+
+def find(addresses: list[str], timeout: float = 5) -> Etcd | None:
+    """Another member that has a majority."""
+    pool = ThreadPoolExecutor(len(addresses) + 1)
+    asked = {pool.submit(Etcd(address, timeout).is_up): address for address in {*addresses} - {host.ADDRESS}}
+    pool.shutdown(wait=False)
+    return next((Etcd(asked[answer]) for answer in as_completed(asked) if answer.result()), None)
+
+
+def other_hosts() -> list[str]:
+    """The other members of etcd, when this node last saw them."""
+    return [address for address in host.state().get("hosts", []) if address != host.ADDRESS]
+
+
+def is_alone() -> bool:
+    return is_member() and not other_hosts() and host.read("current.json")["all"] == [host.NAME]
+
+
+def forget_marks() -> None:
+    host.remember(marks={})
+    host.AHEAD.unlink(missing_ok=True)
+
+
+def set_etcd_aside() -> None:
+    """At its next start, etcd joins as a new member."""
+    if host.ETCD_DATA.exists():
+        aside = host.ETCD_DATA.with_suffix(".damaged")
+        print(f"moving etcd's data to {aside}", flush=True)
+        shutil.rmtree(aside, ignore_errors=True)
+        host.ETCD_DATA.rename(aside)
+
+
+def peer_addresses() -> list[str]:
+    return [peer["address"] for peer in host.read("current.json")["online"].values()]
+
+
+def is_member() -> bool:
+    return host.state().get("membership") in ("first", "joined")
+
+
+def prepare() -> None:
+    """Gets the data and the password. The node joins etcd when that starts."""
+    forget_marks()
+    host.remember(voters={})
+    etcd = find(peer_addresses())
+    if etcd is None:
+        require_first()
+        # From a failed attempt to join a service that is gone.
+        host.remember(version=None)
+        password = secrets.token_urlsafe(32)
+        first_data.create(password)
+        host.remember(membership="first", password=password)
+        return
+    require_same_data(etcd)
+    members = etcd.members()
+    host.remember(password=etcd.get("shoal-password"), hosts=[member.address for member in members])
+    if not host.has_data():
+        samples = [Server(member.name, member.address).try_sample() for member in members]
+        primary = primary_of([sample for sample in samples if sample is not None])
+        if primary is None:
+            raise Refused(f"no primary answers, so there is nothing to copy. On another node, run: {host.COMMAND} status")
+        first_data.copy(primary.name, next(member.address for member in members if member.name == primary.name))
+    # Data that is left from an earlier membership may be that of a former primary. Patroni rewinds it.
+    shutil.rmtree(host.ETCD_DATA, ignore_errors=True)
+    host.remember(membership="joined")
+
+
+def require_first() -> None:
+    """A second, empty database must never arise because the real one can't be reached."""
+    peers = host.read("current.json")
+    for name in peers["all"]:
+        if name == host.NAME:
+            continue
+        if name not in peers["online"]:
+            raise Refused(f"{name} is offline and may have the data, so no new database is created. Start it, or remove it from the service")
+        try:
+            Etcd(peers["online"][name]["address"]).members()
+            problem = "its etcd has no majority"
+        except Refused as error:
+            is_absent = isinstance(error, Unreachable) and error.is_closed and not peers["online"][name]["runs"]
+            problem = "" if is_absent else str(error)
+        if problem:
+            raise Refused(f"{name} may run this database, but can't be joined: {problem}")
+    if host.state().get("membership") == "left":
+        raise Refused(f"this node left the service earlier, so its data may be outdated. Start with the node that ran it last, or delete {host.HOME}")
+
+
+def require_same_data(etcd: Etcd) -> None:
+    theirs = etcd.get("initialize")
+    if host.has_data() and theirs and theirs != (ours := first_data.system_id()):
+        raise Refused(f"{host.DATA} holds another database (system identifier {ours}, but the service has {theirs}). Move {host.HOME} away, or remove this node from the service")
+
+
+def check_start() -> None:
+    """A node that once ran the service alone is still a member of its own etcd, and would become a second primary."""
+    if etcd := find(peer_addresses()):
+        require_same_data(etcd)
+
+
+def is_tidy() -> bool:
+    return host.state().get("peers") == host.read("current.json")["all"]
+
+
+def tidy() -> None:
+    """Removes members that the spec no longer lists and that are gone. Running ones leave by themselves."""
+    wanted = host.read("current.json")["all"]
+    etcd = find(peer_addresses()) or Etcd()
+    if etcd.is_up():
+        require_same_data(etcd)
+        for member in etcd.members():
+            is_listed = member.name in wanted or member.address in [host.ADDRESS, *peer_addresses()]
+            if not is_listed and not Etcd(member.address).is_up():
+                print(f"removing {member.name or member.address} from etcd")
+                remove(etcd, member)
+    host.remember(peers=wanted)
+
+
+def remove(etcd: Etcd, member: Member) -> None:
+    change(etcd, "remove", ID=member.id)
+
+
+def change(etcd: Etcd, verb: str, **body: object) -> dict:
+    """etcd refuses a change until all its members have been connected for five seconds."""
+    deadline = time.monotonic() + 20
+    while True:
+        try:
+            return etcd.call(f"cluster/member/{verb}", **body)
+        except Refused:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.5)
+
+
+def etcd_options() -> list[str]:
+    """What etcd needs at its first start. Adds this node to the others as a learner, which has no vote yet."""
+    # Without a log, etcd would start a cluster of its own.
+    if any(host.ETCD_DATA.glob("member/wal/*.wal")):
+        return []
+    set_etcd_aside()
+    if "membership" not in host.state():
+        raise Refused("this node hasn't been prepared yet")
+    own = host.url(host.ADDRESS, host.settings["etcdPeerPort"])
+    if is_alone():
+        # Patroni's next start fills the new etcd.
+        host.remember(membership="first", configured=None, marks={})
+        with suppress(Refused, OSError):
+            postmaster.kill_patroni()
+    if host.state().get("membership") == "first":
+        return [f"--initial-cluster={host.NAME}={own}", f"--initial-cluster-token={secrets.token_hex(8)}"]
+    etcd = find(host.state().get("hosts", []) + peer_addresses())
+    if etcd is None:
+        raise Refused("this node has no etcd data, and reaches no other member with a majority")
+    for member in etcd.members():
+        if member.name == host.NAME or member.address == host.ADDRESS:
+            remove(etcd, member)
+    added = change(etcd, "add", peerURLs=[own], isLearner=True)
+    members = [f"{one.get('name', host.NAME)}={one['peerURLs'][0]}" for one in added["members"]]
+    return [f"--initial-cluster={','.join(members)}", "--initial-cluster-state=existing"]
+
+
+def promote() -> None:
+    etcd = find(other_hosts())
+    try:
+        for member in [] if etcd is None else etcd.members():
+            if member.address == host.ADDRESS and member.is_learner:
+                etcd.call("cluster/member/promote", ID=member.id)
+    except Refused:
+        pass  # It hasn't caught up yet.
+
+
+def become_voter() -> Etcd:
+    """Waits until this node's etcd answers, and has it promoted if it is a learner."""
+    own = Etcd()
+    while not own.is_up():
+        time.sleep(1)
+        promote()
+    if host.state()["membership"] == "first":
+        own.put("shoal-password", host.state()["password"])
+    host.remember(membership="joined")
+    return own
+
+
+def leave() -> None:
+    """The others then count their majority without this node. The last node stays a member. The data stays."""
+    etcd = find(host.state().get("hosts", []))
+    if etcd is None:
+        return
+    for member in etcd.members():
+        if member.address == host.ADDRESS:
+            remove(etcd, member)
+    host.remember(membership="left")
+    shutil.rmtree(host.ETCD_DATA, ignore_errors=True)
+    print("left the service's etcd")

@@ -1,0 +1,91 @@
+"""What the monitor has measured, over HTTP, for the agent and for load balancers."""
+
+import json
+import socket
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import host
+import reverts
+import revocation
+from monitor import Monitor
+
+
+def metrics(monitor: Monitor) -> str:
+    own = monitor.own
+    figures = {"up": int(own is not None), "primary": int(monitor.is_primary()), **monitor.figures}
+    if own is not None:
+        figures["position_bytes"] = own.position
+        lag = 0 if own.is_primary else monitor.lag.seconds(time.monotonic())
+        figures.update({} if lag is None else {"replication_lag_seconds": round(lag, 1)})
+        figures["streaming_replicas"] = len(own.senders)
+    return "".join(f"postgresql_{name} {value}\n" for name, value in figures.items())
+
+
+def is_accepting() -> bool:
+    """The server writes its state here as soon as it begins to shut down. The monitor's next sample would be too late."""
+    try:
+        return (host.HOME / "data/postmaster.pid").read_text().split()[-1:] == ["ready"]
+    except FileNotFoundError:
+        return False
+
+
+def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
+    if path == "/health":
+        return monitor.health()
+    if path == "/primary":
+        is_primary = monitor.is_primary() and is_accepting()
+        return is_primary, "primary" if is_primary else "not the primary"
+    if path == "/marks":
+        return True, json.dumps(reverts.remembered())
+    if path == "/metrics":
+        return True, metrics(monitor)
+    if path.startswith("/provided/"):
+        is_done = monitor.provided == path.removeprefix("/provided/")
+        return is_done, "done" if is_done else f"the databases aren't set up: {monitor.problems.get('databases', 'in progress')}"
+    return None
+
+
+def header(text: str) -> str:
+    """One line of UTF-8. The library encodes headers as Latin-1."""
+    return " ".join(text.split()).encode().decode("latin-1")
+
+
+def serve() -> None:
+    monitor = Monitor()
+
+    class Handler(BaseHTTPRequestHandler):
+        timeout = 10
+
+        def do_GET(self) -> None:
+            found = answer(monitor, self.path)
+            is_good, text = found or (False, "no such path")
+            self.send_response(200 if is_good else 404 if found is None else 503)
+            self.send_header("Content-Type", "text/plain; charset=utf-8")
+            if self.path != "/metrics":
+                self.send_header("Shoal-Reason", header(text))
+            if self.path == "/health" and is_good and monitor.warnings:
+                self.send_header("Shoal-Warning", header("; ".join(monitor.warnings)))
+            self.end_headers()
+            self.wfile.write(f"{text.strip()}\n".encode())
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    class Listener(ThreadingHTTPServer):
+        address_family = socket.AF_INET6 if ":" in host.ADDRESS else socket.AF_INET
+        request_queue_size = 1024
+
+        def server_bind(self) -> None:
+            """Without the lookup of this host's name, which can take long."""
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            self.socket.bind(self.server_address)
+
+        def handle_error(self, *_: object) -> None:
+            """HAProxy resets the connections of its checks."""
+
+    listener = Listener((host.ADDRESS, host.settings["healthPort"]), Handler)
+    monitor.start()
+    threading.Thread(target=revocation.watch, daemon=True).start()
+    listener.serve_forever()

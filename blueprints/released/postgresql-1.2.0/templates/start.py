@@ -1,0 +1,96 @@
+"""Starts etcd and Patroni, for their systemd units."""
+
+import json
+import os
+import signal
+import sys
+from pathlib import Path
+
+import etcd_process
+import host
+import membership
+import reverts
+import revocation
+from judge import seconds_of
+
+# etcd demands a port even here.
+SOCKET = "etcd.sock:0"
+
+
+def etcd() -> int:
+    client, peer = (host.url(host.ADDRESS, host.settings[key]) for key in ("etcdPort", "etcdPeerPort"))
+    options = {
+        "name": host.NAME,
+        "data-dir": host.ETCD_DATA,
+        # stunnel serves it to others. etcd's own check of a client's host name breaks its JSON interface.
+        "listen-client-urls": f"unix://{SOCKET}",
+        "advertise-client-urls": client,
+        "listen-peer-urls": peer,
+        "initial-advertise-peer-urls": peer,
+        # Milliseconds. Heartbeats are most of an idle etcd's work.
+        "heartbeat-interval": 250,
+        "election-timeout": 1250,
+        # Otherwise a member that returns from a partition deposes the leader. The default since etcd 3.5.
+        "pre-vote": "true",
+        "auto-compaction-retention": "1h",
+        "snapshot-count": 10000,
+        "logger": "zap",
+        "log-level": "warn",
+        # The CA also signs for other services. Only this one's certificates have this name.
+        "peer-cert-allowed-hostname": host.settings["host"],
+        "peer-client-cert-auth": "true",
+        "peer-cert-file": host.CERTIFICATE,
+        "peer-key-file": host.CERTIFICATE,
+        "peer-trusted-ca-file": host.AUTHORITY,
+    }
+    os.chdir(host.HOME)
+    # After a crash it is still there, and etcd wouldn't start.
+    (host.HOME / SOCKET).unlink(missing_ok=True)
+    return etcd_process.run(["etcd", *(f"--{key}={value}" for key, value in options.items()), *revocation.etcd_options()])
+
+
+def shared_settings() -> dict:
+    """What Patroni only reads from etcd, because it must be the same on all nodes."""
+    ttl = seconds_of(host.settings["failoverAfter"])
+    loop = max(1, ttl // 10)
+    return {
+        "ttl": ttl,
+        "loop_wait": loop,
+        "retry_timeout": (ttl - loop) // 2,
+        "synchronous_mode": True,
+        "failsafe_mode": True,
+        "primary_start_timeout": ttl,
+        "postgresql": {
+            "use_pg_rewind": True,
+            "parameters": {"max_connections": host.settings["maxConnections"], "wal_keep_size": "1GB"},
+        },
+    }
+
+
+def guarded_programs() -> Path:
+    """PostgreSQL's programs, with a pg_rewind that refuses to follow a reverted majority. Patroni has no hook for that."""
+    folder, real = host.HOME / "bin", host.programs()
+    folder.mkdir(exist_ok=True)
+    for program in real.iterdir():
+        (folder / program.name).unlink(missing_ok=True)
+        (folder / program.name).symlink_to(host.CONFIG / program.name if program.name == "pg_rewind" else program)
+    return folder
+
+
+def patroni() -> None:
+    # A reload for a new certificate must not end the wait for etcd. Patroni sets its own handler.
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    (host.HOME / "patroni.pid").unlink(missing_ok=True)
+    own = membership.become_voter()
+    reverts.wait_until_replaced(own)
+    # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
+    if host.state().get("configured") != shared_settings():
+        own.put("config", json.dumps(shared_settings()))
+        host.remember(configured=shared_settings())
+    host.remember(version=host.version())
+    password = host.state()["password"]
+    environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
+    environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
+    (host.HOME / "patroni.pid").write_text(str(os.getpid()))
+    command = [sys.executable, "-BEs", str(Path(__file__).with_name("fence.py")), str(revocation.patroni_config())]
+    os.execve(sys.executable, command, os.environ | environment)

@@ -1,0 +1,22 @@
+"""Gives a new password for replication and Sentinel to the running servers."""
+
+from kit_peers import peers
+from local import MEMORY, PEER_PASSWORD, REDIS, SENTINEL, SERVICE, USER, peer_password_rules, secret
+
+
+def apply() -> None:
+    """Only the connections of other hosts than the service's nodes are closed."""
+    addresses = {peer.address for peer in peers(MEMORY)}
+    for server in (REDIS, SENTINEL):
+        server("ACL SETUSER", USER, *peer_password_rules())
+        for client in server("CLIENT LIST"):
+            is_known = "U" in client["flags"] or client["addr"].rpartition(":")[0].strip("[]") in addresses
+            if client["user"] == USER and not is_known:
+                server("CLIENT KILL", "ID", client["id"])
+    REDIS("CONFIG SET", "masterauth", secret())
+    SENTINEL("SENTINEL SET", SERVICE, "auth-pass", secret())
+    SENTINEL("SENTINEL", "CONFIG", "SET", "sentinel-pass", secret())
+
+
+def follow() -> None:
+    PEER_PASSWORD.follow(apply)
