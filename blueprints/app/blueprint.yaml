@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: app
-version: 1.1.0
+version: 1.2.0
 description: Runs your own program from a binary, an archive or a package, as a hardened systemd unit
 checks: checks.liquid
 
@@ -138,12 +138,14 @@ parameters:
     expected: a host name such as shop.example
     default: ""
     description: Host header that the health check sends. If empty, it tries the service's host names in the load balancer, and then the node's address
+  #include shared/applications/health-timeout.yaml others="A rehearsed request gets this time too, but at least 5s"
   startTimeout:
     type: string
     pattern: "^([1-9][0-9]{0,3}s|[1-9][0-9]{0,2}m|[1-9]h)$"
     expected: a length of time such as 90s, 5m or 1h
     default: 1m
     description: How long the program may take to become healthy before the change is rolled back
+  #include shared/applications/restore.yaml
   user:
     type: string
     pattern: "^([a-z_][a-z0-9_-]{0,31})?$"
@@ -352,6 +354,7 @@ ports:
 health:
   host: "{{ params.healthHost }}"
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ host }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
+  timeout: "{{ params.healthTimeout }}"
   deadline: "{{ params.startTimeout }}"
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.

@@ -1,5 +1,5 @@
 name: container
-version: 1.2.0
+version: 1.3.0
 description: Runs any image with podman
 
 parameters:
@@ -229,12 +229,14 @@ parameters:
     items: { type: string }
     default: []
     description: Health check that runs in the container every 5 seconds, and must exit with 0. It replaces the check of `port`
+  #include shared/applications/health-timeout.yaml others="`healthCommand` gets at least 10s, and a rehearsed request at least 5s"
   startTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,3}[sm]$"
     expected: a length of time such as 30s or 5m
     default: 1m
     description: How long the container may take to become healthy before the change is rolled back
+  #include shared/applications/restore.yaml
   reloadSignal:
     type: string
     enum: ["", SIGHUP, SIGUSR1, SIGUSR2]
@@ -345,6 +347,7 @@ ports:
 health:
   host: "{{ params.healthHost }}"
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ checked }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
+  timeout: "{{ params.healthTimeout }}"
 
 # Without a log of requests, nothing shows whether the load balancers have stopped sending them.
 drain: { settle: 5s }

@@ -523,7 +523,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       ['test/interop/frameworks/'],
-      blueprints('app/ shared/systemd/ shared/uploads/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
       docs('guides/python.md guides/second-application.md start/tutorial.md'),
     ],
@@ -546,7 +546,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('container/ shared/systemd/'),
+      blueprints('container/ shared/applications/ shared/systemd/'),
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),

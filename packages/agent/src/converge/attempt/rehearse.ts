@@ -54,13 +54,14 @@ export async function noteOldAnswers(service: RenderedService, attempt: Deps): P
   if (stages.length === 0 || journal.oldAnswers(service.name) !== undefined) return;
   const old = host.state.current.services.find(({ name }) => name === service.name);
   const wanted = paths.flatMap((path) => stages.map((stage) => ({ stage, ...path })));
+  const { timeoutMs = 0 } = service.health ?? {};
   const pageLoader = new PageLoader(excluded);
   const requests = await mapUntilDeadline(
     wanted,
     longestMs,
     attempt,
     async ({ stage, pending, ...request }) => {
-      const given = { host: '', path: '/', ...request, origin: stage.before };
+      const given = { host: '', path: '/', ...request, origin: stage.before, timeoutMs };
       // Whatever answers in the place of a new service isn't its old version.
       const { question, reply } =
         old === undefined

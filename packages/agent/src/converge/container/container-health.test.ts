@@ -1,7 +1,7 @@
 import t from 'tap';
 import type { CommandResult } from '../../host/command.js';
 import { PodmanActivity } from '../images/podman-activity.js';
-import { probeCommand } from './container-health.js';
+import { containerHealth, probeCommand } from './container-health.js';
 
 const success: CommandResult = { code: 0, signal: null, missing: false, timedOut: false, lines: [] };
 const timeout = { ...success, code: null, timedOut: true };
@@ -37,4 +37,10 @@ t.test('a health command that fails or hangs makes a container unhealthy', async
   t.same(await check(2, []), [false, 3]);
   t.same(await check(100, [{ ...success, code: 1 }]), [false, 1]);
   t.same(await check(100, []), [false, 30]);
+});
+
+t.test("the health check's timeout can give a health command more time, but not less", async (t) => {
+  const settings = { image: 'shop', healthCommand: ['true'] };
+  t.equal(containerHealth(settings, 'shop', null, '2s')?.timeoutMs, 10_000);
+  t.equal(containerHealth(settings, 'shop', null, '25s')?.timeoutMs, 25_000);
 });

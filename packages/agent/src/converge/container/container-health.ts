@@ -11,15 +11,20 @@ const commandTimes = { intervalMs: 5000, timeoutMs: 10_000, healthyForMs: 2000, 
 /** A health command that times out runs this often while podman is busy. */
 const mostTries = 30;
 
-/** The health check of a container: its command if it has one, or else the blueprint's `health`. */
+/**
+ * The health check of a container: its command if it has one, or else the blueprint's `health`. `timeout`: that of
+ * `health`, which also applies to the command if it is longer than usual.
+ */
 export function containerHealth(
   { healthCommand = [], startTimeout }: ContainerSettings,
   container: string,
   health: RenderedHealth | null,
+  timeout: string = '0s',
 ): RenderedHealth | null {
   // The agent's own mount namespace doesn't show the files of containers.
   const command = ['nsenter', '--target=1', '--mount', ...podman, 'exec', container, ...healthCommand];
-  const own = healthCommand.length === 0 ? health : { url: '', command, ...commandTimes };
+  const timeoutMs = Math.max(commandTimes.timeoutMs, parseDuration(timeout));
+  const own = healthCommand.length === 0 ? health : { url: '', command, ...commandTimes, timeoutMs };
   return own === null || startTimeout === undefined
     ? own
     : { ...own, deadlineMs: parseDuration(startTimeout) };

@@ -17,6 +17,8 @@ export interface RehearsalRequest {
   readonly routes?: readonly Partial<ProxiedRoute>[];
   /** The old version only believed `headers` from 127.0.0.1. */
   readonly mayUseLocalhost?: true;
+  /** How long the answer may take to begin, if that is longer than usual. */
+  readonly timeoutMs?: number;
 }
 
 /** A script or stylesheet of a page. */
@@ -56,7 +58,7 @@ export interface Answer extends Reply {
   readonly location?: string;
 }
 
-const answerMs = 5000;
+const usualAnswerMs = 5000;
 /** A connection on this host takes no time, unless a container's network or a firewall drops the address. */
 const connectMs = 300;
 /** How long a body is read, milliseconds. One that the old version ended has more time, so that chance decides nothing. */
@@ -68,12 +70,14 @@ const readMs = { usual: 2000, expected: 5000 } as const;
  */
 export async function send(question: RehearsalRequest, before?: Reply): Promise<Answer> {
   const bodyMs = readMs[before?.body?.end === 'complete' ? 'expected' : 'usual'];
+  // An answer that was just in time before must not fail for a little more.
+  const answerMs = Math.max(usualAnswerMs, question.timeoutMs ?? 0, before?.status ? 2 * before.ms : 0);
   const isSecure = question.headers?.['x-forwarded-proto'] === 'https';
-  let result = await get(question, rehearsalAddress, bodyMs);
+  let result = await get(question, rehearsalAddress, answerMs, bodyMs);
   // Without a local address, it comes from the node's own, like the requests of a load balancer on this node.
   for (const address of question.mayUseLocalhost ? [undefined, '127.0.0.1'] : [undefined]) {
     if (result.isConnected && !(isSecure && result.reply.wantsHttps)) break;
-    const next = await get(question, address, bodyMs);
+    const next = await get(question, address, answerMs, bodyMs);
     if (next.isConnected || !result.isConnected) result = next;
   }
   return result.reply;
@@ -82,6 +86,7 @@ export async function send(question: RehearsalRequest, before?: Reply): Promise<
 function get(
   { origin, host, path, publicPath = path, headers = {} }: RehearsalRequest,
   localAddress: string | undefined,
+  answerMs: number,
   bodyMs: number,
 ): Promise<{ readonly reply: Answer; readonly isConnected: boolean }> {
   return new Promise((resolve) => {

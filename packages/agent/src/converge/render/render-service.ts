@@ -92,7 +92,10 @@ export async function renderService(
       ...(await attributed('process', () => renderProcess(service.process, renderer, context))),
       ...(steps.some(({ type }) => type === 'adopted') ? { adopted: true } : {}),
     },
-    health: settings === undefined ? health : containerHealth(settings, containerName(service.name), health),
+    health:
+      settings === undefined
+        ? health
+        : containerHealth(settings, containerName(service.name), health, service.health?.timeout),
     logs: await attributed('logs', () => renderLogs(service.logs, renderer)),
     metrics: await attributed('metrics', () => renderMetrics(service.metrics, renderer)),
     ...(supplied === undefined ? {} : { supplied: supplied.versions }),

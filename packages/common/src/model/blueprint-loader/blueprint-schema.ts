@@ -87,7 +87,7 @@ const health: JsonSchema = {
     probes: { type: 'array', items: text, maxItems: 20 },
     primary: text,
     interval: durationSchema,
-    timeout: durationSchema,
+    timeout: durationOrParameter,
     healthyFor: durationSchema,
     provedByTraffic: { type: 'boolean' },
     deadline: durationOrParameter,

@@ -191,7 +191,9 @@ function compileService(
     ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
     ...(blueprint.replaces === undefined ? {} : { replaces: blueprint.replaces }),
     ...(blueprint.follows === undefined ? {} : { follows: blueprint.follows }),
-    health: blueprint.health ? withDuration(blueprint.health, 'deadline', params) : null,
+    health: blueprint.health
+      ? withDuration(withDuration(blueprint.health, 'deadline', params), 'timeout', params)
+      : null,
     ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
     metrics: blueprint.metrics ?? [],
     logs: blueprint.logs ?? [],

@@ -117,3 +117,24 @@ t.test('agents get plain durations and single packages, as older ones expect', a
   t.match(step('prepare'), { timeout: '15m', isPreparation: true });
   t.notOk(step('package')?.isPreparation ?? step('environment')?.isPreparation);
 });
+
+t.test('an application or a container can give its health check more time', async (t) => {
+  for (const base of [{}, { blueprint: 'container', params: { image: 'registry.example/shop:1' } }]) {
+    const services = on('a', { params: { healthTimeout: '9s' } }, base);
+    t.same(
+      services.map(({ health }) => health?.timeout),
+      ['2s', '9s'],
+    );
+  }
+});
+
+t.test('"restore: safe" covers migrations, except one that denies it', async (t) => {
+  const { migrate } = shop.tasks;
+  const tasks = { migrate, drop: { ...migrate, oldVersionWorks: false } };
+  const works = (restore: string) =>
+    on('a', {}, { tasks, params: { ...shop.params, restore } })[0]?.tasks?.map(
+      (task) => task.oldVersionWorks,
+    );
+  t.same(works('auto'), [false, false]);
+  t.same(works('safe'), [true, false]);
+});

@@ -16,14 +16,22 @@ function timeoutMs({ timeout, beforeRollout }: TaskSpec): number {
   return parseDuration(timeout ?? (beforeRollout ? '4m' : '1h'));
 }
 
+/** Whether a blueprint runs a user's own program, and so has the parameter `restore`. */
+export function isApplication(blueprint: string): boolean {
+  return blueprint === 'app' || blueprint === 'container';
+}
+
 /** The tasks of a service. `images`: those of its container. */
 export function compileTasks(
   service: ServiceSpec,
   blueprint: Blueprint,
   images: PinnedImages | undefined,
 ): ManifestTask[] {
+  const isSafe =
+    isApplication(blueprint.name) &&
+    resolveEachLayer(blueprint, service).every(({ params }) => params['restore'] === 'safe');
   return Object.entries(service.tasks ?? {}).map(([name, task]) => {
-    const { command, schedule, timeZone = 'UTC', nodes = 'one', oldVersionWorks = false } = task;
+    const { command, schedule, timeZone = 'UTC', nodes = 'one', oldVersionWorks = isSafe } = task;
     return {
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
       ...(task.arguments && { arguments: true }),
