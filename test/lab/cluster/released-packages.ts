@@ -3,8 +3,8 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectory, cached } from '../machine/base.js';
 
-/** 0.2.0. */
-const lastRelease = '46fb25b166a3fb0abcc5a68c2228b861a3ea1a9c';
+/** 0.3.0. */
+const lastRelease = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
 const repository = join(import.meta.dirname, '../../../..');
 
 /**

@@ -12,7 +12,7 @@ import { packageFiles, packagesDirectory } from '../../cluster/shoal.js';
 import { run } from '../../machine/command.js';
 import { ensureGitLayers, settled, startGitServer } from '../git/git-server.js';
 
-// A cluster from the packages of 0.2.0 follows Git, and runs Miniflux with PostgreSQL behind a route with a password.
+// A cluster from the packages of 0.3.0 follows Git, and runs Miniflux with PostgreSQL behind a route with a password.
 // It is upgraded to this version under load.
 
 t.setTimeout(1_500_000);
@@ -57,8 +57,7 @@ async function statusAt(address: string, headers: Record<string, string>): Promi
 /** The example, with a virtual host in place of its load balancer's `service`. */
 function specText(): string {
   const example = readFileSync(join(root, 'examples/miniflux/cluster.yaml'), 'utf8');
-  // 0.2.0 has no local proxy.
-  const spec = parse(example.replace(', via: proxy', ''));
+  const spec = parse(example);
   Object.assign(spec.services.feeds.params, {
     url: `http://${controller.address}:8000/feeds`,
     sha256: sha256(program),
@@ -74,7 +73,7 @@ function specText(): string {
 }
 
 let commit = '';
-t.test('0.2.0 sets it up from a commit', { bail: true }, async (t) => {
+t.test('0.3.0 sets it up from a commit', { bail: true }, async (t) => {
   await controller.exec('cat > /srv/feeds', { input: program });
   const fileServer = `http.createServer((_, answer) => fs.createReadStream('/srv/feeds').pipe(answer)).listen(8000)`;
   await controller.exec(['systemd-run', '/usr/lib/shoal/node', '-e', fileServer]);
@@ -89,7 +88,7 @@ t.test('0.2.0 sets it up from a commit', { bail: true }, async (t) => {
     const answers = async () => (await statusAt(address, guarded)) === 200;
     await lab.waitFor(answers, { what: `the application behind ${address}`, timeoutMs: 120_000 });
   }
-  t.same(await versions(), ['0.2.0', '0.2.0', '0.2.0']);
+  t.same(await versions(), ['0.3.0', '0.3.0', '0.3.0']);
 });
 
 /** Each of its requests uses the database. */
@@ -123,11 +122,7 @@ t.test('the unchanged spec applies, and brings the new blueprints', async (t) =>
   await controller.write('/root/cluster.yaml', specText());
   const plan = await cluster.ask<Plan>('plan', '/root/cluster.yaml');
   t.same([plan.changes, plan.warnings], [[], []]);
-  t.same(plan.blueprints.map(({ before }) => before).sort(), [
-    'app@1.0.0',
-    'haproxy@1.5.0',
-    'postgresql@1.1.0',
-  ]);
+  t.same(plan.blueprints.map(({ before }) => before).sort(), ['app@1.1.0', 'haproxy@1.6.0']);
   const load = startLoad();
   t.teardown(() => load.stop());
   await cluster.shoal(['git', 'retry'], patiently);
@@ -135,7 +130,6 @@ t.test('the unchanged spec applies, and brings the new blueprints', async (t) =>
   const isWell = async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === 3;
   await lab.waitFor(isWell, { what: 'all nodes', timeoutMs: 120_000 });
   t.match(await cluster.ask<StatusView>('status'), { revision: { running: 2 }, git: { paused: null } });
-  // Restarting the database switches its primary, and that restarts all users of `{ address: db }` at once.
   t.comment(describeLoad(await load.stop()));
   for (const { address } of nodes) t.equal(await statusAt(address, { host: guarded.host }), 401);
 });
