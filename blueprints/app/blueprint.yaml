@@ -177,6 +177,7 @@ parameters:
     default: SIGTERM
     description: Signal that asks the program to stop gracefully. Its main process gets the signal before the child processes
   #include shared/systemd/stop-timeout.yaml
+  #include shared/systemd/stream-grace.yaml
   signalAll:
     type: boolean
     default: false
@@ -357,9 +358,11 @@ health:
   timeout: "{{ params.healthTimeout }}"
   deadline: "{{ params.startTimeout }}"
 
-# Without a log of requests, nothing shows whether the load balancers have stopped sending them.
+# Without a log of requests, only the load balancers' confirmation shows that they have stopped sending them.
 drain:
   settle: 5s
+  minimum: 0s
+  grace: "{{ params.streamGrace }}"
   from: environment
   surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
 

@@ -253,6 +253,7 @@ parameters:
     default: ""
     description: Signal that asks the program to stop gracefully. If empty, the image's STOPSIGNAL is used
   #include shared/systemd/stop-timeout.yaml
+  #include shared/systemd/stream-grace.yaml
   logFormat:
     type: string
     enum: [plain, json, combined]
@@ -349,8 +350,8 @@ health:
   url: "{% if params.port > 0 %}{% if params.healthPath == '' %}tcp{% else %}http{% endif %}://{{ checked }}:{{ params.port }}{{ params.healthPath }}{% endif %}"
   timeout: "{{ params.healthTimeout }}"
 
-# Without a log of requests, nothing shows whether the load balancers have stopped sending them.
-drain: { settle: 5s }
+# Without a log of requests, only the load balancers' confirmation shows that they have stopped sending them.
+drain: { settle: 5s, minimum: 0s, grace: "{{ params.streamGrace }}" }
 
 logs:
   - { source: stdout, container: stdout, when: params.logFormat == 'plain' }

@@ -81,6 +81,7 @@ function specOf(name, version, tree) {
     ...(name === 'shoal-controller'
       ? ['Requires(post): shadow-utils', 'Recommends: openssh-clients', 'Recommends: git-core']
       : []),
+    ...(name === 'shoal-agent' ? ['Recommends: iproute'] : []),
     '%description',
     ...description.map((line) => line.replace(/^ \.?/, '')),
     '%install',

@@ -77,6 +77,10 @@ export class FakeConverger implements Converger {
     return this.drained;
   }
 
+  async openRequests(): ReturnType<Converger['openRequests']> {
+    return { awaited: '', open: '', requests: 0 };
+  }
+
   async drain(services: readonly string[]): Promise<void> {
     this.drained = services;
     this.listener.reportChanged();

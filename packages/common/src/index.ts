@@ -190,6 +190,7 @@ export * from './model/references/service-references.js';
 export * from './model/references/upload-references.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/sites.js';
+export { type BalancerTimeouts, balancerTimeouts } from './model/routing/timeouts.js';
 export { type TracedRequest, traceRequest } from './model/routing/trace-request.js';
 export * from './model/secrets/context.js';
 export * from './model/secrets/redactor.js';

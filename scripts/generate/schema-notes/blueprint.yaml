@@ -255,11 +255,13 @@ drain.quiet:
   default: 1s
 drain.from: Id of the first step that can disturb the process. Those before it run without a drain.
 drain.settle:
-  description: Minimum duration of a drain, which gives load balancers time to notice it.
+  description: Minimum duration of a drain that load balancers don't confirm, which gives them time to notice it.
   default: 3s
-drain.timeout:
-  description: Maximum duration of a drain. The change then continues even if requests still arrive.
-  default: 30s
+drain.minimum: Minimum duration of a drain that all load balancers confirm. By default, it is settle if you set that, and otherwise 0s.
+drain.grace: { description: How long streams and WebSockets may continue during a drain., default: 10s }
+drain.timeout: >-
+  Maximum duration of a drain. The change then continues even if requests still arrive or are open. By default, new
+  requests get 30s to stop, and open ones then get the load balancers' readTimeout plus 30s.
 drain.handOver: Command that passes this node's work to others before a restart or removal. If it fails, so does the change.
 drain.surge: A temporary second copy, which serves while the only instance restarts.
 drain.surge.unit: The systemd unit of the copy; a template.

@@ -16,6 +16,7 @@ import type { CredentialBundle } from '../trust/certificates/supply.js';
 import type { SecretValue } from '../trust/secrets/secret-store.js';
 import type { ServiceCommands } from './commands/service-commands.js';
 import type { ServiceLeftovers } from './commands/service-leftovers.js';
+import type { OpenState } from './drain/open-requests.js';
 import type { RepairOutcome } from './model/outcome.js';
 import type { ConvergeState } from './model/state.js';
 
@@ -102,6 +103,8 @@ export interface Converger {
    * and controller.
    */
   drain(services: readonly string[]): Promise<void>;
+  /** What such a service is still working on. The first call starts the time limits. */
+  openRequests(service: string): Promise<OpenState>;
   /** Members or lease changed: renders the templates again after a short delay, and applies them. */
   factsChanged(): void;
 }

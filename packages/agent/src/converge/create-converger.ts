@@ -20,6 +20,7 @@ import { convergePaths } from './context/paths.js';
 import { Progress } from './context/progress.js';
 import type { Converger } from './converger.js';
 import { Drains } from './drain/drains.js';
+import { OperatorDrains } from './drain/operator-drains.js';
 import { isStandby } from './drain/standby.js';
 import { DriftRecord } from './drift/drift-record.js';
 import { DriftRepair } from './drift/drift-repair.js';
@@ -130,6 +131,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     actions: new ServiceActions({ ...forCommands, host, tasks }),
     commands: new ServiceCommands({ ...parts, loop, attempts }),
     leftovers: new ServiceLeftovers({ host, loop, rendering }),
+    operatorDrains: new OperatorDrains({ host, checkDrain: options.checkDrain }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
   });
 }

@@ -24,6 +24,8 @@ import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { AgentStop } from './context/agent-stop.js';
 import type { ConvergeListener } from './context/listener.js';
 import type { Converger, OfferOptions } from './converger.js';
+import type { OpenState } from './drain/open-requests.js';
+import type { OperatorDrains } from './drain/operator-drains.js';
 import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
@@ -50,6 +52,7 @@ export interface ConvergerDeps extends ReportDeps {
   readonly commands: ServiceCommands;
   readonly leftovers: ServiceLeftovers;
   readonly tasks: NodeTasks;
+  readonly operatorDrains: OperatorDrains;
   readonly stop: AgentStop;
   readonly stopGraceMs: number;
   readonly listener: ConvergeListener;
@@ -227,9 +230,14 @@ export class HostConverger implements Converger {
     return this.#deps.drains.surges;
   }
 
+  openRequests(service: string): Promise<OpenState> {
+    return this.#deps.operatorDrains.look(service);
+  }
+
   async drain(services: readonly string[]): Promise<void> {
-    const { drains, host, logger } = this.#deps;
+    const { drains, operatorDrains, host, logger } = this.#deps;
     drains.ask(services);
+    operatorDrains.reset();
     const error = await host.state.remember({ drained: [...services] });
     if (error !== undefined) logger.error({ err: error }, 'the drain requests could not be saved');
   }

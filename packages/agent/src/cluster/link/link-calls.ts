@@ -6,6 +6,8 @@ import { TransientError } from '../../host/step-error.js';
 import type { SignCertificate } from '../../trust/certificates/issuer.js';
 
 const timeoutMs = 10_000;
+/** Held requests wait for this answer. The controller gives load balancers 2.5 s. */
+const drainTimeoutMs = 4000;
 
 /** What the converger asks the controller, over the link that is open at that moment. */
 export function linkCalls(client: () => LinkClient | undefined): {
@@ -13,18 +15,22 @@ export function linkCalls(client: () => LinkClient | undefined): {
   readonly tasks: TaskController;
   readonly checkDrain: CheckDrain;
 } {
-  const call = <T>(send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown) =>
+  const call = <T>(
+    send: (link: LinkClient, options: CallOptions, done: requestCallback<T>) => unknown,
+    ms = timeoutMs,
+  ) =>
     new Promise<T>((resolve, reject) => {
       const link = client();
       if (link === undefined) throw new TransientError("the controller can't be reached");
-      send(link, { deadline: Date.now() + timeoutMs }, (failure, answer) =>
+      send(link, { deadline: Date.now() + ms }, (failure, answer) =>
         answer === undefined ? reject(fromServiceError(failure)) : resolve(answer),
       );
     });
   return {
     sign: (name, csrPem) =>
       call((link, options, done) => link.SignCertificate({ name, csrPem }, options, done)),
-    checkDrain: (question) => call((link, options, done) => link.CheckDrain(question, options, done)),
+    checkDrain: (question) =>
+      call((link, options, done) => link.CheckDrain(question, options, done), drainTimeoutMs),
     tasks: {
       claim: (claim) => call((link, options, done) => link.ClaimTask(claim, options, done)),
       report: (run) => call((link, options, done) => link.ReportTaskRun(run, options, done)),

@@ -8,6 +8,7 @@ import {
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
 import type { Membership } from '../../membership/membership.js';
+import { idleConnections } from '../../observe/host/idle-connections.js';
 import type { Telemetry } from '../../observe/telemetry.js';
 import { noSupply, openSupply } from '../../trust/certificates/supply.js';
 import type { CheckpointFiles } from '../../trust/enroll/checkpoint-files.js';
@@ -36,12 +37,21 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
   return {
     stateCopy: async () => ({ copy: await checkpoint.copy() }),
     address,
-    pool: ({ service, hosts }) => {
-      const { pools = {} } = converger.inForce();
+    pool: async ({ service, hosts, balancers, servers }) => {
+      const { pools = {}, services } = converger.inForce();
       if (!Object.hasOwn(pools, service)) return {};
       const used = new Set(pools[service]?.map(backendId));
-      return { exists: true, hosts: hosts.filter((host) => used.has(host)) };
+      const idle = await idleConnections(
+        services.filter(({ name }) => balancers.includes(name)),
+        servers,
+      );
+      return {
+        exists: true,
+        hosts: hosts.filter((host) => used.has(host)),
+        ...(idle !== undefined && { idleConnections: idle }),
+      };
     },
+    openRequests: ({ service }) => converger.openRequests(service),
     answers: (request) => telemetry.traffic.answers(request),
     findPrograms: () =>
       orError(async () => ({ programsJson: JSON.stringify(await converger.findPrograms()) })),

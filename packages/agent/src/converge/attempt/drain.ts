@@ -1,19 +1,22 @@
 import { backendId, formatDuration, listed } from '@shoal/common';
 import { attemptSignals, Interrupted, neverSuperseded, throwIfStopped } from '../context/signals.js';
+import { guardsOf } from '../drain/guards.js';
+import { OpenRequests } from '../drain/open-requests.js';
 import { type PeerAvailability, peerAvailability } from '../drain/peer-availability.js';
-import { drainProgress } from '../drain/progress.js';
+import { type DrainProgress, drainProgress } from '../drain/progress.js';
 import type { RenderedDrain, RenderedService } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
+import { finishRequests } from './finish-requests.js';
 import { announceChange, releaseRequests } from './hold.js';
 
 /** Name of the drain step in events. */
 const step = 'drain';
 
-/** How often to check whether requests have stopped, in milliseconds. */
+/** How often to check whether another node serves, in milliseconds. */
 const lookMs = 100;
-/** How often to ask load balancers that still use the node, in milliseconds. */
-const askMs = 500;
+/** How often to ask load balancers, in milliseconds. */
+const askMs = 250;
 
 type Draining = Pick<
   AttemptContext,
@@ -29,7 +32,7 @@ type Draining = Pick<
 >;
 
 /**
- * Asks load balancers to stop using a service, and waits until requests stop. The request is in the journal
+ * Asks load balancers to stop using a service, and waits until it has no requests. The request is in the journal
  * first, so that the next agent repeats it if this one is killed. A service that an operator has drained goes
  * through the same wait, because the drain may be new or may be cancelled meanwhile. A service that no other
  * node serves isn't drained.
@@ -40,43 +43,74 @@ export async function drainService(service: string, drain: RenderedDrain, attemp
     progress.event(service, step, 'output', 'no other node serves it, so it is changed without draining');
     return;
   }
-  const { quietMs, settleMs } = drain;
   await journal.append({ kind: 'draining', service });
   announceChange(service, 'draining', attempt);
   drains.begin(service);
   const request = drains.isAsked(service)
     ? 'already drained by an operator'
     : 'asked load balancers to send no new requests';
-  const wait = `at least ${formatDuration(settleMs)}, until no request arrives for ${formatDuration(quietMs)}`;
-  progress.event(service, step, 'started', `${request}; waiting ${wait}`);
-  const end = attempt.host.clock.elapsed() + drain.timeoutMs;
-  const result = await waitForSilence(service, drain, attempt);
-  // A blueprint without time to settle expects no load balancer to follow.
-  if (settleMs > 0) await waitForBalancers(service, end, attempt);
-  announceChange(service, 'changing', attempt);
+  const outer = drain.outerMs ? `; outer load balancers get ${formatDuration(drain.settleMs)} to notice` : '';
+  progress.event(service, step, 'started', request + outer);
+  const result = await waitUntilDrained(service, drain, attempt);
   progress.event(service, step, 'done', result);
 }
 
-/**
- * A busy load balancer can need longer than `settle`, and without an access log the node can't see that. Without the
- * controller, only the time counts. `end`: by `Clock.elapsed`. `port`: wait for the second copy there instead.
- */
-async function waitForBalancers(service: string, end: number, attempt: Draining, port = 0): Promise<void> {
-  const { host, signals, progress, checkDrain, drains } = attempt;
-  const hasSurge = drains.surges.has(service);
-  for (let isWaiting = false; ; isWaiting = true) {
-    const { pending = [], notVerified = [] } =
-      (await checkDrain?.({ service, hasSurge, port }).catch(() => undefined)) ?? {};
-    if (hasSurge && isPooledHere(service, port, attempt))
+/** Waits until new requests stop, and then for the open ones. `port`: of the second copy there instead. */
+async function waitUntilDrained(
+  service: string,
+  drain: RenderedDrain,
+  attempt: Draining,
+  port = 0,
+): Promise<string> {
+  const { host, drains, progress } = attempt;
+  const begun = host.clock.elapsed();
+  const requests = new OpenRequests({ service, port, hasSurge: drains.surges.has(service) }, attempt);
+  const { state, doubts } = await waitForLastRequest(service, drain, requests, attempt, port);
+  if (port === 0) announceChange(service, 'changing', attempt);
+  if (drain.settleMs > 0)
+    await finishRequests(service, step, requests.watch(drain, host.clock.elapsed() - begun), attempt);
+  if (requests.problem !== '') doubts.push(`open requests can't be seen, because ${requests.problem}`);
+  if (doubts.length > 0)
+    progress.event(service, step, 'warning', `the drain is not verified: ${listed(doubts, 3, '; ')}`);
+  const after = `after ${formatDuration(Math.round((host.clock.elapsed() - begun) / 100) * 100)}`;
+  return state === 'drained' ? `drained ${after}` : `requests still arrive ${after}; continuing anyway`;
+}
+
+/** Load balancers can need more or less time than `settle`. Without the controller, only the time and the log count. */
+async function waitForLastRequest(
+  service: string,
+  drain: RenderedDrain,
+  requests: OpenRequests,
+  attempt: Draining,
+  port: number,
+): Promise<{ readonly state: DrainProgress; readonly doubts: string[] }> {
+  const { host, signals, progress, traffic, drains, journal } = attempt;
+  const { clock } = host;
+  const begun = clock.elapsed();
+  // In a rollback, a load balancer may not yet report that it has just added the node. A guard brings other clients.
+  const trustsPools = !journal.failure() && guardsOf(service, host.state.current.services).length === 0;
+  let confirmedAt: number | undefined;
+  for (let isReported = false; ; await clock.sleep(askMs, signals.wakes)) {
+    // A blueprint without time to settle expects no load balancer to follow.
+    const answer = drain.settleMs > 0 ? await requests.ask() : undefined;
+    const pending = [...(answer?.pending ?? [])];
+    if (drains.surges.has(service) && isPooledHere(service, port, attempt))
       pending.push("this node's load balancer still uses it");
+    const isConfirmed = trustsPools && answer?.confirmed && (await requests.hasOnlyBalancers());
+    confirmedAt = isConfirmed ? (confirmedAt ?? clock.elapsed()) : undefined;
     throwIfStopped(signals);
-    if (pending.length === 0 || host.clock.elapsed() >= end) {
-      const doubts = listed([...pending, ...notVerified], 3, '; ');
-      if (doubts !== '') progress.event(service, step, 'warning', `the drain is not verified: ${doubts}`);
-      return;
-    }
-    if (!isWaiting) progress.event(service, step, 'output', `waiting, because ${listed(pending, 3, '; ')}`);
-    await host.clock.sleep(askMs, signals.wakes);
+    const seen = port === 0 ? traffic.lastSeen(service) : undefined;
+    const elapsedMs = clock.elapsed() - begun;
+    const state = drainProgress(drain, {
+      elapsedMs,
+      sinceRequestMs: seen === undefined ? undefined : clock.now() - seen,
+      confirmedMs: confirmedAt === undefined ? undefined : clock.elapsed() - confirmedAt,
+    });
+    if (state === 'waiting') continue;
+    if (pending.length === 0 || elapsedMs >= drain.timeoutMs)
+      return { state, doubts: [...pending, ...(answer?.notVerified ?? [])] };
+    if (!isReported) progress.event(service, step, 'output', `waiting, because ${listed(pending, 3, '; ')}`);
+    isReported = true;
   }
 }
 
@@ -97,10 +131,11 @@ export async function endSurge(service: string, given: Draining): Promise<void> 
   const { port } = drains.surges.get(service) ?? {};
   if (port !== undefined) {
     const attempt = { ...given, signals: attemptSignals(given.signals, neverSuperseded) };
-    const end = host.clock.elapsed() + drain.timeoutMs;
+    const settledAt = host.clock.elapsed() + drain.settleMs;
     progress.event(service, 'surge', 'output', `draining and stopping the copy on port ${port}`);
-    await host.clock.sleep(drain.settleMs, attempt.signals.ending);
-    await uninterrupted(() => waitForBalancers(service, end, attempt, port));
+    await uninterrupted(() => waitUntilDrained(service, drain, attempt, port));
+    const { stopping, ending } = attempt.signals;
+    if (stopping.aborted) await host.clock.sleep(Math.max(0, settledAt - host.clock.elapsed()), ending);
     drains.surge(service, undefined);
   }
   await host.supervisor.stop(process);
@@ -142,26 +177,6 @@ function elsewhereNow(service: string, facts: AttemptContext['facts']): PeerAvai
   return found === 'nowhere' && isRejoining ? 'runs' : found;
 }
 
-async function waitForSilence(
-  service: string,
-  drain: RenderedDrain,
-  { host, signals, traffic }: Pick<AttemptContext, 'host' | 'signals' | 'traffic'>,
-): Promise<string> {
-  const { clock } = host;
-  const begun = clock.elapsed();
-  for (;;) {
-    throwIfStopped(signals);
-    const seen = traffic.lastSeen(service);
-    const sinceRequestMs = seen === undefined ? undefined : clock.now() - seen;
-    const snapshot = { elapsedMs: clock.elapsed() - begun, sinceRequestMs };
-    const state = drainProgress(drain, snapshot);
-    const after = `after ${formatDuration(Math.round(snapshot.elapsedMs / 100) * 100)}`;
-    if (state === 'drained') return `drained ${after}`;
-    if (state === 'timeout') return `requests still arrive ${after}; continuing anyway`;
-    await clock.sleep(lookMs, signals.wakes);
-  }
-}
-
 /**
  * Waits until load balancers outside the cluster use a service again after its drain. Otherwise the next node
  * would be drained while they still avoid this one.
@@ -173,7 +188,8 @@ export async function waitForReturn(
   if (!drain?.outerMs || attempt.drains.has(name)) return;
   const text = `waiting ${formatDuration(drain.outerMs)} for outer load balancers to use it again`;
   attempt.progress.event(name, step, 'output', text);
-  await waitForSilence(name, { ...drain, quietMs: 0, settleMs: drain.outerMs, timeoutMs: 0 }, attempt);
+  await attempt.host.clock.sleep(drain.outerMs, attempt.signals.wakes);
+  throwIfStopped(attempt.signals);
 }
 
 /** Lets load balancers use the service again. Does nothing if this attempt isn't draining or holding it. */

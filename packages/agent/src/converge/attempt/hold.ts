@@ -2,12 +2,14 @@ import { listed } from '@shoal/common';
 import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
 import { throwIfStopped } from '../context/signals.js';
 import { inPlace } from '../drain/guards.js';
+import { OpenRequests } from '../drain/open-requests.js';
 import { peerAvailability } from '../drain/peer-availability.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
 import { type FutureService, isDisruptive } from './disruptive-steps.js';
+import { finishRequests } from './finish-requests.js';
 
 /** Name of the step in events. */
 const step = 'hold';
@@ -20,7 +22,7 @@ const lastRequestsMs = 1000;
 
 type Holding = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'backgroundUpdates'
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'backgroundUpdates' | 'checkDrain'
 >;
 
 /** Lets load balancers know that this instance's assets may differ from those of the others. */
@@ -55,6 +57,10 @@ export async function holdRequests(service: Omit<FutureService, 'drain'>, attemp
   drains.phases.enter(name, 'restarting');
   await host.clock.sleep(lastRequestsMs, signals.wakes);
   throwIfStopped(signals);
+  const requests = new OpenRequests({ service: name, isHeld: silent.length === 0 }, attempt);
+  await requests.ask();
+  const { drain = {} } = host.state.current.services.find((one) => one.name === name) ?? {};
+  await finishRequests(name, step, requests.watch(requests.heldLimits(drain)), attempt);
 }
 
 /** Does nothing if no requests are held. */

@@ -31,7 +31,13 @@ const oldWorkersMs = 200;
  * For a rehearsal, or a restart after an update, if the blueprint has no drain. Clients that don't use the load balancers
  * keep coming, so the wait is short.
  */
-const rehearsalDrain: RenderedDrain = { on: 'change', quietMs: 1000, settleMs: 4000, timeoutMs: 8000 };
+const rehearsalDrain: RenderedDrain = {
+  on: 'change',
+  quietMs: 1000,
+  settleMs: 4000,
+  minimumMs: 0,
+  timeoutMs: 8000,
+};
 
 /**
  * The change of one service, and what happens around it: the service is drained before, rehearsed, released,

@@ -18,6 +18,7 @@ export class Drains {
   #standby: readonly string[] = [];
   #asked: readonly string[] = [];
   #stopped: readonly string[] = [];
+  #extraTimeMs = 0;
 
   /** `changed` is called when the tag changes. `findStandby`: the refused services to drain now. */
   constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
@@ -98,8 +99,19 @@ export class Drains {
     this.#changed();
   }
 
+  /** By how much the controller should extend the running attempt's deadline. */
+  get extraTimeMs(): number {
+    return this.#extraTimeMs;
+  }
+
+  needTime(ms: number): void {
+    this.#extraTimeMs += ms;
+    this.#changed();
+  }
+
   /** No attempt is running. */
   endAll(): void {
+    this.#extraTimeMs = 0;
     this.phases.clear();
     this.distrust();
     for (const service of this.#surges.keys()) this.surge(service, undefined);

@@ -1,9 +1,14 @@
-import type { GatePolicy, ManifestService, MemberView, NodeReport, TrafficWindow } from '@shoal/common';
-import { until } from '@shoal/common/testing/until';
+import type {
+  DrainAnswer__Output,
+  GatePolicy,
+  ManifestService,
+  MemberView,
+  NodeReport,
+  TrafficWindow,
+} from '@shoal/common';
 import type { OpenTally, TrafficReader } from '../../observe/traffic/window.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import { manifestOf, member, startHost, toyService } from '../testing/harness.test.support.js';
-import type { CheckDrain } from './progress.js';
 
 type Case = { testdir(): string; teardown(f: () => unknown): void };
 
@@ -53,12 +58,21 @@ export interface Scene {
   told(): string[];
 }
 
+const noAnswer: DrainAnswer__Output = {
+  pending: [],
+  notVerified: [],
+  confirmed: false,
+  balancers: [],
+  ports: [],
+  readTimeoutMs: 0,
+};
+
 /** Makes one; `port`: where its toy listens on 127.41.0.1. */
 export async function scene(
   t: Case,
   port: number,
   members: MemberView[] = [other()],
-  checkDrain?: CheckDrain,
+  answer?: () => Promise<Partial<DrainAnswer__Output>>,
 ): Promise<Scene> {
   // tap deletes the directory before it stops the host, unless the first teardown is registered earlier.
   t.teardown(() => {});
@@ -67,7 +81,7 @@ export async function scene(
   const host = await startHost(t, {
     dataDir: `${directory}/data`,
     traffic,
-    checkDrain,
+    checkDrain: answer && (async () => ({ ...noAnswer, ...(await answer()) })),
     address: '127.41.0.1',
     members: [member('one', '127.41.0.1'), ...members],
   });
@@ -95,20 +109,14 @@ const quick: GatePolicy = { observeMs: 600 };
 export const goodMinute: TrafficWindow = { ms: 60_000, requests: 6000, errors: 0, latency: [] };
 
 /** Offers with a policy of the gate, and waits for the outcome. */
-export async function change(
+export function change(
   s: Pick<Scene, 'host'>,
   revision: number,
   services: ManifestService[],
   gate: GatePolicy = quick,
 ): Promise<NodeReport> {
-  const manifest = manifestOf(revision, ...services);
   s.host.events.length = 0;
-  const hash = s.host.offer(manifest, false, gate);
-  return until('the outcome', () => {
-    const report = s.host.converger.report();
-    const ended = report.state === 'IDLE' || report.state === 'FAILED';
-    return ended && [report.runningHash, report.failedHash].includes(hash) ? report : undefined;
-  });
+  return s.host.converge(manifestOf(revision, ...services), false, gate);
 }
 
 /** A toy whose body is its pool. */

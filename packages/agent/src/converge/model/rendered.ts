@@ -281,6 +281,12 @@ export interface RenderedDrain {
   readonly quietMs: number;
   readonly settleMs: number;
   readonly timeoutMs: number;
+  /** Replaces `settleMs` if all load balancers confirm the drain. Absent: nothing does. */
+  readonly minimumMs?: number;
+  /** For streams. Absent: the default. */
+  readonly graceMs?: number;
+  /** `timeoutMs` if the blueprint sets it. It then also limits the wait for open requests. */
+  readonly limitMs?: number;
   /**
    * How long load balancers outside the cluster need to notice a change of the service's health, in
    * milliseconds. `settleMs` and `timeoutMs` allow for it. Absent: none checks the service.

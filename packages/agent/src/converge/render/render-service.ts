@@ -37,7 +37,7 @@ import type {
 import { localProxies } from '../proxy/local-proxy.js';
 import { outerWaitOf, type TemplateContext, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
-import { renderDrain } from './render-drain.js';
+import { digestedDrain, renderDrain } from './render-drain.js';
 import { withoutRequirements } from './render-package.js';
 import { renderPublishes } from './render-publishes.js';
 import { renderStep } from './render-step.js';
@@ -116,7 +116,11 @@ export async function renderService(
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));
   // CA and CRL are in steps, and a service that an earlier agent applied must keep its digest.
   const withoutTrust = { ...parts, supplied: supplied && { ...supplied.versions, trust: undefined } };
-  const digested = { ...withoutTrust, steps: steps.map(withoutRequirements) };
+  const digested = {
+    ...withoutTrust,
+    steps: steps.map(withoutRequirements),
+    drain: drain && digestedDrain(drain),
+  };
   const digest = renderer.digestOf(canonicalJson(JSON.parse(JSON.stringify(digested))));
   const ports = await attributed('ports', () => renderPorts(service.ports, renderer, container?.published));
   const replaces = await attributed('replaces', () => renderReplaced(service.replaces, renderer));

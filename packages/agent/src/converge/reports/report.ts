@@ -53,6 +53,7 @@ export function buildReport(deps: ReportDeps): NodeReport {
     evidence: [...evidence],
     convergingHash: phase === 'idle' ? '' : (awaits ?? progress.hash),
     draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],
+    ...(drains.extraTimeMs > 0 && { extraTimeMs: drains.extraTimeMs }),
     retry: postponed === undefined ? null : retryOf(postponed),
     drifts: { found: drift.report() },
     certificates: { found: certificates },

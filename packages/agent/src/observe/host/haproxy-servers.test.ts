@@ -1,5 +1,5 @@
 import t from 'tap';
-import { maxServers, parseHaproxyServers } from './haproxy-servers.js';
+import { maxServers, parseHaproxyServers, parseIdleConnections } from './haproxy-servers.js';
 
 const head = '# pxname,svname,scur,status,last_chk,type,addr,';
 
@@ -35,4 +35,11 @@ t.test('only some servers of a large pool are reported, and other pages are igno
   t.equal(Object.keys(values).length, 2 * maxServers);
   t.strictSame(parseHaproxyServers(`${head}\n,,,\n"\n`), {});
   for (const other of ['', '<html>', 'up 1']) t.equal(parseHaproxyServers(other), undefined);
+});
+
+t.test('idle connections are added up by address, unless some have none', async (t) => {
+  const page = '# pxname,addr,srv_icur\na,h:80,2\na_any,h:80,1\na,0.0.0.0:0,0\nb,h:8080,4\nb,0.0.0.0:0,1\n';
+  t.equal(parseIdleConnections(page, ['h:80']), 3);
+  t.equal(parseIdleConnections(page, ['h:8080']), undefined);
+  t.equal(parseIdleConnections('<html>', ['h:80']), undefined);
 });

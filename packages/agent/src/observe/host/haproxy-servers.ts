@@ -57,6 +57,24 @@ export function parseHaproxyServers(text: string): MetricValues | undefined {
   return values;
 }
 
+/** The idle connections to these servers (host:port) on the same page. Undefined if it doesn't show them. */
+export function parseIdleConnections(text: string, servers: readonly string[]): number | undefined {
+  const [head = '', ...lines] = text.split('\n');
+  const [address = -1, idle = -1] = ['addr', 'srv_icur'].map((name) => fieldsOf(head).indexOf(name));
+  if (idle < 0) return undefined;
+  const rowsOf = (addresses: readonly string[]): string[][] =>
+    lines
+      .filter((line) => addresses.some((one) => line.includes(one)))
+      .map(fieldsOf)
+      .filter((fields) => addresses.includes(fields[address] ?? ''));
+  const rows = rowsOf(servers);
+  // Blueprints before 1.7.0 keep such connections, which may lead to any server of their backend.
+  const isUnclear = rowsOf([anyAddress]).some(
+    (any) => Number(any[idle]) > 0 && rows.some(([backend]) => backend === any[0]),
+  );
+  return isUnclear ? undefined : rows.reduce((sum, fields) => sum + (Number(fields[idle]) || 0), 0);
+}
+
 /** `UP`, `UP 1/3` (a check failed), `DOWN`, `DOWN 1/2`, `NOLB`, `DRAIN`, `no check`. */
 function take(server: Server, status: string): void {
   if (status.startsWith('DOWN')) server.up = false;

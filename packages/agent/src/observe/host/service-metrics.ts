@@ -73,7 +73,8 @@ export async function readServiceMetrics(
   return parsers[source.type](text, memory);
 }
 
-function fetchText(url: string, timeoutMs: number): Promise<string> {
+/** Rejects unless the page has the status 200. */
+export function fetchText(url: string, timeoutMs: number, mostBytes: number = maxBytes): Promise<string> {
   return new Promise((resolve, reject) => {
     // The limit covers the whole response: a slow one would delay all samples.
     const request = get(url, { signal: AbortSignal.timeout(timeoutMs), agent: false }, (response) => {
@@ -81,7 +82,7 @@ function fetchText(url: string, timeoutMs: number): Promise<string> {
       let bytes = 0;
       response.on('data', (chunk: Buffer) => {
         bytes += chunk.length;
-        if (bytes > maxBytes) request.destroy(new Error('answer too large'));
+        if (bytes > mostBytes) request.destroy(new Error('answer too large'));
         else parts.push(chunk);
       });
       response.on('end', () => {

@@ -26,7 +26,7 @@ export type Baseline = Readonly<Record<string, TrafficWindow | undefined>>;
 type Waiting = Pick<TaskContext, 'signal' | 'progress'> & Partial<Pick<TaskContext, 'params'>>;
 
 export interface ServiceCheckDeps {
-  readonly converger: Pick<Converger, 'inForce' | 'report'>;
+  readonly converger: Pick<Converger, 'inForce' | 'report' | 'openRequests'>;
   readonly traffic: Pick<TrafficReader, 'window' | 'lastSeen'> & Partial<Pick<Traffic, 'expectRoutes'>>;
   readonly clock: Clock;
 }
@@ -60,6 +60,25 @@ export class ServiceChecks {
       if (states.some(({ state }) => state === 'waiting')) return undefined;
       return states.filter(({ state }) => state === 'timeout').map(({ name }) => name);
     });
+  }
+
+  /** Then waits for the requests that are still open, up to their time limits. */
+  async finishRequests({ signal, progress }: Waiting): Promise<void> {
+    const { converger, clock } = this.#deps;
+    let names = converger
+      .inForce()
+      .services.flatMap(({ name, drain }) => (drain?.settleMs === 0 ? [] : name));
+    for (;;) {
+      const states = await Promise.all(
+        names.map(async (name) => ({ name, ...(await converger.openRequests(name)) })),
+      );
+      signal.throwIfAborted();
+      const busy = states.filter(({ awaited }) => awaited !== '');
+      if (busy[0] === undefined) return;
+      progress(`draining: ${busy[0].name} has ${busy[0].awaited}`);
+      names = busy.map(({ name }) => name);
+      await clock.sleep(4 * lookMs, signal);
+    }
   }
 
   /** Lets each service hand over, as before its own restart. Returns the first refusal that counts. */

@@ -33,7 +33,7 @@ const task: HostTask = {
 function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly string[], peers = ['a']) {
   const manifest = { services: [{ name: 'web', quorum: 'majority', peers }] } as unknown as Manifest;
   const drain = handOver && { handOver, on: 'restart', quietMs: 0, settleMs: 0, timeoutMs: 0 };
-  const web = { health: 'healthy', errors: 0, isBusy: false };
+  const web = { health: 'healthy', errors: 0, isBusy: false, open: '' };
   let now = 0;
   const sleep = (ms: number) => {
     now += ms;
@@ -43,6 +43,7 @@ function agent(dataDir: string, work: TaskHandler['work'], handOver?: readonly s
     clock: { now: () => now, elapsed: () => now, sleep },
     converger: {
       inForce: () => ({ manifest, services: [{ name: 'web', health: {}, drain } as ServiceInForce] }),
+      openRequests: async () => ({ awaited: web.open, open: web.open, requests: 0 }),
       report: () => ({ services: [{ service: 'web', health: web.health }] }),
     },
     traffic: {
@@ -102,6 +103,15 @@ t.test('a host whose requests continue is only changed if downtime is allowed, a
   t.match(await finish({ id: '2', silence: 'preferred' }), { state: 'done', message: '1' });
 });
 
+t.test('a drained host is changed after its open requests', async (t) => {
+  const { web, runner, send, finish } = agent(t.testdir(), async () => `open: ${web.open}.`);
+  web.open = '1 open request';
+  send();
+  await until('the wait', () => runner.report().message === 'draining: web has 1 open request');
+  web.open = '';
+  t.match(await finish(), { state: 'done', message: 'open: .' });
+});
+
 t.test('a failure is reported with its output, without secrets', async (t) => {
   const { finish } = agent(t.testdir(), () => Promise.reject(new StepError('it broke', ['E: hunter2'])));
   t.match(await finish(), { state: 'failed', message: 'it broke', output: 'E: ***' });
@@ -157,6 +167,7 @@ t.test('after a reboot, a page that was served before it and is now missing fail
     const converger = {
       inForce: () => ({ manifest: null, services: [{ name: 'web' } as ServiceInForce] }),
       report: () => ({}),
+      openRequests: async () => ({ awaited: '', open: '', requests: 0 }),
     };
     return {
       sleep,

@@ -22,7 +22,10 @@ export interface TaskRunnerOptions {
   readonly dataDir: string;
   /** By kind of maintenance. */
   readonly handlers: Readonly<Record<string, TaskHandler>>;
-  readonly checks: Pick<ServiceChecks, 'baseline' | 'silence' | 'handOver' | 'health' | 'compare'>;
+  readonly checks: Pick<
+    ServiceChecks,
+    'baseline' | 'silence' | 'finishRequests' | 'handOver' | 'health' | 'compare'
+  >;
   readonly logger: Logger;
   /** Removes secrets from a text. */
   redact(text: string): string;
@@ -138,6 +141,7 @@ export class TaskRunner {
         const message = `${busy.join(', ')} still got requests while drained; send them elsewhere, or allow downtime`;
         return { state: 'skipped', message };
       }
+      await checks.finishRequests(context);
       const refusal = await checks.handOver(context, silence === 'preferred');
       if (refusal !== undefined) return { state: 'skipped', message: refusal };
       context.signal.throwIfAborted();

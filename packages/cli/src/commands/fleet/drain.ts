@@ -141,6 +141,27 @@ async function askBalancers(
   }
 }
 
+/** What is still open after new requests have stopped. */
+async function askOpenRequests(
+  client: ControllerClient,
+  name: string,
+  services: readonly string[],
+): Promise<DrainCheck> {
+  try {
+    const { openRequests = [] } = await client.call('node.balancers', { name, openRequests: true });
+    const busy = openRequests.filter(({ service }) => services.includes(service));
+    const awaited = busy.flatMap(({ service, awaited }) => (awaited ? `${service} has ${awaited}` : []));
+    return {
+      pending: listed(awaited, 3, '; '),
+      notVerified: busy.map(({ service, open }) => `${service} still has ${open}`),
+    };
+  } catch (error) {
+    const { code, message } = ShoalError.from(error);
+    // Controllers before 0.4.0 don't know the question.
+    return { pending: code === 'not_found' || code === 'invalid_input' ? '' : message, notVerified: [] };
+  }
+}
+
 interface Wait {
   readonly name: string;
   readonly service: string | undefined;
@@ -165,7 +186,7 @@ async function poll(
 }
 
 /**
- * Waits until a drained node gets no more requests. Returns what couldn't be verified.
+ * Waits until a drained node gets no more requests, and has none open. Returns what couldn't be verified.
  * @throws ShoalError `unavailable` on timeout or interruption
  */
 export function waitUntilQuiet(
@@ -175,6 +196,7 @@ export function waitUntilQuiet(
 ): Promise<readonly string[]> {
   let seenAt: number | undefined;
   let drainedAt: number | undefined;
+  let isReported = false;
   const check = async (): Promise<DrainCheck> => {
     const node = await client.call('node.get', { name });
     const [figures] = (await client.call('stat.latest', { node: name })).nodes;
@@ -183,7 +205,13 @@ export function waitUntilQuiet(
     if (drainedAt === undefined) [drainedAt, seenAt] = [performance.now(), figures?.at];
     const found = await askBalancers(client, 'drain', { name, services: servicesOf(node, service), figures });
     const outer = waitsForOuterBalancers(node, service, performance.now() - drainedAt);
-    return { ...found, pending: found.pending || waitsFor(node, service, figures, seenAt) || outer };
+    const pending = found.pending || waitsFor(node, service, figures, seenAt) || outer;
+    if (pending !== '') return { ...found, pending };
+    const open = await askOpenRequests(client, name, servicesOf(node, service));
+    if (open.pending !== '' && !isReported && !context.json)
+      context.note(printable(`Waiting: ${open.pending}`));
+    isReported ||= open.pending !== '';
+    return { ...open, notVerified: [...found.notVerified, ...open.notVerified] };
   };
   const hint = `The drain request stays in effect. To cancel it: shoal node undrain ${name}`;
   const failure = (why: string) =>
@@ -265,7 +293,7 @@ export function addDrainCommands(node: Command): void {
       'Stop load balancers from sending new requests to a node, or to one of its services. The services keep running. The drain lasts until "shoal node undrain".',
     )
     .option('--service <service>', 'Only for this service (default: all)')
-    .option('--wait', 'Wait until the node gets no more requests; exits with 6 on timeout')
+    .option('--wait', 'Wait until the node has answered its last request; exits with 6 on timeout')
     .option('--timeout <duration>', 'With --wait: give up after this time (default: 2m)', waitingTime)
     .action(
       action((context: CommandContext, name: string, flags: Flags) => request(context, 'drain', name, flags)),

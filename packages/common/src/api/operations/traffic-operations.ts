@@ -3,6 +3,7 @@ import type { ReportView } from '../../model/blueprint/report-views.js';
 import type { TopologyView } from '../views/topology-views.js';
 import type {
   BalancerUsage,
+  OpenRequestsView,
   ServiceSummary,
   ServiceView,
   TrafficGrouping,
@@ -57,5 +58,12 @@ export interface TrafficOperations {
 /** The pools of load balancers. */
 export interface PoolOperations {
   /** Asks the agents of the load balancers, and responds within three seconds. */
-  'node.balancers': { input: { name: Name }; output: { balancers: readonly BalancerUsage[] } };
+  'node.balancers': {
+    input: {
+      name: Name;
+      /** Also ask the node what its drained services are still working on. That can take ten seconds more. */
+      openRequests?: boolean;
+    };
+    output: { balancers: readonly BalancerUsage[]; openRequests?: readonly OpenRequestsView[] };
+  };
 }

@@ -166,3 +166,12 @@ export interface BalancerUsage {
   /** Why it is `unknown`, such as `is offline`; otherwise empty. */
   readonly reason: string;
 }
+
+/** What a drained service is still working on. */
+export interface OpenRequestsView {
+  readonly service: string;
+  /** What a stop would cut, such as `2 open requests and 1 stream`. */
+  readonly open: string;
+  /** What of that is within its time limit, which starts with the first question. Empty: nothing. */
+  readonly awaited: string;
+}

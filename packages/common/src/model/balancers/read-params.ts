@@ -57,6 +57,8 @@ const parameters = {
   readyPath: text,
   maxBodySize: text,
   lostTimeout: {},
+  readTimeout: {},
+  holdTimeout: {},
   extraConfig: {},
   service: text,
   backendPort: number,

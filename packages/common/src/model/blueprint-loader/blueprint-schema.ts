@@ -103,6 +103,8 @@ const drain: JsonSchema = {
     from: identifier,
     quiet: durationSchema,
     settle: durationSchema,
+    minimum: durationSchema,
+    grace: durationOrParameter,
     timeout: durationSchema,
     handOver: command,
     guards: { type: 'string', minLength: 1 },

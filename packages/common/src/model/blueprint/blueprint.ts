@@ -119,7 +119,7 @@ export interface HealthCheck {
 
 /**
  * The service is removed from load balancers before it is disrupted: the node announces that it is draining,
- * waits until no requests arrive, changes the service, and returns once it is healthy.
+ * waits until no requests arrive or are open, changes the service, and returns once it is healthy.
  */
 export interface DrainDefinition {
   /** When to drain: before a restart of the process (`restart`, default), or before any change (`change`). */
@@ -131,9 +131,16 @@ export interface DrainDefinition {
   readonly quiet?: Duration;
   /** Id of the first step that can disturb the running process. Default: the first step. */
   readonly from?: string;
-  /** Minimum wait, until all load balancers know. Default: `3s`. */
+  /** Minimum wait, unless all load balancers confirm the drain. Default: `3s`. */
   readonly settle?: Duration;
-  /** Maximum wait. After that, the change continues anyway. Default: `30s`. */
+  /** Minimum wait if they do. Default: `settle` if that is set, otherwise `0s`. */
+  readonly minimum?: Duration;
+  /** How long streams and WebSockets may continue; can be a parameter. Default: `10s`. */
+  readonly grace?: Duration;
+  /**
+   * Maximum wait. After that, the change continues anyway. Default: `30s` for new requests to stop, then the load
+   * balancers' `readTimeout` plus `30s` for open ones.
+   */
   readonly timeout?: Duration;
   /**
    * Templates. Runs before the drain, to pass this node's work to others. If it fails, so does the change. The

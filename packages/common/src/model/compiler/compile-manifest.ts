@@ -194,7 +194,7 @@ function compileService(
     health: blueprint.health
       ? withDuration(withDuration(blueprint.health, 'deadline', params), 'timeout', params)
       : null,
-    ...(blueprint.drain === undefined ? {} : { drain: blueprint.drain }),
+    ...(blueprint.drain === undefined ? {} : { drain: withDuration(blueprint.drain, 'grace', params) }),
     metrics: blueprint.metrics ?? [],
     logs: blueprint.logs ?? [],
     ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),

@@ -81,7 +81,7 @@ export interface VirtualHost extends Destination, Rules {
 /** An entry of the parameter `backends`. */
 export interface Backend
   extends Partial<
-    Record<'weights' | 'sticky' | 'primaryOnly' | `check${'Host' | 'Path' | 'Port'}`, unknown>
+    Record<'weights' | 'sticky' | 'readTimeout' | 'primaryOnly' | `check${'Host' | 'Path' | 'Port'}`, unknown>
   > {
   readonly service?: string;
   readonly port?: number;
@@ -118,6 +118,8 @@ export type BalancerParams = Partial<{
   readonly readyPath: string;
   readonly maxBodySize: string;
   readonly lostTimeout: unknown;
+  readonly readTimeout: unknown;
+  readonly holdTimeout: unknown;
   readonly extraConfig: unknown;
   readonly service: string;
   readonly backendPort: number;

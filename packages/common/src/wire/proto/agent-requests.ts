@@ -6,6 +6,7 @@ const table = {
   stateCopy: { response: 'stateCopy', timeoutMs: 10_000, early: true },
   address: { response: 'addressResult', timeoutMs: 10_000, early: true },
   pool: { response: 'poolResult', capability: 'reportsPools', timeoutMs: 2500 },
+  openRequests: { response: 'openRequestsResult', capability: 'reportsOpenRequests', timeoutMs: 10_000 },
   answers: { response: 'answersResult', capability: 'givesEvidence', timeoutMs: 2500 },
   findPrograms: { response: 'programsResult', capability: 'adopts', timeoutMs: 90_000, bareId: true },
   serviceReport: { response: 'serviceReportResult', capability: 'makesReports' },

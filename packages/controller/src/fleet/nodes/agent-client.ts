@@ -153,8 +153,13 @@ export class AgentClient {
   }
 
   /** Returns which of these hosts the node's load balancers use for a service. */
-  pool(service: string, hosts: string[]): Promise<ReceivedResponse<'pool'>> {
-    return this.request('pool', { service, hosts });
+  pool(
+    service: string,
+    hosts: string[],
+    balancers: string[],
+    servers: string[],
+  ): Promise<ReceivedResponse<'pool'>> {
+    return this.request('pool', { service, hosts, balancers, servers });
   }
 
   #supports(name: RequestName): boolean {

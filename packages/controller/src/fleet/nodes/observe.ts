@@ -114,7 +114,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     attempt: target?.attempt ?? 0,
   };
   if (refreshes(known)) observed.refreshes = true;
-  const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]);
+  const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]) + (measured?.extraTimeMs ?? 0);
   if (extraTimeMs > 0) observed.extraTimeMs = extraTimeMs;
   if (measured?.retry !== undefined) observed.retry = measured.retry;
   if (measured !== null && !isSettled(measured) && known.lastEvent !== undefined) {

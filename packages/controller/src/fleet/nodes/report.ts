@@ -40,6 +40,8 @@ export interface MeasuredState {
   readonly gossipKeys?: GossipKeyState | null;
   /** Drained services. Absent if an earlier version stored it. */
   readonly draining?: readonly string[];
+  /** Time that its running change needs for open requests. Absent: none. */
+  readonly extraTimeMs?: number;
   /** Absent if an earlier version stored it. */
   readonly drifts?: readonly DriftView[];
   /** Absent if an earlier version stored it; null: the agent doesn't report it. */
@@ -190,9 +192,15 @@ function servicesOf(report: NodeReport__Output): ServiceStatusView[] {
   );
 }
 
+function extraTimeIn({
+  extraTimeMs,
+}: Pick<MeasuredState, 'extraTimeMs'>): Pick<MeasuredState, 'extraTimeMs'> {
+  return extraTimeMs ? { extraTimeMs } : {};
+}
+
 /**
  * Merges a report into the known state. A full report replaces everything. Others replace only the parts they
- * contain: `state` (with `convergingHash`, `draining` and `retry`), `services`, `gossipKeys`, `drifts`,
+ * contain: `state` (with `convergingHash`, `draining`, `extraTimeMs` and `retry`), `services`, `gossipKeys`, `drifts`,
  * `lease`, `certificates`, `runningHash` (with `evidence`), `failedHash`.
  */
 export function mergeReport(known: MeasuredState | null, report: NodeReport__Output): MeasuredState {
@@ -210,6 +218,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
       services: servicesOf(report),
       gossipKeys: gossipKeysOf(report),
       draining: report.draining,
+      ...extraTimeIn(report),
       drifts: driftsOf(report) ?? [],
       lease: leaseOf(report),
       ...dealtWith,
@@ -234,6 +243,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
     services: report.services.length > 0 ? servicesOf(report) : known.services,
     gossipKeys: gossipKeysOf(report) ?? known.gossipKeys ?? null,
     draining: state === undefined ? (known.draining ?? []) : report.draining,
+    ...extraTimeIn(state === undefined ? known : report),
     drifts: driftsOf(report) ?? known.drifts ?? [],
     lease: leaseOf(report) ?? known.lease ?? null,
     ...dealtWith,

@@ -1,10 +1,16 @@
-import type { BalancerUsage, DrainAnswer__Output, DrainQuestion, PoolOperations } from '@shoal/common';
+import type {
+  BalancerUsage,
+  DrainAnswer__Output,
+  DrainQuestion,
+  OpenRequestsView,
+  PoolOperations,
+} from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Timeline } from '../timeline/timeline.js';
-import { balancerUsage, checkDrain, type PoolNodes } from './pool-membership.js';
+import { balancerUsage, checkDrain, openRequests, type PoolNodes } from './pool-membership.js';
 import { Topology } from './topology.js';
 import type { Watcher } from './watcher.js';
 
@@ -17,7 +23,10 @@ export interface WatchDeps {
 }
 
 export interface OperationDeps {
-  readonly pools: { usage(node: string): Promise<readonly BalancerUsage[]> };
+  readonly pools: {
+    usage(node: string): Promise<readonly BalancerUsage[]>;
+    openRequests(node: string): Promise<readonly OpenRequestsView[]>;
+  };
 }
 
 const operations: Rows<PoolOperations, OperationDeps> = {
@@ -26,7 +35,10 @@ const operations: Rows<PoolOperations, OperationDeps> = {
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/nodes/:name/balancers' },
-    run: async ({ name }, { parts }) => ({ balancers: await parts.pools.usage(name) }),
+    run: async ({ name, openRequests }, { parts }) => ({
+      balancers: await parts.pools.usage(name),
+      ...(openRequests && { openRequests: await parts.pools.openRequests(name) }),
+    }),
   },
 };
 
@@ -38,18 +50,32 @@ export const watch = feature({
     nodes.primaries.on('switchover', (service, node, text) =>
       timeline.add({ kind: 'service-switchover', service, node, text, link: `/services/${service}` }),
     );
-    const topologies = async () => (await revisionsInUse()).map((content) => new Topology(content));
+    // A draining node asks several times a second.
+    const known = new WeakMap<RevisionContent, Topology>();
+    const topologies = async () =>
+      (await revisionsInUse()).map((content) => {
+        const topology = known.get(content) ?? new Topology(content);
+        known.set(content, topology);
+        return topology;
+      });
     const usage: OperationDeps['pools']['usage'] = async (node) =>
       balancerUsage(nodes, await topologies(), nodes.view(node).name);
     const check = async (node: string, question: DrainQuestion): Promise<DrainAnswer__Output> =>
       checkDrain(nodes, await topologies(), node, question);
     return {
-      parts: { pools: { usage }, drainChecks: { check } },
+      parts: {
+        pools: { usage, openRequests: (node: string) => openRequests(nodes, nodes.view(node).name) },
+        drainChecks: { check },
+      },
       running: { start: () => watcher.start(isPaused), stop: () => watcher.stop() },
     };
   },
   scoped: ({ pools }, reach) => ({
     pools: {
+      async openRequests(node: string) {
+        reach.check({ node });
+        return (await pools.openRequests(node)).filter(({ service }) => reach.has(node, service));
+      },
       async usage(node: string) {
         reach.check({ node });
         return (await pools.usage(node))

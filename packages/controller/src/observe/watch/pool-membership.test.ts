@@ -15,7 +15,7 @@ interface Balancer {
 const hosts = ['10.0.0.1'];
 
 /** The service `web` on `web1`, behind `lb` on these nodes. */
-function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
+function cluster(balancers: Record<string, Balancer>, draining: string[] = [], hasOtherClients = false) {
   const asked: string[] = [];
   const places = Object.keys(balancers).map((name) => ({ name }));
   const nodes = {
@@ -35,14 +35,20 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = []) {
       const pool = async () => {
         asked.push(name);
         if (agent === 'frozen') throw new Error('timeout');
-        return { exists: hosts !== undefined, hosts: hosts ?? [] };
+        return { exists: hosts !== undefined, hosts: hosts ?? [], idleConnections: 2 };
       };
       return agent === 'offline' ? null : { can: () => agent !== 'old', ask: { pool } };
     },
   } as unknown as PoolNodes;
-  const topologies = [
-    { pools: [{ balancer: 'lb', service: 'web' }], nodesOf: () => places } as unknown as Topology,
-  ];
+  const pools = [{ balancer: 'lb', service: 'web', port: 80 }];
+  const topology = {
+    pools,
+    httpPools: () => pools,
+    nodesOf: () => places,
+    timeouts: () => [{ readMs: 90_000 }],
+    hasOtherClients: () => hasOtherClients,
+  };
+  const topologies = [topology as unknown as Topology];
   return {
     asked,
     usage: (node = 'web1') => balancerUsage(nodes, topologies, node),
@@ -82,11 +88,15 @@ t.test('a drain waits for the load balancers that still use the node, and can re
   t.same(await cluster(balancers).drain(), {
     pending: ['lb on slow still uses it'],
     notVerified: ['lb on away is offline'],
+    confirmed: false,
+    balancers: Array(2).fill({ host: '10.0.0.1', idleConnections: 2 }),
+    ports: [80],
+    readTimeoutMs: 90_000,
   });
   t.same((await cluster(balancers).drain('slow')).pending, [], 'not for its own');
   t.same(
     await cluster(balancers, ['web']).drain(),
-    { pending: [], notVerified: [] },
+    { pending: [], notVerified: [], confirmed: false, balancers: [], ports: [80], readTimeoutMs: 90_000 },
     'it is the last resort',
   );
 });
@@ -113,3 +123,22 @@ t.test('a new backend waits for reachable load balancers, and only once for one 
   t.match(await warning({ hosts: [] }, 15_000), "lb on b hasn't added it yet");
   t.match(await warning({ hosts: [] }, 0), "lb on b hasn't added it yet");
 });
+
+t.test(
+  'a drain is confirmed only by all load balancers, and only if they are the only clients',
+  async (t) => {
+    const done = { hosts: [] };
+    t.ok((await cluster({ a: done, b: done }).drain()).confirmed);
+    const doubtful: Balancer[] = [
+      { hosts },
+      { hosts, convergingHash: 'next' },
+      { ...done, state: 'gating' },
+      { agent: 'offline' },
+      { agent: 'old' },
+      { agent: 'frozen' },
+    ];
+    for (const b of doubtful) t.notOk((await cluster({ a: done, b }).drain()).confirmed, JSON.stringify(b));
+    t.notOk((await cluster({}).drain()).confirmed, 'no load balancer');
+    t.notOk((await cluster({ a: done }, [], true).drain()).confirmed, 'other clients');
+  },
+);

@@ -4,7 +4,9 @@ import {
   balancerName,
   type DrainAnswer__Output,
   type DrainQuestion,
+  formatAddress,
   listed,
+  type OpenRequestsView,
   parseAddress,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
@@ -19,6 +21,8 @@ export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' 
   readonly members: readonly string[];
   /** The node is applying a change, so `members` may be outdated. */
   readonly isChanging: boolean;
+  /** To the servers in question. Undefined: unknown. */
+  readonly idleConnections?: number | undefined;
 }
 
 /** Most nodes of load balancers that are asked about a service. */
@@ -26,38 +30,55 @@ const mostAsked = 200;
 /** How long a rollout waits for load balancers to use a new backend, ms. */
 const joinTimeoutMs = 15_000;
 
-/** Asks a service's load balancers which of these nodes are in their pools. `port`: their second copies there. */
+/**
+ * Asks a service's load balancers which of these nodes are in their pools. `port`: their second copies there.
+ * `servers`: also count the idle connections to these (host:port).
+ */
 export async function askPools(
   nodes: PoolNodes,
   topologies: readonly Topology[],
   service: string,
   backends: readonly string[],
   port = 0,
+  servers: string[] = [],
 ): Promise<PoolMembership[]> {
-  const balancers = new Map<string, string>();
+  const balancers = new Map<string, string[]>();
   for (const topology of topologies)
     for (const { balancer } of topology.pools.filter((pool) => pool.service === service))
       for (const { name } of topology.nodesOf(balancer, nodes.places()))
-        if (isBalancing(nodes, name, balancer)) balancers.set(name, balancer);
-  const hosts = backends.map((name) => {
-    const address = nodes.reportedAddress(name);
-    return address ? backendId({ host: parseAddress(address, 0).host, port }) : '';
-  });
-  const answers = [...balancers].map(async ([node, balancer], index): Promise<PoolMembership[]> => {
+        if (isBalancing(nodes, name, balancer))
+          balancers.set(name, [balancer, ...(balancers.get(name) ?? [])]);
+  const hosts = backends.map((name) => backendId({ host: hostOf(nodes, name), port }));
+  const answers = [...balancers].map(async ([node, names], index): Promise<PoolMembership[]> => {
+    const [balancer = ''] = names;
     const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
     const session = nodes.connection(node);
     if (session === null) return unknown('is offline');
     if (!session.can('reportsPools')) return unknown('has an agent that is too old to report its backends');
     if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
-    const pool = await session.ask.pool(service, hosts).catch(() => undefined);
+    const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
     const measured = nodes.measured(node);
     if (pool === undefined || measured === null) return unknown("didn't answer");
     // A new pool only exists after its gate.
     if (!pool.exists && measured.state !== 'gating') return [];
     const members = backends.filter((_, at) => pool.hosts.includes(hosts[at] ?? ''));
-    return [{ balancer, node, reason: '', members, isChanging: !isSettled(measured) && !measured.retry }];
+    return [
+      {
+        balancer,
+        node,
+        reason: '',
+        members,
+        isChanging: !isSettled(measured) && !measured.retry,
+        idleConnections: pool.idleConnections,
+      },
+    ];
   });
   return (await Promise.all(answers)).flat();
+}
+
+function hostOf(nodes: PoolNodes, node: string): string {
+  const address = nodes.reportedAddress(node);
+  return address ? parseAddress(address, 0).host : '';
 }
 
 function isBalancing(nodes: PoolNodes, node: string, balancer: string): boolean {
@@ -84,18 +105,38 @@ export async function checkDrain(
   nodes: PoolNodes,
   topologies: readonly Topology[],
   backend: string,
-  { service = '', hasSurge, port }: DrainQuestion,
+  { service = '', hasSurge, port, isHeld }: DrainQuestion,
 ): Promise<DrainAnswer__Output> {
   // A node that applies a revision, or drains this service itself, only reports its pools afterwards.
   const canReport = ({ node }: PoolMembership): boolean => {
     const { convergingHash, runningHash } = nodes.measured(node) ?? {};
     return node !== backend && (!convergingHash || convergingHash === runningHash);
   };
+  const pooled = topologies.flatMap((topology) => topology.httpPools(service)).map((pool) => pool.port);
+  const ports = port ? [port] : [...new Set(pooled)];
+  const servers = ports.map((port) => formatAddress({ host: hostOf(nodes, backend), port }));
   const pools =
-    hasSurge || isServedAnywhere(nodes, service)
-      ? await askPools(nodes, topologies, service, [backend], port)
+    hasSurge || isHeld || isServedAnywhere(nodes, service)
+      ? await askPools(nodes, topologies, service, [backend], port, servers)
       : [];
+  // The node that asks is always changing.
+  const hasRemoved = ({ node, reason, members, isChanging }: PoolMembership): boolean =>
+    reason === '' && members.length === 0 && (!isChanging || node === backend);
+  const timeouts = topologies.flatMap((topology) => topology.timeouts(service));
+  const holdsMs = timeouts.flatMap(({ holdMs }) => holdMs ?? []);
   return {
+    confirmed:
+      pools.length > 0 &&
+      pools.every(hasRemoved) &&
+      !topologies.some((topology) => topology.hasOtherClients(service)),
+    balancers: pools.flatMap((pool) => {
+      const { node, members, idleConnections } = pool;
+      const isSending = members.length > 0 && !isHeld && canReport(pool);
+      return idleConnections === undefined || isSending ? [] : { host: hostOf(nodes, node), idleConnections };
+    }),
+    ports,
+    readTimeoutMs: Math.max(0, ...timeouts.map(({ readMs }) => readMs)),
+    ...(holdsMs.length > 0 && { holdTimeoutMs: Math.min(...holdsMs) }),
     pending: pools
       .filter((pool) => pool.members.length > 0 && canReport(pool))
       .map((pool) => `${balancerName(pool)} still uses it`),
@@ -120,6 +161,17 @@ export async function balancerUsage(
     });
   });
   return (await Promise.all(usages)).flat();
+}
+
+/** What a node's drained services are still working on. Agents before 0.4.0 report nothing. */
+export async function openRequests(nodes: PoolNodes, node: string): Promise<OpenRequestsView[]> {
+  const session = nodes.connection(node);
+  if (!session?.can('reportsOpenRequests')) return [];
+  const views = (nodes.measured(node)?.draining ?? []).map(async (service) => {
+    const { awaited, open } = await session.ask.request('openRequests', { service });
+    return open === '' ? [] : [{ service, awaited, open }];
+  });
+  return (await Promise.all(views)).flat();
 }
 
 /** Decides how long the new backends of one rollout wait for their load balancers. */

@@ -1,6 +1,9 @@
 import {
+  addressReferences,
   type BalancerParams,
+  type BalancerTimeouts,
   balancerParamsOf,
+  balancerTimeouts,
   type Pool,
   type ProxiedSite,
   poolsOf,
@@ -36,6 +39,23 @@ export class Topology {
   sites(service: string): ProxiedSite[] {
     this.#balancers ??= balancerParamsOf(this.content);
     return proxiedSites(service, this.#balancers);
+  }
+
+  /** How long each load balancer of a service waits for it. */
+  timeouts(service: string): BalancerTimeouts[] {
+    this.#balancers ??= balancerParamsOf(this.content);
+    return this.#balancers.flatMap((params) => balancerTimeouts(service, params) ?? []);
+  }
+
+  /** Whether a service has clients besides HTTP load balancers: TCP ones, or services that have its address. */
+  hasOtherClients(service: string): boolean {
+    const { spec, blueprints } = this.content;
+    return (
+      this.pools.some((pool) => pool.service === service && pool.protocol === 'tcp') ||
+      Object.values(spec.services).some((one) =>
+        addressReferences(one, blueprints).some((to) => to.name === service),
+      )
+    );
   }
 
   /** What a service needs or sends requests to, directly or through others. */

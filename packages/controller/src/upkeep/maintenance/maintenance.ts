@@ -241,7 +241,7 @@ export class Maintenance {
       kind,
       controllers,
       definitions: (name) => nodes.definitions(name),
-      extraTimeMs: (name) => extraTimeOf(nodes.definitions(name)),
+      extraTimeMs: (name) => extraTimeOf(nodes.definitions(name)) + (nodes.measured(name)?.extraTimeMs ?? 0),
       trafficProblem: (run, node) => this.#balancers.problem(run, node),
     };
   }

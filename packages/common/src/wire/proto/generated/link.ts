@@ -26,6 +26,7 @@ import type { ControllerMessage as _shoal_v1_ControllerMessage, ControllerMessag
 import type { Drain as _shoal_v1_Drain, Drain__Output as _shoal_v1_Drain__Output } from './shoal/v1/Drain.js';
 import type { DrainAnswer as _shoal_v1_DrainAnswer, DrainAnswer__Output as _shoal_v1_DrainAnswer__Output } from './shoal/v1/DrainAnswer.js';
 import type { DrainQuestion as _shoal_v1_DrainQuestion, DrainQuestion__Output as _shoal_v1_DrainQuestion__Output } from './shoal/v1/DrainQuestion.js';
+import type { DrainedBalancer as _shoal_v1_DrainedBalancer, DrainedBalancer__Output as _shoal_v1_DrainedBalancer__Output } from './shoal/v1/DrainedBalancer.js';
 import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output } from './shoal/v1/Drift.js';
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
@@ -60,6 +61,8 @@ import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_Node
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
 import type { OfferedPackage as _shoal_v1_OfferedPackage, OfferedPackage__Output as _shoal_v1_OfferedPackage__Output } from './shoal/v1/OfferedPackage.js';
+import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from './shoal/v1/OpenRequestsRequest.js';
+import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from './shoal/v1/OpenRequestsResult.js';
 import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } from './shoal/v1/Pace.js';
 import type { PackageList as _shoal_v1_PackageList, PackageList__Output as _shoal_v1_PackageList__Output } from './shoal/v1/PackageList.js';
 import type { PackagePart as _shoal_v1_PackagePart, PackagePart__Output as _shoal_v1_PackagePart__Output } from './shoal/v1/PackagePart.js';
@@ -148,6 +151,7 @@ export interface ProtoGrpcType {
       Drain: MessageTypeDefinition<_shoal_v1_Drain, _shoal_v1_Drain__Output>
       DrainAnswer: MessageTypeDefinition<_shoal_v1_DrainAnswer, _shoal_v1_DrainAnswer__Output>
       DrainQuestion: MessageTypeDefinition<_shoal_v1_DrainQuestion, _shoal_v1_DrainQuestion__Output>
+      DrainedBalancer: MessageTypeDefinition<_shoal_v1_DrainedBalancer, _shoal_v1_DrainedBalancer__Output>
       Drift: MessageTypeDefinition<_shoal_v1_Drift, _shoal_v1_Drift__Output>
       Drifts: MessageTypeDefinition<_shoal_v1_Drifts, _shoal_v1_Drifts__Output>
       EnrollRequest: MessageTypeDefinition<_shoal_v1_EnrollRequest, _shoal_v1_EnrollRequest__Output>
@@ -193,6 +197,8 @@ export interface ProtoGrpcType {
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
       OfferedPackage: MessageTypeDefinition<_shoal_v1_OfferedPackage, _shoal_v1_OfferedPackage__Output>
+      OpenRequestsRequest: MessageTypeDefinition<_shoal_v1_OpenRequestsRequest, _shoal_v1_OpenRequestsRequest__Output>
+      OpenRequestsResult: MessageTypeDefinition<_shoal_v1_OpenRequestsResult, _shoal_v1_OpenRequestsResult__Output>
       Pace: MessageTypeDefinition<_shoal_v1_Pace, _shoal_v1_Pace__Output>
       PackageList: MessageTypeDefinition<_shoal_v1_PackageList, _shoal_v1_PackageList__Output>
       PackagePart: MessageTypeDefinition<_shoal_v1_PackagePart, _shoal_v1_PackagePart__Output>

@@ -3049,6 +3049,21 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['service', 'balancer', 'node', 'state', 'reason'],
     additionalProperties: false,
   },
+  OpenRequests: {
+    description: 'What a drained service is still working on.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      open: { type: 'string', description: 'What a stop would cut, such as `2 open requests and 1 stream`.' },
+      awaited: {
+        type: 'string',
+        description:
+          'What of that is within its time limit, which starts with the first question. Empty: nothing.',
+      },
+    },
+    required: ['service', 'open', 'awaited'],
+    additionalProperties: false,
+  },
   RouteList: {
     description: 'The result of `route.list`.',
     type: 'object',
@@ -7562,13 +7577,23 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     description: 'Asks the agents of the load balancers, and responds within three seconds.',
     input: {
       type: 'object',
-      properties: { name: { type: 'string', minLength: 1, maxLength: 200 } },
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        openRequests: {
+          type: 'boolean',
+          description:
+            'Also ask the node what its drained services are still working on. That can take ten seconds more.',
+        },
+      },
       required: ['name'],
       additionalProperties: false,
     },
     output: {
       type: 'object',
-      properties: { balancers: { type: 'array', items: { $ref: '#/components/schemas/BalancerUsage' } } },
+      properties: {
+        balancers: { type: 'array', items: { $ref: '#/components/schemas/BalancerUsage' } },
+        openRequests: { type: 'array', items: { $ref: '#/components/schemas/OpenRequests' } },
+      },
       required: ['balancers'],
       additionalProperties: false,
     },

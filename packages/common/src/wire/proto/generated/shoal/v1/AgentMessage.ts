@@ -17,6 +17,7 @@ import type { ActionResult as _shoal_v1_ActionResult, ActionResult__Output as _s
 import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from '../../shoal/v1/ServiceFilesResult.js';
 import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from '../../shoal/v1/LeftoversResult.js';
 import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v1_PoolResult__Output } from '../../shoal/v1/PoolResult.js';
+import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from '../../shoal/v1/OpenRequestsResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -87,6 +88,10 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.pool`.
    */
   'poolResult'?: (_shoal_v1_PoolResult | null);
+  /**
+   * The answer to `ControllerMessage.open_requests`.
+   */
+  'openRequestsResult'?: (_shoal_v1_OpenRequestsResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -95,6 +100,7 @@ export interface AgentMessage {
   '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
+  '_openRequestsResult'?: "openRequestsResult";
   '_addressResult'?: "addressResult";
 }
 
@@ -166,6 +172,10 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.pool`.
    */
   'poolResult'?: (_shoal_v1_PoolResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.open_requests`.
+   */
+  'openRequestsResult'?: (_shoal_v1_OpenRequestsResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
@@ -174,5 +184,6 @@ export interface AgentMessage__Output {
   '_leftoversResult'?: "leftoversResult";
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
+  '_openRequestsResult'?: "openRequestsResult";
   '_addressResult'?: "addressResult";
 }

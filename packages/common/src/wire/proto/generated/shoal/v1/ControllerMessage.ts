@@ -23,6 +23,7 @@ import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFiles
 import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__Output as _shoal_v1_LeftoversRequest__Output } from '../../shoal/v1/LeftoversRequest.js';
 import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } from '../../shoal/v1/Pace.js';
 import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from '../../shoal/v1/PoolRequest.js';
+import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from '../../shoal/v1/OpenRequestsRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -124,6 +125,7 @@ export interface ControllerMessage {
    */
   'pace'?: (_shoal_v1_Pace | null);
   'pool'?: (_shoal_v1_PoolRequest | null);
+  'openRequests'?: (_shoal_v1_OpenRequestsRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -132,6 +134,7 @@ export interface ControllerMessage {
   '_leftovers'?: "leftovers";
   '_answers'?: "answers";
   '_pool'?: "pool";
+  '_openRequests'?: "openRequests";
   '_claim'?: "claim";
   '_pace'?: "pace";
   '_address'?: "address";
@@ -239,6 +242,7 @@ export interface ControllerMessage__Output {
    */
   'pace'?: (_shoal_v1_Pace__Output | null);
   'pool'?: (_shoal_v1_PoolRequest__Output | null);
+  'openRequests'?: (_shoal_v1_OpenRequestsRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
@@ -247,6 +251,7 @@ export interface ControllerMessage__Output {
   '_leftovers'?: "leftovers";
   '_answers'?: "answers";
   '_pool'?: "pool";
+  '_openRequests'?: "openRequests";
   '_claim'?: "claim";
   '_pace'?: "pace";
   '_address'?: "address";

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { DrainedBalancer as _shoal_v1_DrainedBalancer, DrainedBalancer__Output as _shoal_v1_DrainedBalancer__Output } from '../../shoal/v1/DrainedBalancer.js';
 
 export interface DrainAnswer {
   /**
@@ -10,6 +11,27 @@ export interface DrainAnswer {
    * Those that can't confirm it: `lb on edge2 is offline`.
    */
   'notVerified'?: (string)[];
+  /**
+   * All load balancers have removed the node, and the spec has no other clients of the service.
+   */
+  'confirmed'?: (boolean);
+  /**
+   * Those that send no more requests, and can count their idle connections.
+   */
+  'balancers'?: (_shoal_v1_DrainedBalancer)[];
+  /**
+   * Where they send HTTP requests.
+   */
+  'ports'?: (number)[];
+  /**
+   * The longest time that one of them waits for a response. 0: unknown.
+   */
+  'readTimeoutMs'?: (number);
+  /**
+   * The shortest time that one of them holds requests. Absent: unknown.
+   */
+  'holdTimeoutMs'?: (number);
+  '_holdTimeoutMs'?: "holdTimeoutMs";
 }
 
 export interface DrainAnswer__Output {
@@ -21,4 +43,25 @@ export interface DrainAnswer__Output {
    * Those that can't confirm it: `lb on edge2 is offline`.
    */
   'notVerified': (string)[];
+  /**
+   * All load balancers have removed the node, and the spec has no other clients of the service.
+   */
+  'confirmed': (boolean);
+  /**
+   * Those that send no more requests, and can count their idle connections.
+   */
+  'balancers': (_shoal_v1_DrainedBalancer__Output)[];
+  /**
+   * Where they send HTTP requests.
+   */
+  'ports': (number)[];
+  /**
+   * The longest time that one of them waits for a response. 0: unknown.
+   */
+  'readTimeoutMs': (number);
+  /**
+   * The shortest time that one of them holds requests. Absent: unknown.
+   */
+  'holdTimeoutMs'?: (number);
+  '_holdTimeoutMs'?: "holdTimeoutMs";
 }

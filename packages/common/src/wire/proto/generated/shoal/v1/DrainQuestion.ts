@@ -11,6 +11,10 @@ export interface DrainQuestion {
    * The question is about the copy on this port. 0: about the instance itself.
    */
   'port'?: (number);
+  /**
+   * Load balancers hold the service's requests, so they send none although it stays in their pools.
+   */
+  'isHeld'?: (boolean);
 }
 
 export interface DrainQuestion__Output {
@@ -23,4 +27,8 @@ export interface DrainQuestion__Output {
    * The question is about the copy on this port. 0: about the instance itself.
    */
   'port': (number);
+  /**
+   * Load balancers hold the service's requests, so they send none although it stays in their pools.
+   */
+  'isHeld': (boolean);
 }

@@ -109,11 +109,16 @@ export interface Hello {
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.open_requests`.
+   */
+  'reportsOpenRequests'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_givesEvidence'?: "givesEvidence";
   '_reportsPools'?: "reportsPools";
+  '_reportsOpenRequests'?: "reportsOpenRequests";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";
@@ -236,11 +241,16 @@ export interface Hello__Output {
    * The agent understands `ActionRequest.task_arguments` and `task_output`, and `arguments` of tasks in manifests.
    */
   'streamsTasks'?: (boolean);
+  /**
+   * The agent understands `ControllerMessage.open_requests`.
+   */
+  'reportsOpenRequests'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
   '_givesEvidence'?: "givesEvidence";
   '_reportsPools'?: "reportsPools";
+  '_reportsOpenRequests'?: "reportsOpenRequests";
   '_takesCertificates'?: "takesCertificates";
   '_takesSigningKeys'?: "takesSigningKeys";
   '_runsContainers'?: "runsContainers";

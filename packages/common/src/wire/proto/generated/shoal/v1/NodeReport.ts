@@ -104,7 +104,12 @@ export interface NodeReport {
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
    */
   'evidence'?: (_shoal_v1_ServiceEvidence)[];
+  /**
+   * How much longer the running change may take, because it waits for open requests. Comes whenever `state` does.
+   */
+  'extraTimeMs'?: (number);
   '_attempt'?: "attempt";
+  '_extraTimeMs'?: "extraTimeMs";
   '_host'?: "host";
   '_supply'?: "supply";
 }
@@ -198,7 +203,12 @@ export interface NodeReport__Output {
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
    */
   'evidence': (_shoal_v1_ServiceEvidence__Output)[];
+  /**
+   * How much longer the running change may take, because it waits for open requests. Comes whenever `state` does.
+   */
+  'extraTimeMs'?: (number);
   '_attempt'?: "attempt";
+  '_extraTimeMs'?: "extraTimeMs";
   '_host'?: "host";
   '_supply'?: "supply";
 }

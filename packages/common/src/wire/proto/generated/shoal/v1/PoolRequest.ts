@@ -11,6 +11,11 @@ export interface PoolRequest {
    * The host parts of gossip addresses.
    */
   'hosts'?: (string)[];
+  /**
+   * Also count the idle connections of these services to `servers` (host:port).
+   */
+  'balancers'?: (string)[];
+  'servers'?: (string)[];
 }
 
 /**
@@ -23,4 +28,9 @@ export interface PoolRequest__Output {
    * The host parts of gossip addresses.
    */
   'hosts': (string)[];
+  /**
+   * Also count the idle connections of these services to `servers` (host:port).
+   */
+  'balancers': (string)[];
+  'servers': (string)[];
 }

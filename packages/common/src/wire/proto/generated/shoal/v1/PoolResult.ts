@@ -8,6 +8,11 @@ export interface PoolResult {
    */
   'exists'?: (boolean);
   'hosts'?: (string)[];
+  /**
+   * Absent: unknown.
+   */
+  'idleConnections'?: (number);
+  '_idleConnections'?: "idleConnections";
 }
 
 export interface PoolResult__Output {
@@ -17,4 +22,9 @@ export interface PoolResult__Output {
    */
   'exists': (boolean);
   'hosts': (string)[];
+  /**
+   * Absent: unknown.
+   */
+  'idleConnections'?: (number);
+  '_idleConnections'?: "idleConnections";
 }
