@@ -1,5 +1,5 @@
 name: haproxy
-version: 1.6.0
+version: 1.7.0
 description: HAProxy as load balancer for virtual hosts and TCP services; nodes and certificates change without a reload
 
 parameters:
@@ -24,8 +24,13 @@ parameters:
     uniqueItems: true
     default: [502, 503, 504]
     description: >-
-      Status codes after which an idempotent request is retried on another node. Connection errors and timeouts are
-      always retried. A POST is only retried if it never reached a node
+      Status codes after which an idempotent request is retried on another node. A connection that fails or
+      breaks is always retried. A POST is only retried if it never reached a node
+  retryOnTimeout:
+    type: boolean
+    default: false
+    description: >-
+      Also retry an idempotent request after readTimeout, although the first node may still be working on it
   tries:
     type: integer
     minimum: 1
@@ -62,6 +67,12 @@ parameters:
     description: >-
       Time between health checks. A node is skipped after three failed checks, and used again after one successful
       check. If all nodes fail, all are used
+  checkTimeout:
+    type: string
+    pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
+    expected: a time such as 2s
+    default: 2s
+    description: How long a node may take to answer a health check
   connectTimeout:
     type: string
     pattern: "^[1-9][0-9]{0,5}(ms|s|m)$"
@@ -80,9 +91,8 @@ parameters:
     expected: a time such as 4s
     default: 4s
     description: >-
-      How long a backend's host may leave TCP keepalive probes unanswered before the requests that it has received
-      are retried on another node. A slow application doesn't trigger this. Values below 4s count as 4s, and values
-      above 2m as 2m
+      How long a backend's host may leave packets unanswered before its open requests are retried on another node.
+      A slow application doesn't trigger this. Values below 4s count as 4s, and values above 2m as 2m
   #include shared/balancers/client-parameters.yaml
   #include shared/balancers/release-parameters.yaml
   shutdownTimeout:
@@ -173,6 +183,8 @@ variables:
   checkScript: "{{ directory }}/shoal-check.lua"
   firstChecksScript: "{{ directory }}/shoal-first-checks.lua"
   releaseScript: "{{ directory }}/shoal-release.lua"
+  unansweredScript: "{{ directory }}/shoal-unanswered.lua"
+  tooLargeScript: "{{ directory }}/shoal-too-large.lua"
   # The members of all pools, a line each: "POOL SERVER-PREFIX ADDRESS PORT WEIGHT".
   pool: |-
     {% assign all = releasedServices | split: " " -%}
@@ -304,6 +316,8 @@ steps:
     template: release.lua
     notify: reload
     when: releasedServices != ''
+  - { id: unanswered, type: file, path: "{{ unansweredScript }}", template: unanswered.lua, notify: reload }
+  - { id: too-large, type: file, path: "{{ tooLargeScript }}", template: too-large.lua, notify: reload }
   - id: tell-script
     type: file
     path: "{{ service.directory }}/tell-members.sh"
@@ -387,6 +401,10 @@ steps:
       - "{{ files['first-checks'].staged | default: '' }}"
       - "{{ releaseScript }}"
       - "{{ files['release-script'].staged | default: '' }}"
+      - "{{ unansweredScript }}"
+      - "{{ files.unanswered.staged | default: '' }}"
+      - "{{ tooLargeScript }}"
+      - "{{ files['too-large'].staged | default: '' }}"
     when: *linking
   - id: names
     type: file

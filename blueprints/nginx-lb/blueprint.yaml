@@ -1,5 +1,5 @@
 name: nginx-lb
-version: 1.6.0
+version: 1.7.0
 description: nginx as load balancer for virtual hosts and TCP services
 
 parameters:
@@ -31,7 +31,7 @@ parameters:
     default: [502, 503, 504]
     description: >-
       Status codes after which an idempotent request is retried on another node. Connection errors and timeouts are
-      always retried. A POST is only retried if it never reached a node
+      retried too, within triesTimeout. A POST is only retried if it never reached a node
   tries:
     type: integer
     minimum: 1

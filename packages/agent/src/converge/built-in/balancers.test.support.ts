@@ -13,6 +13,7 @@ import {
 } from '@shoal/common';
 import type { NeedName } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
+import { type LoggedRequest, requestOfLine } from '../../observe/traffic/request-of-line.js';
 import { ask } from '../testing/backend.test.support.js';
 import { member, type TestCase, type TestHost } from '../testing/harness.test.support.js';
 
@@ -68,6 +69,17 @@ export const programs: Readonly<Record<Balancer, readonly NeedName[]>> = {
 /** A member that runs services; `svc` as it is gossiped. */
 export function serving(name: string, host: string, svc = 'gateway:h', drain = ''): MemberView {
   return { ...member(name, host), tags: { svc, ...(drain === '' ? {} : { drain }) } };
+}
+
+/** The requests in its access log, as the agent reads them. */
+export function loggedRequests(balancer: Balancer, host: TestHost): LoggedRequest[] {
+  const lines =
+    balancer === 'haproxy'
+      ? host.output
+      : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
+  return lines.flatMap(
+    (line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0) ?? [],
+  );
 }
 
 /** Short, as the paths of sockets must be. */

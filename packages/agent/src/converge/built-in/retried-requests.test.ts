@@ -1,18 +1,23 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { join } from 'node:path';
 import { bucketOf } from '@shoal/common/latency-buckets';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { AnswerLog } from '../../observe/traffic/answer-log.js';
 import { RequestGroups } from '../../observe/traffic/request-groups.js';
-import { requestOfLine } from '../../observe/traffic/request-of-line.js';
 import { SlotCounts } from '../../observe/traffic/slot-counts.js';
 import { ask, Backend } from '../testing/backend.test.support.js';
 import { member, startHost } from '../testing/harness.test.support.js';
-import { balancers, dataDirectory, fewer, manifest, programs, serving } from './balancers.test.support.js';
+import {
+  balancers,
+  dataDirectory,
+  fewer,
+  loggedRequests,
+  manifest,
+  programs,
+  serving,
+} from './balancers.test.support.js';
 
 for (const [index, balancer] of balancers.entries()) {
   t.test(
@@ -27,19 +32,14 @@ for (const [index, balancer] of balancers.entries()) {
       const members = [member('lb', own), serving('a', hanging), serving('b', healthy)];
       const host = await startHost(t, { dataDir: dataDirectory(t), address: own, members });
       const params = { listenOn: 'node', listenPort: 8080, readTimeout: '3s', ...fewer[balancer] };
-      await host.converge(manifest(balancer, 1, params));
+      await host.converge(
+        manifest(balancer, 1, { ...params, ...(balancer === 'haproxy' && { retryOnTimeout: true }) }),
+      );
       t.match(await Promise.all([1, 2].map(() => ask(`http://${own}:8080/`))), [
         { status: 200 },
         { status: 200 },
       ]);
-      const lines = () =>
-        balancer === 'haproxy'
-          ? host.output
-          : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
-      const requests = () =>
-        lines().flatMap(
-          (line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0) ?? [],
-        );
+      const requests = () => loggedRequests(balancer, host);
       await until('both log lines', () => requests().length === 2);
 
       const [groups, slot, log, now] = [

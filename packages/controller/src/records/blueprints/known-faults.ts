@@ -48,6 +48,7 @@ const faults: readonly Fault[] = [
   ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
   ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
   ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
+  ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
 ];
 
 /** A notice for each service whose version of a built-in blueprint has known faults. */

@@ -1,0 +1,46 @@
+-- Written by Shoal from the blueprint haproxy; changes made here are overwritten.
+-- Answers a request whose backend has failed without an answer. On a reused or HTTP/2 connection, haproxy would ask the
+-- client to send the request again, and log nothing.
+
+local function respond(txn, status, text)
+    local headers = { ["content-type"] = { "text/plain" }, ["cache-control"] = { "no-store" } }
+    txn:done(txn:reply({ status = status, headers = headers, body = text .. "\n" }))
+end
+
+-- Lua isn't told why the connection has ended. haproxy's timer starts a moment before txn.sent.
+local function has_timed_out(txn)
+    local sent = txn:get_var("txn.sent")
+    return sent and txn.f:date(0, "ms") - sent >= txn.f:cur_server_timeout() - 20
+end
+
+local function respond_for_backend(txn)
+    if has_timed_out(txn) then return respond(txn, 504, "the service didn't answer in time") end
+    respond(txn, 502, "the service closed the connection without an answer")
+end
+
+core.register_action("shoal_unanswered", { "tcp-res" }, function(txn)
+    -- The client has left. haproxy 2.4 doesn't show that.
+    if txn.req.may_recv and not txn.req:may_recv() then return end
+    -- haproxy reports timeouts itself, unless the backend closes at that very moment. Only a write can't risk that.
+    if has_timed_out(txn) and not txn:get_var("txn.once") then return end
+    -- Ends the request's side. Otherwise a filter, such as compression, would wait for it forever.
+    pcall(txn.done, txn)
+    respond_for_backend(txn)
+end)
+
+-- haproxy 2.4 has no filters.
+if not core.register_filter then return end
+
+-- If the backend fails while a body is still being sent, no rule runs any more, but a filter does.
+local Stream = { id = "shoal_stream", flags = filter.FLT_CFG_FL_HTX }
+Stream.__index = Stream
+
+function Stream:new()
+    return setmetatable({}, Stream)
+end
+
+function Stream:end_analyze(txn)
+    if not txn:get_var("txn.answered") and not txn.res:may_recv() then respond_for_backend(txn) end
+end
+
+core.register_filter("shoal_stream", Stream, function(stream) return stream end)
