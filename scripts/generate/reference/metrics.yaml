@@ -27,7 +27,7 @@
     agent.rss_bytes: The resident memory of the agent's process.
     service.<service>.requests_per_s: Requests per second since the previous sample. The period is at most a minute, unless that would miss refused requests. This row and the next three need [`traffic`](docs/reference/blueprints.md#metrics-and-logs) in the blueprint.
     service.<service>.refused_per_s: Requests per second that were refused because of the [license's limit](docs/guides/licensing.md#request-limits). They count as requests, not as errors.
-    service.<service>.error_rate: Share of requests answered with 500 to 599.
+    service.<service>.error_rate: Share of requests that got 500 to 599, broke off or hung.
     service.<service>.latency_p50_s, .latency_p95_s, .latency_p99_s: The 50th, 95th and 99th percentile of the response time. They are accurate to 2 % between 0.1 ms and 10 minutes.
     service.<service>.<metric>: What the service reports about itself. The blueprint's `metrics` chooses one of the sources below.
   notes: |
@@ -83,7 +83,13 @@
     **How requests are counted**
 
     - A request that passes a load balancer and an application counts for both. [Totals](topology.md#totals) count it once.
-    - Errors are requests that were answered with 500 to 599, or not at all.
+    - Errors are requests that were answered with 500 to 599, or not at all. Answers that the backend broke off, and
+      requests that hung, are errors too, and count as 5xx whatever status the log shows.
+    - A request hung if its client left after about three times the route's usual p99 plus 0.5 seconds. The agent learns that
+      time from at least 20 requests since its own start. Other clients that leave before an answer count as 4xx.
+    - WebSockets, event streams, NDJSON, audio and video count as requests when they end, but have no latency. Neither have
+      gRPC calls of over a second, unless the method's first 20 calls were all shorter. Except for WebSockets, this needs
+      the field `contentType`, which `haproxy` and `nginx-lb` log.
     - The other requests are counted by status class: 2xx (with 1xx), 3xx and 4xx. Requests that an older version counted or
       stored have no class: `?` in the CLI, *unknown* in the console. The shares of the classes leave those requests out.
     - Percentiles are those of all requests together, not means of the nodes' percentiles, and accurate to 2 %.

@@ -1,6 +1,8 @@
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { createServer, get, type ServerResponse } from 'node:http';
+import { type EventEmitter, once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
+import { get } from 'node:https';
+import { connect } from 'node:http2';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { needs } from '@shoal/common/testing/needs';
@@ -8,7 +10,15 @@ import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { requestOfLine } from '../../observe/traffic/request-of-line.js';
 import { member, startHost } from '../testing/harness.test.support.js';
-import { balancers, dataDirectory, fewer, manifest, programs, serving } from './balancers.test.support.js';
+import {
+  balancers,
+  certificate,
+  dataDirectory,
+  fewer,
+  manifest,
+  programs,
+  serving,
+} from './balancers.test.support.js';
 
 /** More than a load balancer buffers before it begins its answer. */
 const part = 'a'.repeat(100_000);
@@ -32,29 +42,41 @@ for (const [index, balancer] of balancers.entries()) {
     { skip: needs(...programs[balancer]) },
     async (t) => {
       const [behind, own] = [`127.41.${171 + index}.1`, `127.41.${171 + index}.9`];
-      const backend = createServer(({ url = '' }, response) => cases[url]?.[0](response)).listen(
-        18400,
-        behind,
-      );
+      const backend = createServer(({ url = '' }, response) =>
+        cases[url.replace(/\?.*/, '')]?.[0](response),
+      ).listen(18400, behind);
       await once(backend, 'listening');
       t.teardown(() => backend.close().closeAllConnections());
       const members = [member('lb', own), serving('a', behind)];
       const host = await startHost(t, { dataDir: dataDirectory(t), address: own, members });
-      await host.converge(manifest(balancer, 1, { listenOn: 'node', listenPort: 8080, ...fewer[balancer] }));
+      const tlsCertificate = join(dataDirectory(t), 'lb.pem');
+      writeFileSync(tlsCertificate, Object.values(certificate(t)).join(''));
+      const listen = { listenOn: 'node', listenPort: 8080, tlsPort: 8443, tlsCertificate };
+      await host.converge(manifest(balancer, 1, { ...listen, ...fewer[balancer] }));
+      const origin = `https://${own}:8443`;
+      const send = (path: string, signal: AbortSignal): EventEmitter => {
+        if (path.endsWith('?http1'))
+          return get(origin + path, { signal, rejectUnauthorized: false }, (response) => response.resume());
+        // Like a browser, it cancels a stream and keeps the connection.
+        const session = connect(origin, { rejectUnauthorized: false }).on('error', () => {});
+        t.teardown(() => session.destroy());
+        return session.request({ ':path': path }, { signal }).resume();
+      };
       const lines = () =>
         balancer === 'haproxy'
           ? host.output
           : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
-      for (const [path, [, body]] of Object.entries(cases)) {
-        const request = get(`http://${own}:8080${path}`, (response) => response.resume()).on(
-          'error',
-          () => {},
-        );
+      const requests = Object.entries(cases).flatMap(([path, [, body]]) =>
+        ['http1', 'http2'].map((protocol) => ({ path: `${path}?${protocol}`, body })),
+      );
+      for (const { path, body } of requests) {
+        const client = new AbortController();
+        const request = send(path, client.signal).on('error', () => {});
         if (path.startsWith('/left/')) {
-          await (path === '/left/silent' ? once(backend, 'request') : once(request, 'response'));
+          await (path.startsWith('/left/silent') ? once(backend, 'request') : once(request, 'response'));
           // The client's timeout.
           await pause(600);
-          request.destroy();
+          client.abort();
         }
         const logged = () =>
           lines()

@@ -24,7 +24,14 @@ export function samplingRule(settings: LogSampling): SamplingRule {
 
 /** Whether a request failed or was slow. A good status can hide a broken answer, or a backend that failed first. */
 export function isAlwaysKept(request: LoggedRequest, { statusFrom, slowSeconds }: SamplingRule): boolean {
-  const { status, seconds = 0, body, isHeld, isRedispatched, backendStatus } = request;
+  const {
+    status,
+    seconds = request.streamSeconds ?? 0,
+    body,
+    isHeld,
+    isRedispatched,
+    backendStatus,
+  } = request;
   if (status >= statusFrom || seconds > slowSeconds || isHeld || isRedispatched) return true;
-  return body === 'truncated' || backendStatus?.includes(',') === true;
+  return body === 'truncated' || body === 'abandoned' || backendStatus?.includes(',') === true;
 }

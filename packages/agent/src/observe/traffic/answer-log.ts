@@ -1,9 +1,20 @@
-import { outcomeOf, type RouteAnswers, routeName, type TrafficWindow, typeKinds } from '@shoal/common';
+import {
+  countAt,
+  getOrAdd,
+  outcomeOf,
+  type RouteAnswers,
+  routeName,
+  showsWait,
+  type TrafficWindow,
+  typeKinds,
+  waitStep,
+} from '@shoal/common';
 import { bucketCount, bucketOf, noLatencies } from '@shoal/common/latency-buckets';
 import { backendsOfRequest } from './backends-of-request.js';
 import { HashedFiles } from './hashed-files.js';
 import { NumberedNames } from './numbered-names.js';
 import type { LoggedRequest } from './request-of-line.js';
+import { RouteHistory } from './route-history.js';
 import { routeOfPath } from './route-of-path.js';
 import { keptSeconds } from './service-traffic.js';
 
@@ -23,6 +34,8 @@ const entryWords = 3;
 const retried = 1 << 30;
 /** The client didn't get a hashed file. */
 const missing = 1 << 29;
+/** See `LoggedRequest.isStalledUpload`. */
+const stalled = 1 << 28;
 /** By their numbers in an entry. */
 const bodyKinds = [undefined, 'empty', 'truncated', 'abandoned', ...typeKinds] as const;
 
@@ -39,6 +52,8 @@ export class AnswerLog {
   #lostUntil = 0;
   readonly #backends = new NumberedNames(10_000);
   readonly #routes: NumberedNames;
+  /** By the numbers of their routes. */
+  readonly #histories: RouteHistory[] = [];
   readonly #files = new HashedFiles();
 
   /** `shown`: how to show a name, without secrets. */
@@ -46,16 +61,21 @@ export class AnswerLog {
     this.#routes = new NumberedNames(200, shown);
   }
 
-  /** `at`: when it was answered, milliseconds since the epoch. */
-  add(request: LoggedRequest, at: number): void {
-    const { status, seconds, path, method = '', host = '' } = request;
-    const second = Math.floor(at / 1000 - Math.floor(seconds ?? 0));
-    const miss = this.#files.miss(request);
-    const result = (miss === undefined ? 0 : missing) | (bodyKinds.indexOf(request.body) << 12);
+  /** `at`: when it was answered, milliseconds since the epoch. Returns it as its route's history classifies it. */
+  add(logged: LoggedRequest, at: number): LoggedRequest {
+    const { status, path, method = '', host = '' } = logged;
+    const second = Math.floor(at / 1000 - Math.floor(logged.seconds ?? logged.streamSeconds ?? 0));
+    const miss = this.#files.miss(logged);
     // Each release replaces such files, so that says nothing about their route.
     const plain = path === undefined || miss === 'replaced' ? undefined : routeOfPath(path);
-    const isServed = outcomeOf(status) === 'served';
+    // A form that was accepted is answered with a redirect.
+    const isServed =
+      outcomeOf(status) === 'served' || (method === 'POST' && (status === 302 || status === 303));
     const route = plain ? this.#routes.number(routeName(method, host, plain), second, isServed) : 0;
+    const request = route === 0 ? logged : this.#historyOf(route).classify(logged, second);
+    const { seconds, body, isStalledUpload } = request;
+    const result =
+      (miss === undefined ? 0 : missing) | (isStalledUpload ? stalled : 0) | (bodyKinds.indexOf(body) << 12);
     const calls = backendsOfRequest(request);
     let backend = 0;
     for (const call of calls) {
@@ -67,6 +87,15 @@ export class AnswerLog {
       else this.#put(second, (number << 16) | (call.status === 404 ? 0 : route), retried | answerWord(call));
     }
     this.#put(second, (backend << 16) | route, result | answerWord(request));
+    return request;
+  }
+
+  #historyOf(route: number): RouteHistory {
+    const name = this.#routes.name(route);
+    const known = this.#histories[route];
+    const history = known?.name === name ? known : new RouteHistory(name);
+    this.#histories[route] = history;
+    return history;
   }
 
   /** Counts these routes even if they are never served. `at`: milliseconds since the epoch. */
@@ -114,8 +143,12 @@ export class AnswerLog {
   }
 }
 
-type RouteCounts = Record<Exclude<keyof RouteAnswers, 'name' | 'bodies'>, number> & {
+type RouteCounts = Record<'served' | 'refused' | 'failed' | 'status', number> & {
   bodies?: Record<string, number>;
+  waits?: number[];
+  errorsBySecond?: number[];
+  /** Waits, by second. */
+  unanswered?: Map<number, number[]>;
 };
 
 /** Adds up the entries of one period. */
@@ -124,6 +157,7 @@ class Sum {
   readonly #until: number;
   readonly #counts = { requests: 0, errors: 0, latency: noLatencies() };
   readonly #routes = new Map<number, RouteCounts>();
+  readonly #errorsBySecond: number[] = [];
   #missingFiles = 0;
 
   /** Seconds since the epoch. */
@@ -143,6 +177,9 @@ class Sum {
     if (outcome === 'failed') counts.errors += 1;
     if (bucket < bucketCount) counts.latency[bucket] = (counts.latency[bucket] ?? 0) + 1;
     if (answer & missing) this.#missingFiles += 1;
+    if (answer & stalled) return;
+    const offset = Math.floor(second - this.#since);
+    if (outcome === 'failed') countAt(this.#errorsBySecond, offset);
     if (route === 0 || (outcome ?? body) === undefined) return;
     const answers = this.#routes.get(route) ?? { served: 0, refused: 0, failed: 0, status: 0 };
     this.#routes.set(route, answers);
@@ -152,15 +189,39 @@ class Sum {
     }
     if (outcome !== undefined) answers[outcome] += 1;
     if (outcome === 'refused') answers.status = status;
+    if (outcome === 'failed') {
+      answers.errorsBySecond ??= [];
+      countAt(answers.errorsBySecond, offset);
+    }
+    if (bucket === bucketCount || !showsWait(status)) return;
+    answers.waits ??= [];
+    countAt(answers.waits, waitStep(bucket));
+    if (body !== 'abandoned' && status !== 504) return;
+    answers.unanswered ??= new Map();
+    countAt(
+      getOrAdd(answers.unanswered, offset, () => []),
+      waitStep(bucket),
+    );
   }
 
   window(names: NumberedNames): TrafficWindow {
     const ms = Math.max(0, Math.round((this.#until - this.#since) * 1000));
-    const routes = [...this.#routes].map(([number, answers]) => ({ name: names.name(number), ...answers }));
+    const routes = [...this.#routes].map(
+      ([number, { unanswered, ...answers }]): RouteAnswers => ({
+        name: names.name(number),
+        ...answers,
+        ...(unanswered && {
+          unanswered: [...unanswered].flatMap(([second, waits]) =>
+            waits.flatMap((count, step) => (count === 0 ? [] : [{ second, step, count }])),
+          ),
+        }),
+      }),
+    );
     return {
       ms,
       ...this.#counts,
       routes,
+      ...(this.#errorsBySecond.length > 0 && { errorsBySecond: this.#errorsBySecond }),
       ...(this.#missingFiles > 0 && { missingFiles: this.#missingFiles }),
     };
   }

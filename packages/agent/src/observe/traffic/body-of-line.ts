@@ -28,17 +28,27 @@ export function isStream(contentType: string): boolean {
   return /event-stream|x-mixed-replace|ndjson|stream\+json|grpc|^(?:audio|video)\//i.test(contentType);
 }
 
+/** `grpc`: a stream or a single call. Undefined: no stream. */
+export const streamKindOf: (contentType: string) => 'stream' | 'grpc' | undefined = memoizeLast(
+  (contentType: string) => {
+    if (!isStream(contentType)) return undefined;
+    return contentType.includes('grpc') ? 'grpc' : 'stream';
+  },
+);
+
 /** What the client got; undefined if that says nothing about the service. */
 export function bodyKindOf(logged: LoggedBody): BodyKind | undefined {
   const { method, status, seconds = 0, contentType, announced, received, sent = 0, ended = '' } = logged;
   const hasBody = status >= 200 && status < 204;
   if (status === 204 && method === 'GET') return 'empty';
-  if ((!hasBody && status !== 499) || method === 'HEAD') return undefined;
+  if ((!hasBody && status !== 206 && status !== 499) || method === 'HEAD') return undefined;
   const kind = kindOfType(contentType);
-  if (kind === undefined) return undefined;
-  if (status === 499 || logged.completed === '' || /^[Cc]/.test(ended))
-    return seconds >= leastWait && sent < downloadBytes ? 'abandoned' : undefined;
-  if (/^[SsP][DL]/.test(ended) || (received !== undefined && received < (announced ?? 0))) return 'truncated';
+  const hasLeft = status === 499 || logged.completed === '' || /^[Cc]/.test(ended);
+  const isCut = /^[SsPDKRI][DL]/.test(ended) || (received !== undefined && received < (announced ?? 0));
+  // A stream may end at any time, but a video or a part of a file has a length.
+  if (kind === undefined || status === 206) return isCut && !hasLeft && announced ? 'truncated' : undefined;
+  if (hasLeft) return seconds >= leastWait && sent < downloadBytes ? 'abandoned' : undefined;
+  if (isCut) return 'truncated';
   if (announced === undefined ? received === 0 || received === lastChunkBytes : announced === 0)
     return 'empty';
   return kind;

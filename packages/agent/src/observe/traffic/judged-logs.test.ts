@@ -32,7 +32,11 @@ function windows(before: Lines, after: Lines, seconds = 16): [TrafficWindow, Tra
         { status: 'status', seconds: 'duration' },
         0,
       );
-    if (request) log.add(request, start + count * 100 + Math.floor(request.seconds ?? 0) * 1000);
+    if (request)
+      log.add(
+        request,
+        start + count * 100 + Math.floor(request.seconds ?? request.streamSeconds ?? 0) * 1000,
+      );
   }
   const [change, end] = [start + 60_000, start + (60 + seconds) * 1000];
   const of = (since: number, until: number) =>
@@ -58,6 +62,7 @@ t.test("broken bodies show in both load balancers' logs", (t) => {
     [gaveUp, 'gave up'],
     [{ status: 400, duration: 1, ended: 'CH' }, 'gave up'],
     [{ duration: 1, ended: 'CD' }, 'gave up'],
+    [{ status: '-1', duration: 1, ended: 'CD' }, 'gave up'],
     [{ duration: 1, completed: '' }, 'gave up'],
   ];
   for (const [lines, words] of table) {
@@ -79,11 +84,78 @@ t.test('clients that leave for their own reasons fail nothing', (t) => {
       (_, index) => (index === 9 ? gaveUp : {}),
       (_, index) => (index === 9 ? gaveUp : undefined),
     ],
-    'a log that only now has the fields': [{ contentType: undefined }, gaveUp],
+    'a log that only now has the fields': [{ contentType: undefined, duration: 1 }, gaveUp],
+    'sooner than the old version answered': [{ duration: 3 }, gaveUp],
+    'during an upload to nginx': [{}, { ...gaveUp, upstreamDuration: '0.000' }],
     'a repair': [{ contentLength: 0 }, {}],
   };
   for (const [name, [before, after]] of Object.entries(table))
     t.match(verdict(windows(before, after)), /^pass/, name);
+  t.end();
+});
+
+t.test('a few requests that keep hanging fail a change, also those of a form', (t) => {
+  for (const route of [{}, { method: 'POST', status: 303, client: '192.0.2.1' }]) {
+    const some: Lines = (_, index) => (index === 0 ? { ...route, ...gaveUp, duration: 2 } : route);
+    t.equal(verdict(windows(route, some, 12)), 'watch');
+    const seen = windows(route, some, 30);
+    t.match(verdict(seen), /^fail: 30 of 300 requests for \w+ \/orders\/\{id\} hung .* 0 of 600 took over/);
+    t.match(verdict(seen, { brokenAnswers: 'warn' }), /^pass: .* 30 hung.*brokenAnswers: stop/);
+    t.match(verdict(seen, { accepted: ['/orders'] }), /^pass/);
+    t.match(verdict(windows(some, some, 30)), /^pass/, 'as many as before');
+  }
+  t.end();
+});
+
+t.test('one client that stalls its uploads fails nothing, but several that get no answer do', (t) => {
+  const upload = { method: 'POST', client: '192.0.2.1' };
+  const stalling =
+    (client: (second: number) => number): Lines =>
+    (second, index) =>
+      index === 0
+        ? { ...upload, status: 400, ended: 'CH', duration: 5, client: `198.51.100.${client(second)}` }
+        : upload;
+  t.match(
+    verdict(
+      windows(
+        upload,
+        stalling(() => 7),
+        30,
+      ),
+    ),
+    /^pass/,
+  );
+  t.match(
+    verdict(
+      windows(
+        upload,
+        stalling((second) => second),
+        30,
+      ),
+    ),
+    /^fail/,
+  );
+  t.end();
+});
+
+t.test('an agent that reports no times is judged by the share of clients that gave up', (t) => {
+  const older = ({ routes = [], ...window }: TrafficWindow): TrafficWindow => ({
+    ...window,
+    routes: routes.map((route) => ({ ...route, waits: [], unanswered: [] })),
+  });
+  const [before, after] = windows({}, gaveUp);
+  t.match(verdict([older(before), older(after)]), /^fail: .*gave up/);
+  t.end();
+});
+
+t.test('streams have no latency, but single gRPC calls do', (t) => {
+  const strict = { maxLatencyIncrease: 0.5 };
+  const grpc = { contentType: 'application/grpc' };
+  for (const stream of [{ contentType: 'text/event-stream' }, { status: 101 }, grpc]) {
+    const some: Lines = (_, index) => (index < 5 ? { ...stream, path: '/news', duration: 8 } : {});
+    t.match(verdict(windows({}, some), strict), /^pass: 160 requests .* within (19|20)\d ms/);
+  }
+  t.match(verdict(windows(grpc, { ...grpc, duration: 3 }), strict), /^fail: 95 %/);
   t.end();
 });
 

@@ -2,7 +2,7 @@ import { bucketOf } from '@shoal/common/latency-buckets';
 import { backendsOfRequest } from './backends-of-request.js';
 import { clientNetwork } from './client-network.js';
 import { FrequentNames } from './frequent-names.js';
-import type { LoggedRequest } from './request-of-line.js';
+import { isBroken, type LoggedRequest } from './request-of-line.js';
 import { routeOfPath } from './route-of-path.js';
 import type { SlotCounts } from './slot-counts.js';
 
@@ -26,17 +26,21 @@ export class RequestGroups {
 
   /** Counts a request in all of its groups. */
   count(request: LoggedRequest, slot: SlotCounts): void {
-    const { status, seconds, isRefused, path, client } = request;
+    const { seconds, isRefused, path, client } = request;
+    // Stored figures only know classes of statuses, and 5xx stands for all errors.
+    const failure = isBroken(request) ? 502 : undefined;
     const bucket = seconds === undefined ? undefined : bucketOf(seconds);
-    const outcome = { status, isRefused, bucket };
+    const outcome = { status: failure ?? request.status, isRefused, bucket };
     slot.add('all', '', outcome);
     const route = path === undefined ? undefined : routeOfPath(path);
     if (route !== undefined) slot.add('route', this.#routes.count(route), outcome);
     const network = client === undefined ? undefined : clientNetwork(client);
     if (network !== undefined) slot.add('client', this.#clients.count(network), outcome);
-    for (const call of backendsOfRequest(request)) {
+    const calls = backendsOfRequest(request);
+    for (const call of calls) {
       const own = call.seconds === undefined ? undefined : bucketOf(call.seconds);
-      const part = { status: call.status, isRefused: false, bucket: own };
+      const status = call === calls.at(-1) ? (failure ?? call.status) : call.status;
+      const part = { status, isRefused: false, bucket: own };
       slot.add('backend', this.#backends.count(call.backend), part);
     }
   }

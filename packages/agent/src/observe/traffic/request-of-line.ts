@@ -6,7 +6,7 @@ import {
   timeNames,
   timeOfMembers,
 } from '@shoal/common';
-import { bodyKindOf } from './body-of-line.js';
+import { bodyKindOf, streamKindOf } from './body-of-line.js';
 import { JsonMemberReader } from './json-member-reader.js';
 
 /** A request from a line of an access log. Texts are as in the log. */
@@ -14,7 +14,12 @@ export interface LoggedRequest {
   /** When it was answered, milliseconds since the epoch; undefined if unknown. */
   readonly at?: number | undefined;
   readonly status: number;
+  /** Its latency. A stream has none. */
   readonly seconds?: number | undefined;
+  /** How long a stream or WebSocket was open. */
+  readonly streamSeconds?: number | undefined;
+  /** A gRPC call. Its line doesn't show whether it was a stream. */
+  readonly isGrpc?: boolean;
   /** It waited for its backend's restart. */
   readonly isHeld?: boolean;
   /** It was rejected because of the lease's limit. */
@@ -34,6 +39,20 @@ export interface LoggedRequest {
   readonly isRedispatched?: boolean;
   readonly client?: string | undefined;
   readonly body?: BodyKind | undefined;
+  /** `RouteHistory` found that its client gave up long after the route's usual time. */
+  readonly isHung?: boolean;
+  /** `RouteHistory` found that its client may never have finished sending it. */
+  readonly isStalledUpload?: boolean;
+}
+
+/** Whether a request failed although its status is no 5xx. */
+export function isBroken({ body, isHung }: LoggedRequest): boolean {
+  return body === 'truncated' || isHung === true;
+}
+
+/** The same request, whose duration is no latency. */
+export function asStream(request: LoggedRequest): LoggedRequest {
+  return { ...request, seconds: undefined, backendSeconds: undefined, streamSeconds: request.seconds };
 }
 
 /** Value of the field that marks rejected requests. */
@@ -118,18 +137,18 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     bytes,
     completed,
   ] = values;
-  const code = numberOf(status);
-  if (code === undefined || code < 100 || code > 599) return undefined;
+  const answered = statusOf(status, textOf(ended), textOf(completed));
+  if (answered === undefined) return undefined;
   // The wait of a request that was held during a restart says nothing about the backend.
   const isHeld = numberOf(held) !== undefined;
   const took = isHeld ? undefined : numberOf(seconds);
-  // HAProxy logs 400 or 503 for a client that left before the answer began, where nginx logs 499.
-  const answered = ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
-  const received = textOf(upstreamBytes);
-  return {
+  const type = textOf(contentType);
+  const stream = streamKindOf(type ?? '');
+  const logged: LoggedRequest = {
     at,
     status: answered,
     seconds: took === undefined || took < 0 ? undefined : took,
+    ...(stream === 'grpc' && { isGrpc: true }),
     isHeld,
     isRefused: refused === refusedWord,
     isMaintenance: refused === 'maintenance',
@@ -137,25 +156,46 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     host: textOf(host),
     path: textOf(path),
     backend: textOf(backend),
-    backendStatus: textOf(backendStatus),
+    // nginx credits a backend with 200 for an answer that isn't HTTP.
+    backendStatus: status === '009' ? undefined : textOf(backendStatus),
     backendSeconds: textOf(upstreamDuration),
     isRedispatched: textOf(retries)?.startsWith('+') === true,
     client: textOf(client),
     body:
-      typeof contentType === 'string'
+      type !== undefined || answered === 499
         ? bodyKindOf({
             method: textOf(method),
             status: answered,
-            seconds: took,
-            contentType,
+            // nginx receives an upload before it asks a backend, and that time is the client's own.
+            seconds: isHeld || upstreamDuration === undefined ? took : lastNumberOf(upstreamDuration),
+            contentType: type ?? '',
             ended: textOf(ended),
             announced: numberOf(contentLength),
-            received: numberOf(received?.slice(received.lastIndexOf(' ') + 1)),
+            received: lastNumberOf(upstreamBytes),
             sent: numberOf(bytes),
             completed: textOf(completed),
           })
         : undefined,
   };
+  return answered === 101 || stream === 'stream' ? asStream(logged) : logged;
+}
+
+/** The status to count, with 499 for a client that left before the answer began. Undefined: the line is no request. */
+function statusOf(status: unknown, ended?: string, completed?: string): number | undefined {
+  const code = status === '-1' ? -1 : numberOf(status);
+  if (code === undefined || code > 599) return undefined;
+  // HAProxy logs 400 or 503 for those clients.
+  if (code >= 100) return ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
+  // No status was sent. HAProxy logs -1, as for a canceled HTTP/2 stream. In phase R, it had no whole request yet.
+  if (ended !== undefined) return /^[Cc]|^.R/.test(ended) ? 499 : 502;
+  // nginx logs 000, or 009 if the backend's answer wasn't HTTP.
+  if (completed !== undefined) return code === 9 ? 502 : 499;
+  return undefined;
+}
+
+/** nginx lists a value for each backend that it tried. */
+function lastNumberOf(list: unknown): number | undefined {
+  return numberOf(typeof list === 'string' ? list.slice(list.lastIndexOf(' ') + 1) : list);
 }
 
 /** A number, or a text that is one; otherwise undefined. */

@@ -1,6 +1,6 @@
 import type { TrafficWindow } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
-import type { LoggedRequest } from './request-of-line.js';
+import { isBroken, type LoggedRequest } from './request-of-line.js';
 
 /** How many seconds are kept. */
 export const keptSeconds: number = 300;
@@ -26,6 +26,7 @@ export class ServiceTraffic {
   readonly #at = new Float64Array(keptSeconds);
   readonly #requests = new Uint32Array(keptSeconds);
   readonly #errors = new Uint32Array(keptSeconds);
+  readonly #broken = new Uint32Array(keptSeconds);
   readonly #refused = new Uint32Array(keptSeconds);
   /**
    * Counts of latencies: all seconds of the first bucket, then those of the next. The system only provides
@@ -54,6 +55,7 @@ export class ServiceTraffic {
     if (place === undefined) return;
     increase(this.#requests, place);
     if (status >= 500) increase(this.#errors, place);
+    if (isBroken(request)) increase(this.#broken, place);
     if (isRefused) {
       increase(this.#refused, place);
       this.#unreported.add(place);
@@ -73,6 +75,7 @@ export class ServiceTraffic {
     this.#at[place] = at;
     this.#requests[place] = 0;
     this.#errors[place] = 0;
+    this.#broken[place] = 0;
     this.#refused[place] = 0;
     this.#unreported.delete(place);
     this.#clearLatencies(place);
@@ -99,6 +102,12 @@ export class ServiceTraffic {
       return places.reduce((sum, place) => sum + (this.#latencies?.[start + place] ?? 0), 0);
     });
     return { ms: Math.max(0, until - since), ...this.#sum(places), latency };
+  }
+
+  /** The requests of a window that hung or broke off. They aren't among its errors: the gate has other limits for them. */
+  broken(since: number, until: number): number {
+    const places = this.#placesBetween(Math.ceil(since / 1000), Math.ceil(until / 1000));
+    return places.reduce((sum, place) => sum + (this.#broken[place] ?? 0), 0);
   }
 
   /**

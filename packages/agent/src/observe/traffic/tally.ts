@@ -1,6 +1,6 @@
 import type { TrafficWindow } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
-import type { LoggedRequest } from './request-of-line.js';
+import { isBroken, type LoggedRequest } from './request-of-line.js';
 
 /** Many logs only have whole seconds. */
 const stampMs = 1000;
@@ -33,7 +33,7 @@ export class Tally {
   count(request: LoggedRequest, writtenAfter: number): void {
     // A program that buffers its log writes a line long after the answer.
     const moment = Math.min(writtenAfter, (request.at ?? writtenAfter) + stampMs - 1);
-    if (moment - (request.seconds ?? 0) * 1000 < this.#since) return;
+    if (moment - (request.seconds ?? request.streamSeconds ?? 0) * 1000 < this.#since) return;
     this.#period ??= { from: moment, until: moment };
     if (moment > this.#period.until) {
       this.#period.until = moment;
@@ -43,9 +43,10 @@ export class Tally {
     this.#newest.push(request);
   }
 
-  #add({ status, seconds }: LoggedRequest): void {
+  #add(request: LoggedRequest): void {
+    const { status, seconds } = request;
     this.#requests += 1;
-    if (status >= 500) this.#errors += 1;
+    if (status >= 500 || isBroken(request)) this.#errors += 1;
     if (seconds === undefined) return;
     const bucket = bucketOf(seconds);
     this.#latency[bucket] = (this.#latency[bucket] ?? 0) + 1;

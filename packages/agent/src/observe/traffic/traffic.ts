@@ -84,10 +84,10 @@ export class Traffic implements TrafficReader {
     const logged = requestOfLine(parser, text, traffic, now);
     if (logged === undefined || logged.client?.endsWith(rehearsalAddress)) return logged;
     // Like a 429, a maintenance page is neither good nor bad. It still counts, or the share of other errors would rise.
-    const request = logged.isMaintenance ? { ...logged, status: 429 } : logged;
-    const at = request.at ?? writtenAt ?? now;
+    const counted = logged.isMaintenance ? { ...logged, status: 429 } : logged;
+    const at = logged.at ?? writtenAt ?? now;
+    const request = observed.answers.add(counted, Math.min(at, now));
     observed.recent.count(request, now, at);
-    observed.answers.add(request, Math.min(at, now));
     observed.paths.count(request, now);
     this.#tallies.get(service)?.count(request, writtenAfter ?? writtenAt ?? now);
     // Stored figures only know classes of statuses, and alerts would take either class for a fault.
@@ -105,13 +105,14 @@ export class Traffic implements TrafficReader {
   window(service: string, since: number, until: number): TrafficWindow | undefined {
     const observed = this.#services.get(service);
     if (observed === undefined) return undefined;
-    const [{ routes = [], missingFiles } = {}] = observed.answers.windows(
+    const [{ routes = [], missingFiles, errorsBySecond } = {}] = observed.answers.windows(
       [{ backend: '', since, until }],
       this.#now(),
     );
     return {
       ...observed.recent.window(since, until),
       ...(routes.length > 0 && { routes }),
+      ...(errorsBySecond && { errorsBySecond }),
       ...(missingFiles && { missingFiles }),
     };
   }
@@ -134,11 +135,15 @@ export class Traffic implements TrafficReader {
       since: now - one.sinceMsAgo,
       until: now - one.untilMsAgo,
     }));
-    const windows = observed.answers.windows(asked, now).map(({ latency, routes = [], ...counts }) => {
-      const { buckets, bucketCounts } = toSparse(latency);
-      return { ...counts, buckets: [...buckets], bucketCounts: [...bucketCounts], routes: [...routes] };
-    });
-    return { id, windows, paths: paths ? observed.paths.list(now) : [] };
+    const windows = observed.answers
+      .windows(asked, now)
+      .map(({ latency, ...counts }) => ({ ...counts, ...toSparse(latency) }));
+    // The generated types have no readonly lists.
+    return {
+      id,
+      windows: windows as NonNullable<AnswersResult['windows']>,
+      paths: paths ? observed.paths.list(now) : [],
+    };
   }
 
   lastSeen(service: string): number | undefined {
@@ -178,7 +183,8 @@ export class Traffic implements TrafficReader {
       const prefix = `service.${name}`;
       values[`${prefix}.requests_per_s`] = requests / (ms / 1000);
       if (this.#refusing.has(name)) values[`${prefix}.refused_per_s`] = refused / (ms / 1000);
-      if (requests > 0) values[`${prefix}.error_rate`] = errors / requests;
+      if (requests > 0)
+        values[`${prefix}.error_rate`] = (errors + recent.broken(until - ms, until)) / requests;
       for (const percent of [50, 95, 99]) {
         const seconds = quantile(latency, percent / 100);
         if (seconds !== undefined) values[`${prefix}.latency_p${percent}_s`] = seconds;

@@ -1,7 +1,9 @@
 import { acceptWords, isBelowAny } from './accept.js';
 import type { GateRules } from './judge.js';
 import { leastBad, leastCertainty, type Pair, pairsOf, pathOf, together } from './judge-routes.js';
+import { total } from './latency-buckets.js';
 import { riseOf, type Sample } from './statistics.js';
+import { countAt, quantileStep } from './waits.js';
 import { type BodyKind, type RouteAnswers, type TrafficWindow, typeKinds } from './window.js';
 
 /** The share of a route's answers that must have become empty, or of another type. Some clients may ask for that. */
@@ -57,11 +59,24 @@ export function abandonedRoute(
     (one) =>
       hasRisen(one, 'abandoned', share) &&
       !isBelowAny(accepted, pathOf(one)) &&
+      !isImpatience(one, share) &&
       // Long requests are logged when they end. At first only the abandoned ones have, so their share proves nothing.
       sample(one.after, 'abandoned').bad >= leastBad + 3 * byTime * sample(one.before, 'abandoned').bad,
   );
   return (
     pair && `${riseWords(pair, 'abandoned', 'took until the client gave up')}. ${acceptWords([pathOf(pair)])}`
+  );
+}
+
+/** Whether clients that leave this soon would have left the old version about as often. False if that is unknown. */
+function isImpatience({ before: { waits = [] }, after }: Pair, leastRise: number): boolean {
+  const patience: number[] = [];
+  for (const { step, count } of after.unanswered ?? []) countAt(patience, step, count);
+  if (waits.length === 0 || patience.length === 0) return false;
+  const slower = { bad: total(waits.slice(quantileStep(patience, 0.5))), all: total(waits) };
+  return (
+    shareOf(after, 'abandoned') - slower.bad / slower.all < leastRise ||
+    riseOf(slower, sample(after, 'abandoned')) < leastCertainty
   );
 }
 

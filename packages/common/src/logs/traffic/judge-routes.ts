@@ -13,7 +13,7 @@ export interface Pair {
 /** Fewer bad answers on a route may be one client's. */
 export const leastBad: number = 5;
 /** The share of a route's requests that must have turned bad. */
-const leastRise = 0.2;
+export const leastRise: number = 0.2;
 /** See `riseOf`. High, because many routes are looked at again and again. */
 export const leastCertainty: number = 20;
 /** With fewer requests, other routes don't show how many clients there are. */
@@ -58,7 +58,9 @@ export function changedAnswers(
   );
   if (worst === undefined) return undefined;
   const { name, status } = worst.after;
-  const paths = pairs.filter((pair) => pair.after.refused > 0 && pair.after.served === 0).concat(moved);
+  const paths = pairs
+    .filter((pair) => pair.before.served > 0 && pair.after.refused > 0 && pair.after.served === 0)
+    .concat(moved);
   const more = moved.length > 1 ? `; ${moved.length - 1} more of its routes changed too` : '';
   return (
     `${share(worst.after, 'refused')} requests for ${name} were answered with ${status} after the change, ` +
@@ -117,7 +119,8 @@ export function pathOf({ before: { name } }: Pair): string {
   return name.includes('/') ? name.slice(name.indexOf('/')) : '/';
 }
 
-function count({ served, refused, failed }: RouteAnswers): number {
+/** A route's requests that were answered. */
+export function count({ served, refused, failed }: RouteAnswers): number {
   return served + refused + failed;
 }
 

@@ -3,9 +3,11 @@ import { counted } from '../../base/text/listed.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
 import { abandonedRoute, brokenBodies } from './judge-bodies.js';
+import { hungRequests, persistentFaults } from './judge-persistent.js';
 import { changedAnswers, failedRoute } from './judge-routes.js';
 import { above, quantile, total } from './latency-buckets.js';
 import { riseOf } from './statistics.js';
+import { farSlower } from './waits.js';
 import type { TrafficWindow } from './window.js';
 
 /** How a service's traffic is compared after a change. */
@@ -82,6 +84,8 @@ const leastCertainty = 11;
 const mostFailing = 0.05;
 /** A program that starts slowly is watched for up to this long, milliseconds, to see if it stays slow. */
 const warmUpMs = 15_000;
+/** The same after first signs that requests keep failing or hanging. */
+const suspectedMs = 28_000;
 
 /**
  * Compares the traffic since a change with that before it (undefined: unknown). Fails as soon as the result
@@ -101,8 +105,12 @@ export function judge(before: TrafficWindow | undefined, after: TrafficWindow, r
   const abandoned = abandonedRoute(before, after, rules);
   const broken = brokenBodies(before, after, rules) ?? (mayWarmUp ? undefined : abandoned);
   if (broken !== undefined && rules.brokenAnswers === 'stop') return { verdict: 'fail', reason: broken };
-  const warning = changed ?? (broken && `${broken}. ${brokenAnswersHint}`);
-  if ((mayWarmUp && (slow ?? abandoned)) || after.ms < timeFor(before, after, rules))
+  const persistent = persistentFaults(before, after, rules);
+  if (persistent.problem !== undefined) return { verdict: 'fail', reason: persistent.problem };
+  const tolerated = broken ?? persistent.warning;
+  const warning = changed ?? (tolerated && `${tolerated}. ${brokenAnswersHint}`);
+  const isSuspected = persistent.isSuspected && rules.adapts && rules.observeMs > 0 && after.ms < suspectedMs;
+  if (isSuspected || (mayWarmUp && (slow ?? abandoned)) || after.ms < timeFor(before, after, rules))
     return { verdict: 'watch', ...(warning && { warning }) };
   return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
 }
@@ -114,11 +122,6 @@ export const brokenAnswersHint: string =
 /** Whether so few requests arrive that the longest default time wouldn't bring enough. */
 export function isIdle(before: TrafficWindow | undefined, rules: GateRules): boolean {
   return paceOf(before?.requests, before) * 2 * rules.observeMs < rules.minRequests;
-}
-
-/** A latency that even a program that has just started shouldn't have, for one that was usual. In seconds. */
-export function farSlower(usual: number): number {
-  return 3 * usual + 0.5;
 }
 
 /** How long to watch in total, milliseconds, as far as it is known now. */
@@ -228,8 +231,11 @@ export function described(before: TrafficWindow | undefined, after: TrafficWindo
     p95 === undefined
       ? ''
       : `, 95 % within ${milliseconds(p95)}${usual === undefined ? '' : ` (${milliseconds(usual)} before)`}`;
-  const failed = missing ? `${errors} with 5xx` : `${percent(errorRate(after))} failed`;
-  return `${requests} requests in ${time}, ${failed} (${rateBefore(before)} before)${latency}${missing}`;
+  const hung = hungRequests(before, after, rules);
+  const cut = total((after.routes ?? []).map(({ bodies }) => bodies?.['truncated'] ?? 0));
+  const broken = `${hung > 0 ? `, ${hung} hung` : ''}${cut > 0 ? `, ${cut} broke off` : ''}`;
+  const failed = missing || broken ? `${errors} with 5xx` : `${percent(errorRate(after))} failed`;
+  return `${requests} requests in ${time}, ${failed} (${rateBefore(before)} before)${broken}${latency}${missing}`;
 }
 
 function errorRate(window: TrafficWindow | undefined): number {

@@ -1,10 +1,20 @@
 import { type LatencyCounts, merge, noLatencies } from './latency-buckets.js';
+import { countAt, type Waits } from './waits.js';
 
 /** The media types that the gate distinguishes. */
 export const typeKinds = ['html', 'json', 'xml', 'text', 'other'] as const;
 
 /** What a client got as the body. `truncated`: the service broke off. `abandoned`: the client gave up waiting. */
 export type BodyKind = (typeof typeKinds)[number] | 'empty' | 'truncated' | 'abandoned';
+
+/** Requests that lasted until the client or the load balancer gave up. */
+export interface Unanswered {
+  /** When they began, from the start of the period. */
+  readonly second: number;
+  /** How long they lasted; see `Waits`. */
+  readonly step: number;
+  readonly count: number;
+}
 
 /** How the requests for one route were answered. */
 export interface RouteAnswers {
@@ -17,6 +27,11 @@ export interface RouteAnswers {
   readonly status: number;
   /** Counts by `BodyKind`. Only the logs of load balancers show it. */
   readonly bodies?: Readonly<Record<string, number>>;
+  /** Without 4xx answers. Agents before version 0.4 report neither this nor the next two. */
+  readonly waits?: Waits;
+  readonly unanswered?: readonly Unanswered[];
+  /** See `TrafficWindow`. */
+  readonly errorsBySecond?: readonly number[];
 }
 
 /** The requests that a service answered in a period. Plain data. */
@@ -26,6 +41,8 @@ export interface TrafficWindow {
   readonly requests: number;
   /** Answered with 500 to 599. */
   readonly errors: number;
+  /** When those began, from the start of the period. Absent or empty: none, or unknown. */
+  readonly errorsBySecond?: readonly number[];
   /** Requests for files with hashed names that got a 404 or a page instead. */
   readonly missingFiles?: number;
   /** Latencies of the requests that have one. */
@@ -52,7 +69,10 @@ export function routeName(method: string, host: string, route: string): string {
   return `${method}${method === '' ? '' : ' '}${host}${route}`;
 }
 
-/** Adds up periods that follow each other, or, with `side by side`, the same period at several places. */
+/**
+ * Adds up periods that follow each other, or, with `side by side`, the same period at several places. Seconds still
+ * count from the start of their own period.
+ */
 export function sumOfWindows(
   windows: readonly TrafficWindow[],
   how: 'in turn' | 'side by side',
@@ -66,18 +86,20 @@ export function sumOfWindows(
     merge(sum.latency, window.latency);
     for (const route of window.routes ?? []) {
       const known = routes.get(route.name);
-      routes.set(route.name, known === undefined ? route : sumOfRoutes(route.name, [known, route]));
+      routes.set(route.name, known === undefined ? route : sumWithTimes(route.name, [known, route]));
     }
   }
   const missingFiles = windows.reduce((count, window) => count + (window.missingFiles ?? 0), 0);
+  const errorsBySecond = sumOfCounts(windows.map((window) => window.errorsBySecond));
   return {
     ...sum,
+    ...(errorsBySecond.length > 0 && { errorsBySecond }),
     ...(missingFiles > 0 && { missingFiles }),
     ...(routes.size > 0 && { routes: [...routes.values()] }),
   };
 }
 
-/** Several routes as one. */
+/** Several routes as one, without their times. */
 export function sumOfRoutes(name: string, routes: readonly RouteAnswers[]): RouteAnswers {
   const sum = { name, served: 0, refused: 0, failed: 0, status: 0 };
   const bodies: Record<string, number> = {};
@@ -90,4 +112,23 @@ export function sumOfRoutes(name: string, routes: readonly RouteAnswers[]): Rout
       bodies[kind] = (bodies[kind] ?? 0) + count;
   }
   return Object.keys(bodies).length === 0 ? sum : { ...sum, bodies };
+}
+
+function sumWithTimes(name: string, routes: readonly RouteAnswers[]): RouteAnswers {
+  const waits = sumOfCounts(routes.map((route) => route.waits));
+  const unanswered = routes.flatMap((route) => route.unanswered ?? []);
+  const errorsBySecond = sumOfCounts(routes.map((route) => route.errorsBySecond));
+  return {
+    ...sumOfRoutes(name, routes),
+    ...(waits.length > 0 && { waits }),
+    ...(unanswered.length > 0 && { unanswered }),
+    ...(errorsBySecond.length > 0 && { errorsBySecond }),
+  };
+}
+
+function sumOfCounts(lists: readonly (readonly number[] | undefined)[]): number[] {
+  const sum: number[] = [];
+  for (const counts of lists)
+    for (const [index, count] of counts?.entries() ?? []) countAt(sum, index, count);
+  return sum;
 }

@@ -9,6 +9,8 @@ export interface Finding {
   readonly state: 'fine' | 'suspect' | 'doubt' | 'bad';
   /** Requests count from this time on, ms since the epoch. */
   readonly since: number;
+  /** `since` before suspicions moved it. Persistent faults count from here. Default: `since`. */
+  readonly persistentSince?: number | undefined;
   /** What is wrong; empty: nothing. */
   readonly text: string;
   /** Since when it hasn't been fine. */
@@ -30,6 +32,8 @@ export interface InstanceSnapshot {
   readonly after: TrafficWindow | undefined;
   /** It has just changed, so a problem needs no confirmation. */
   readonly isFresh: boolean;
+  /** The problem is one of `persistentFaults`, which need none either. */
+  readonly isPersistent?: boolean;
 }
 
 /** The requests of other backends in the same pool. */
@@ -79,9 +83,19 @@ export function trafficProblem(
 }
 
 /** The finding after another look. */
-export function nextFinding(
+export function nextFinding(finding: Finding, snapshot: InstanceSnapshot): Finding {
+  const next = nextState(finding, snapshot);
+  // Failures that had another cause must not count later.
+  const isExcused = finding.state === 'doubt' && next.state !== 'doubt';
+  const persistentSince = isExcused
+    ? Math.max(snapshot.at, next.since)
+    : (finding.persistentSince ?? finding.since);
+  return persistentSince === (next.persistentSince ?? next.since) ? next : { ...next, persistentSince };
+}
+
+function nextState(
   finding: Finding,
-  { at, problem, cause, switchover, after, isFresh }: InstanceSnapshot,
+  { at, problem, cause, switchover, after, isFresh, isPersistent }: InstanceSnapshot,
 ): Finding {
   const { state, since, troubleAt = at } = finding;
   if (state === 'suspect' && at < since) return finding;
@@ -95,7 +109,8 @@ export function nextFinding(
   // The requests so far, and what else seems wrong in them, belong to the switchover.
   if (cause !== undefined && finding.switchover === undefined)
     return { state: 'doubt', since, text: `${problem}; but ${cause}`, troubleAt };
-  const isConfirmed = state === 'suspect' || state === 'bad' || (state === 'fine' && isFresh);
+  const isConfirmed =
+    state === 'suspect' || state === 'bad' || (state === 'fine' && (isFresh || isPersistent));
   return isConfirmed
     ? { state: 'bad', since, text: problem, troubleAt }
     : { state: 'suspect', since: at + confirmMs, text: problem, troubleAt };

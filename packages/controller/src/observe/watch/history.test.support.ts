@@ -1,6 +1,16 @@
-import { gateRules, judge, type RouteAnswers, type TrafficWindow } from '@shoal/common';
+import {
+  countAt,
+  gateRules,
+  judge,
+  persistentFaults,
+  type RouteAnswers,
+  sumOfWindows,
+  type TrafficWindow,
+  waitStep,
+} from '@shoal/common';
 import { bucketOf } from '@shoal/common/latency-buckets';
 import { seeded } from '../../fleet/rollout/world.test.support.js';
+import { type AddedRoute, recordRoute } from './added-route.test.support.js';
 import { type Finding, laterRules, nextFinding, trafficProblem } from './finding.js';
 
 /** What a change does to requests. Shares are from 0 to 1. */
@@ -14,10 +24,14 @@ export interface Fault {
   readonly truncated?: number;
   /** A factor. */
   readonly latency?: number;
+  /** One more route. The change then restarts the service, as a release does. */
+  readonly added?: AddedRoute;
 }
 
 /** Seconds: before the change, and of gate and watch together. */
 const [beforeSeconds, afterSeconds] = [60, 130];
+/** Clients give up after five seconds, far later than any route answers, so each of them looks like a hang. */
+const gaveUpStep = waitStep(bucketOf(5));
 /** A distribution of latencies: how many standard deviations from the median, and the share of requests. */
 const spread = [-1.5, -0.5, 0.3, 1, 1.5, 2, 2.8].map((z, index) => ({
   z,
@@ -33,9 +47,17 @@ const spread = [-1.5, -0.5, 0.3, 1, 1.5, 2, 2.8].map((z, index) => ({
  * Returns the second at which the change is refused, or undefined.
  */
 export function play(seed: number, fault: Fault = {}, requestsPerSecond?: number): number | undefined {
-  const traffic = record(seeded(seed), fault, requestsPerSecond);
+  const random = seeded(seed);
+  const usual = record(random, fault, requestsPerSecond);
+  const added =
+    fault.added && recordRoute(fault.added, random, [beforeSeconds, beforeSeconds + afterSeconds]);
+  const traffic: typeof usual = (...period) =>
+    added ? sumOfWindows([usual(...period), added(...period)], 'side by side') : usual(...period);
   const before = traffic(0, beforeSeconds);
-  const rules = gateRules({ observeMs: 10_000, adapts: true, changedAnswers: 'stop', brokenAnswers: 'stop' });
+  const rules = gateRules(
+    { observeMs: 10_000, adapts: true, changedAnswers: 'stop', brokenAnswers: 'stop' },
+    added !== undefined,
+  );
   let second = 1;
   for (; ; second += 1) {
     const { verdict } = judge(before, traffic(beforeSeconds, beforeSeconds + second), rules);
@@ -44,10 +66,20 @@ export function play(seed: number, fault: Fault = {}, requestsPerSecond?: number
   }
   let finding: Finding = { state: 'fine', since: 0, text: '' };
   for (; second < afterSeconds; second += finding.state === 'fine' ? 4 : 1) {
-    const since = Math.min(second, Math.max(finding.since / 1000, second - 60));
-    const after = traffic(beforeSeconds + since, beforeSeconds + second);
-    const problem = trafficProblem(before, after, laterRules(rules));
-    finding = nextFinding(finding, { at: second * 1000, problem, cause: undefined, after, isFresh: false });
+    const from = (ms: number): TrafficWindow =>
+      traffic(beforeSeconds + Math.min(second, Math.max(ms / 1000, second - 60)), beforeSeconds + second);
+    const after = from(finding.since);
+    const longer = finding.persistentSince === undefined ? after : from(finding.persistentSince);
+    const persistent = persistentFaults(before, longer, rules).problem;
+    const problem = trafficProblem(before, after, laterRules(rules)) ?? persistent;
+    finding = nextFinding(finding, {
+      at: second * 1000,
+      problem,
+      cause: undefined,
+      after,
+      isFresh: false,
+      isPersistent: persistent !== undefined,
+    });
     if (finding.state === 'bad') return second;
   }
   return undefined;
@@ -96,11 +128,15 @@ function record(
   // Running totals: five for each route, the scanner's other requests, and latencies before and after.
   const [scanned, timed] = [5 * routes.length, 5 * routes.length + 1];
   const totals = [new Float64Array(timed + 2 * spread.length)];
+  const bySecond = Array.from(totals[0] ?? [], (): number[] => []);
+  const errorsBySecond: number[] = [];
   for (let second = 0; second < beforeSeconds + afterSeconds; second += 1) {
     const row = Float64Array.from(totals[second] ?? []);
     const count = (index: number, mean: number): number => {
       const drawn = poisson(random, mean);
       row[index] = (row[index] ?? 0) + drawn;
+      if (drawn > 0) countAt(bySecond[index] ?? [], second, drawn);
+      if (drawn > 0 && index < scanned && index % 5 === 2) countAt(errorsBySecond, second, drawn);
       return drawn;
     };
     const isAfter = second >= beforeSeconds;
@@ -135,11 +171,29 @@ function record(
   }
   return (since, until) => {
     const of = (index: number): number => (totals[until]?.[index] ?? 0) - (totals[since]?.[index] ?? 0);
+    const part = (counts: readonly number[] = []): number[] => {
+      const cut = counts.slice(since, until);
+      while (cut.at(-1) === 0) cut.pop();
+      return cut;
+    };
+    const steps = buckets[since < beforeSeconds ? 0 : 1]?.map(waitStep) ?? [];
     const answers = routes.map(({ name }, index): RouteAnswers => {
       const bodies = { html: of(5 * index), abandoned: of(5 * index + 3), truncated: of(5 * index + 4) };
+      const answered = bodies.html + bodies.truncated + of(5 * index + 2);
+      const waits: number[] = [];
+      for (const [place, { share }] of spread.entries()) countAt(waits, steps[place] ?? 0, answered * share);
+      if (bodies.abandoned > 0) countAt(waits, gaveUpStep, bodies.abandoned);
+      const left = part(bySecond[5 * index + 3]).map((count, second) => ({
+        second,
+        step: gaveUpStep,
+        count,
+      }));
       return {
         name,
         bodies,
+        waits,
+        unanswered: left.filter(({ count }) => count > 0),
+        errorsBySecond: part(bySecond[5 * index + 2]),
         served: bodies.html + bodies.truncated,
         refused: of(5 * index + 1),
         failed: of(5 * index + 2),
@@ -156,7 +210,14 @@ function record(
       (sum, route) => sum + route.served + route.refused + (route.bodies?.['abandoned'] ?? 0),
       errors + of(scanned),
     );
-    return { ms: (until - since) * 1000, requests, errors, latency, routes: answers };
+    return {
+      ms: (until - since) * 1000,
+      requests,
+      errors,
+      errorsBySecond: part(errorsBySecond),
+      latency,
+      routes: answers,
+    };
   };
 }
 

@@ -10,14 +10,19 @@ const turnAt = now - 20_000;
 /** A load balancer that remembers five minutes, with ten requests a second. Since the node's turn, a tenth fails. */
 function windowOf({ since, until }: Period): TrafficWindow {
   const ms = Math.max(0, until - Math.max(since, now - 300_000));
-  return { ms, requests: ms / 100, errors: since >= turnAt ? ms / 1000 : 0, latency: [] };
+  const errors = since >= turnAt ? ms / 1000 : 0;
+  return { ms, requests: ms / 100, errors, errorsBySecond: Array(errors).fill(1), latency: [] };
 }
 
 /**
  * Looks at a node that last ran a good revision at this time. Returns what was found, and the periods asked for.
  * `primary`: the last known one of its database. Only db2 claims that role now.
  */
-async function look(goodUntil: number, primary?: Primary): Promise<{ instance: Instance; asked: number[] }> {
+async function look(
+  goodUntil: number,
+  primary?: Primary,
+  state: Partial<Instance> = {},
+): Promise<{ instance: Instance; asked: number[] }> {
   const asked: number[] = [];
   const topology = { httpPools: () => [], needs: () => ['db'], nodesOf: () => [] };
   const parts = {
@@ -54,6 +59,7 @@ async function look(goodUntil: number, primary?: Primary): Promise<{ instance: I
     isFresh: true,
     finding: { state: 'fine', since: turnAt, text: '' },
     after: windowOf({ node: 'web1', since: turnAt, until: now }),
+    ...state,
   };
   await inspectInstance('app', [instance], parts);
   return { instance, asked };
@@ -83,4 +89,13 @@ t.test("a switchover during the rollout doesn't count against the database's use
   });
   t.match(await findingWith(switched(8000)), { state: 'doubt', switchover: text });
   t.match(await findingWith(switched(61_000)), { state: 'bad' }, 'later failures do');
+});
+
+t.test('failures from before a dropped suspicion still count, unless they had another cause', async (t) => {
+  const next = async (finding: Instance['finding']) =>
+    (await look(turnAt, undefined, { isFresh: false, finding })).instance.finding;
+  const dropped = { state: 'fine', since: now - 1000, persistentSince: turnAt, text: '' } as const;
+  t.match(await next(dropped), { state: 'bad', text: '20 of 200 requests failed' });
+  const excused = await next({ ...dropped, state: 'doubt' });
+  t.match(await next({ ...excused, state: 'fine' }), { state: 'fine' });
 });

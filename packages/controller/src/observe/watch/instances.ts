@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   type GateRules,
+  persistentFaults,
   type ServiceEvidence__Output,
   type ServiceStatusView,
   sumOfWindows,
@@ -83,6 +84,14 @@ export async function inspectInstance(
   ]);
   const isPooled = pooled !== undefined && pooled.seenBy !== '';
   const reading = isPooled ? pooled : await questions.atNodes(service, periods);
+  const persistentSinceOf = ({ finding }: Instance): number =>
+    Math.min(at, Math.max(finding.persistentSince ?? finding.since, at - windowMs));
+  const moved = instances
+    .filter((one) => persistentSinceOf(one) !== sinceOf(one))
+    .map((one) => ({ node: one.node, since: persistentSinceOf(one), until: at }));
+  const whole = await (isPooled && moved.length > 0
+    ? questions.atBalancers(topology, service, moved)
+    : questions.atNodes(service, moved));
   await askBaselines(service, instances, isPooled, deps);
   // Also those that the rollout changes: a primary hands over before each restart, even for a good change.
   const needed = topology.needs(service);
@@ -94,7 +103,9 @@ export async function inspectInstance(
     const isOut = isOutOfUse(instance, deps);
     const others = isOut ? undefined : witnesses(node);
     const rules = rulesNow(instance);
-    const inTraffic = after && trafficProblem(before, after, rules, others);
+    const longer = moved.some((one) => one.node === node) ? whole?.windows.get(node) : after;
+    const persistent = longer && persistentFaults(before, longer, rules).problem;
+    const inTraffic = (after && trafficProblem(before, after, rules, others)) ?? persistent;
     const seen = inTraffic && isPooled ? `${reading.seenBy} saw: ${inTraffic}` : inTraffic;
     const problem = isOut ? undefined : (seen ?? ailment(instance, at, deps));
     if (problem !== undefined && causes.length < mostExamined) {
@@ -103,7 +114,7 @@ export async function inspectInstance(
         service,
         before,
         rules,
-        since: sinceOf(instance),
+        since: persistent === undefined ? sinceOf(instance) : persistentSinceOf(instance),
         isUnchanged: deps.isUnchanged,
       };
       causes.push(await findCause(trouble, deps));
@@ -117,7 +128,9 @@ export async function inspectInstance(
       switchover,
       after,
       isFresh,
+      isPersistent: persistent !== undefined,
     });
+    if (isOut) instance.finding = { ...instance.finding, persistentSince: at };
     instance.pooled = pooled && {
       ...pooled,
       before,

@@ -113,6 +113,7 @@ import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoa
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from './shoal/v1/Tasks.js';
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
+import type { UnansweredRequests as _shoal_v1_UnansweredRequests, UnansweredRequests__Output as _shoal_v1_UnansweredRequests__Output } from './shoal/v1/UnansweredRequests.js';
 import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from './shoal/v1/Updates.js';
 import type { UploadPart as _shoal_v1_UploadPart, UploadPart__Output as _shoal_v1_UploadPart__Output } from './shoal/v1/UploadPart.js';
 import type { UploadRequest as _shoal_v1_UploadRequest, UploadRequest__Output as _shoal_v1_UploadRequest__Output } from './shoal/v1/UploadRequest.js';
@@ -249,6 +250,7 @@ export interface ProtoGrpcType {
       Tasks: MessageTypeDefinition<_shoal_v1_Tasks, _shoal_v1_Tasks__Output>
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>
+      UnansweredRequests: MessageTypeDefinition<_shoal_v1_UnansweredRequests, _shoal_v1_UnansweredRequests__Output>
       Updates: MessageTypeDefinition<_shoal_v1_Updates, _shoal_v1_Updates__Output>
       UploadPart: MessageTypeDefinition<_shoal_v1_UploadPart, _shoal_v1_UploadPart__Output>
       UploadRequest: MessageTypeDefinition<_shoal_v1_UploadRequest, _shoal_v1_UploadRequest__Output>

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { UnansweredRequests as _shoal_v1_UnansweredRequests, UnansweredRequests__Output as _shoal_v1_UnansweredRequests__Output } from '../../shoal/v1/UnansweredRequests.js';
 
 export interface AnswersOfRoute {
   'name'?: (string);
@@ -11,6 +12,15 @@ export interface AnswersOfRoute {
    * What clients got: `html`, `json`, `xml`, `text`, `other`, `empty`, `truncated`, or `abandoned` if they gave up.
    */
   'bodies'?: ({[key: string]: number});
+  /**
+   * How long clients waited: counts by step. packages/common defines the steps. Agents before 0.4 leave this and the next two empty.
+   */
+  'waits'?: (number)[];
+  'unanswered'?: (_shoal_v1_UnansweredRequests)[];
+  /**
+   * As in AnswersWindow.
+   */
+  'errorsBySecond'?: (number)[];
 }
 
 export interface AnswersOfRoute__Output {
@@ -23,4 +33,13 @@ export interface AnswersOfRoute__Output {
    * What clients got: `html`, `json`, `xml`, `text`, `other`, `empty`, `truncated`, or `abandoned` if they gave up.
    */
   'bodies': ({[key: string]: number});
+  /**
+   * How long clients waited: counts by step. packages/common defines the steps. Agents before 0.4 leave this and the next two empty.
+   */
+  'waits': (number)[];
+  'unanswered': (_shoal_v1_UnansweredRequests__Output)[];
+  /**
+   * As in AnswersWindow.
+   */
+  'errorsBySecond': (number)[];
 }

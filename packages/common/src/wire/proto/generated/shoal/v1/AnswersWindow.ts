@@ -16,6 +16,10 @@ export interface AnswersWindow {
    * Requests for files with hashed names that got a 404 or a page instead.
    */
   'missingFiles'?: (number);
+  /**
+   * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
+   */
+  'errorsBySecond'?: (number)[];
 }
 
 /**
@@ -32,4 +36,8 @@ export interface AnswersWindow__Output {
    * Requests for files with hashed names that got a 404 or a page instead.
    */
   'missingFiles': (number);
+  /**
+   * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
+   */
+  'errorsBySecond': (number)[];
 }
