@@ -53,7 +53,7 @@ export const subjects: readonly Subject[] = [
       docs('guides/rollouts.md reference/verification.md'),
     ],
     [
-      lab('truth/ deploy/deploy-broken. rollouts/alone/rolling-change.'),
+      lab('truth/ deploy/deploy-broken. requests/requests-gate. rollouts/alone/rolling-change.'),
       integration('traffic-gate. mixed-versions.'),
     ],
   ),

@@ -8,11 +8,13 @@ Requests:
   errors-high:
     shows: ["Service …: … of requests| fail"]
     means: >-
-      More than 5% of at least 20 recent requests got a 5xx status or no answer (`alerts.errorRate`,
-      `alerts.minRequests`). If certain nodes or backends have most of the errors, the message names them.
+      More than 5% of at least 20 recent requests got a 5xx status, broke off or hung (`alerts.errorRate`,
+      `alerts.minRequests`). If certain nodes or backends have most of the errors, the message names them. A single
+      route raises the alert too, if it worked before and has been over that limit for about half a minute.
     remedy: >-
       Run `shoal logs 'status=5*' --fields` to see which paths and nodes fail, and follow
-      [Find out why requests fail](docs/guides/troubleshooting.md).
+      [Find out why requests fail](docs/guides/troubleshooting.md). Requests that broke off or hung have another status in
+      the log; `shoal traffic --by route` shows their routes.
     rules: [ShoalErrorsHigh]
   errors-recent:
     shows: ["… requests failed in the last minute"]

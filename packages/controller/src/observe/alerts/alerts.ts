@@ -95,7 +95,7 @@ export class Alerts {
 
   constructor(deps: AlertsDeps) {
     this.#deps = deps;
-    this.#trends = new Trends({ ...deps, minRequests: deps.settings.minRequests });
+    this.#trends = new Trends({ ...deps, ...deps.settings });
     this.#file = new AlertStore(deps.store, deps.logger);
   }
 
@@ -118,7 +118,7 @@ export class Alerts {
     await Promise.all(this.#notifiers.map((notifier) => notifier.stop()));
     const former = this.#trends;
     this.#deps = { ...this.#deps, ...change };
-    this.#trends = new Trends({ ...this.#deps, minRequests: change.settings.minRequests });
+    this.#trends = new Trends({ ...this.#deps, ...change.settings });
     this.#notifiers = this.#createNotifiers(this.#told());
     await former.idle();
   }

@@ -22,6 +22,8 @@ export interface Facts {
   readonly latencies: readonly ServiceLatency[];
   /** The last minutes by route, of services that now answer many requests with 4xx. Default: none. */
   readonly routes?: ReadonlyMap<string, TrafficView>;
+  /** The same for services with a route that now has many errors. */
+  readonly routesWithErrors?: ReadonlyMap<string, TrafficView>;
   /** The latest traffic of a service on each node, and of its backends. */
   readonly recentOf: (service: string) => readonly RecentTraffic[];
   /** The services at the addresses of backends. Default: none is known. */

@@ -8,7 +8,7 @@ t.test('charts, rates and the figures of alerts stay true with a sample every 30
   t.teardown(() => undefined);
   const clock = { now: start };
   const traffic = await openTraffic(t, t.testdir(), clock);
-  const trends = new Trends({ traffic, minRequests: 20, logger: silent });
+  const trends = new Trends({ traffic, minRequests: 20, errorRate: 0.05, logger: silent });
   const requests = [...times(9), { failed: true }];
   // Three nodes take turns. Each answers a request per second.
   for (let turn = 1; turn <= 12; turn += 1) {

@@ -13,6 +13,7 @@ const usualPoints = 12;
 const readRecentMs = 10_000;
 const readUsualMs = 5 * 60_000;
 const maxServices = 200;
+const maxRoutes = 200;
 /** Answers are compared with this period, ms. The storage has it in memory. */
 const routesMs = 15 * 60_000;
 
@@ -30,6 +31,7 @@ function usualLatency({ points }: Pick<TrafficGroup, 'points'>, minRequests: num
 export interface TrendsDeps {
   readonly traffic: Pick<TrafficStorage, 'query'>;
   readonly minRequests: number;
+  readonly errorRate: number;
   readonly logger: Logger;
 }
 
@@ -38,6 +40,7 @@ export class Trends {
   readonly #deps: TrendsDeps;
   #latest: readonly ServiceLatency[] = [];
   #routes: ReadonlyMap<string, TrafficView> = new Map();
+  #routesWithErrors: ReadonlyMap<string, TrafficView> = new Map();
   #readAt = Number.NEGATIVE_INFINITY;
   #usual: ReadonlyMap<string, number | null> = new Map();
   #usualAt = Number.NEGATIVE_INFINITY;
@@ -48,14 +51,14 @@ export class Trends {
   }
 
   /** The latest figures. They are measured again if they are old. `now`: ms since the epoch. */
-  at(now: number): Pick<Facts, 'latencies' | 'routes'> {
+  at(now: number): Pick<Facts, 'latencies' | 'routes' | 'routesWithErrors'> {
     if (this.#reading === undefined && now - this.#readAt >= readRecentMs) {
       this.#readAt = now;
       this.#reading = this.#read(now).finally(() => {
         this.#reading = undefined;
       });
     }
-    return { latencies: this.#latest, routes: this.#routes };
+    return { latencies: this.#latest, routes: this.#routes, routesWithErrors: this.#routesWithErrors };
   }
 
   /** Resolves when nothing is being measured. */
@@ -74,9 +77,11 @@ export class Trends {
         usual: this.#usual.get(name) ?? null,
       }));
       this.#routes = await this.#readRoutes(groups, now);
+      this.#routesWithErrors = await this.#readRoutesWithErrors(groups, now);
     } catch (thrown) {
       this.#latest = [];
       this.#routes = new Map();
+      this.#routesWithErrors = new Map();
       this.#deps.logger.warn({ err: thrown }, 'traffic not compared');
     }
   }
@@ -94,6 +99,22 @@ export class Trends {
       if (total.statuses === undefined || total.statuses['4xx'] * 2 <= total.statuses['2xx']) continue;
       const query = { by: 'route', service, since: now - routesMs, until: now } as const;
       routes.set(service, await this.#deps.traffic.query(query));
+    }
+    return routes;
+  }
+
+  async #readRoutesWithErrors(
+    groups: readonly TrafficGroup[],
+    now: number,
+  ): Promise<Map<string, TrafficView>> {
+    const { traffic, errorRate } = this.#deps;
+    const routes = new Map<string, TrafficView>();
+    for (const { name: service } of groups.filter(({ total }) => total.errors > 0)) {
+      const query = { by: 'route', service, until: now, limit: maxRoutes } as const;
+      // Most busy services have a few errors, and a few points cost far less than all steps.
+      const recent = await traffic.query({ ...query, since: now - 2 * recentMs, points: recentPoints });
+      if (recent.groups.some(({ total }) => total.errors > Math.max(1, errorRate * total.requests)))
+        routes.set(service, await traffic.query({ ...query, since: now - routesMs }));
     }
     return routes;
   }

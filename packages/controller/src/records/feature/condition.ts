@@ -19,6 +19,8 @@ export interface Condition<Code extends string = string> {
   readonly undo?: number;
   /** With `latency-high`: the usual p95 in seconds. With `client-errors-high`: the usual 2xx per second. */
   readonly usual?: number;
+  /** With `errors-high`: a route that used to work, and keeps failing. */
+  readonly route?: string;
   /** The services that use a certificate, or don't confirm a signing key. */
   readonly usedBy?: readonly CertificateUse[];
   /** Of a certificate or license. `days`: the threshold that it has reached; 0: it has expired. */
