@@ -498,7 +498,7 @@ charts:
 
 metrics:
   - type: prometheus
-    # The agent reads 1 MiB at most, so many servers or pools are left out.
+    # The agent reads 2 MiB at most, so many servers or pools are left out.
     url: >-
       http://{{ host }}:{{ params.adminPort }}/metrics?
       {%- assign count = params.compiled.pools.size %}

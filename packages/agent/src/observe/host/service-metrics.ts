@@ -5,7 +5,7 @@ import type { MetricValues } from './host-sampler.js';
 import { type KrakendPeriods, parseKrakendStats } from './krakend-stats.js';
 
 /** Largest response of a service's metrics page, bytes. */
-const maxBytes = 1024 * 1024;
+const maxBytes = 2 * 1024 * 1024;
 /** Most metrics from one Prometheus page. */
 const maxMetrics = 200;
 
