@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { typedApi } from './api/api.js';
 import { commandStarts } from './api/command-starts.js';
 import { consoleClicks } from './api/console.js';
@@ -185,7 +186,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
 };
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 
 async function main(args: string[]): Promise<void> {
   const known = Object.entries(benchmarks).map(([name, { options }]) => [name, options] as const);

@@ -1,8 +1,10 @@
 // `npm run fuzz -- [--seconds 30] [--seed N] [--target NAME] [--json]`: compiles, then fuzzes the gossip's input.
+
 import { spawnSync } from 'node:child_process';
 import process from 'node:process';
+import { fileURLToPath } from 'node:url';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 const fuzz = ['packages/gossip/dist/fuzz/main.js', ...process.argv.slice(2)];
 for (const args of [['scripts/setup.mjs'], fuzz]) {
   const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });

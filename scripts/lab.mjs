@@ -24,7 +24,7 @@ const needed = [
   'prometheus',
   'victoria-metrics',
 ];
-const lab = (name) => import(join(root, 'test/dist/lab', name));
+const lab = (name) => import(`../test/dist/lab/${name}`);
 
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {

@@ -7,13 +7,14 @@ import '../bin/check-node.js';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
+import { fileURLToPath } from 'node:url';
 import { placeLicenseKeys } from './package/license-keys.mjs';
 import { digestOf } from './shared/digest.mjs';
 import { lock } from './shared/lock.mjs';
 import { note, run, step } from './shared/steps.mjs';
 import { isCompiledByTypeScript, transpile } from './shared/transpile.mjs';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 const has = (flag) => process.argv.includes(flag);
 
 function fail(message) {

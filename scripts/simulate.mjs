@@ -1,8 +1,10 @@
 // `npm run simulate -- COMMAND`: compiles, then runs the simulator of the gossip, or that of `lease` or `placement`; `--help` lists what each can do.
+
 import { spawnSync } from 'node:child_process';
 import process from 'node:process';
+import { fileURLToPath } from 'node:url';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 // A world of ten thousand nodes needs some gigabytes; smaller ones take no more for it.
 const gossip = ['--max-old-space-size=12288', 'packages/gossip/dist/sim/cli/main.js'];
 // Each packet goes to another node's memory. Huge pages and fewer collections save a sixth of the time.

@@ -12,4 +12,4 @@ const { status } = spawnSync(process.execPath, [join(root, 'scripts/setup.mjs'),
 if (status !== 0) process.exit(status ?? 1);
 const command = join(root, 'packages/cli/bin/shoal.js');
 process.argv = [process.execPath, command, 'demo', ...process.argv.slice(2)];
-await import(command);
+await import('../packages/cli/bin/shoal.js');

@@ -1,11 +1,13 @@
 // `npm run test:node -- 22 24`: the tests on other Node versions than the one that runs this, from the npm registry.
+
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import process from 'node:process';
+import { fileURLToPath } from 'node:url';
 import { fetchNode } from './package/node-runtime.mjs';
 import { endDescendantsOnExit } from './shared/descendants.mjs';
 
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 const versions = process.argv.slice(2).filter((arg) => /^\d+(\.\d+)*$/.test(arg));
 const words = process.argv.slice(2).filter((arg) => !versions.includes(arg));
 if (versions.length === 0) {

@@ -1,9 +1,10 @@
+import { fileURLToPath } from 'node:url';
 import type { FakeAgent as Agent } from '../../packages/controller/src/serve/link/fake-agent.test.support.js';
 import type { ControllerProcess } from '../propagation/shoal.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
 import { balancers, names, services, spec } from './console-spec.js';
 
-const controllerCode = new URL('../../../packages/controller/dist', import.meta.url).pathname;
+const controllerCode = fileURLToPath(new URL('../../../packages/controller/dist', import.meta.url));
 const { FakeAgent } = (await import(
   `${controllerCode}/serve/link/fake-agent.test.support.js`
 )) as typeof import('../../packages/controller/src/serve/link/fake-agent.test.support.js');

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { standInTest } from '../operations/measure.js';
 import { ControllerProcess } from '../propagation/shoal.js';
@@ -12,7 +13,7 @@ import { fillCluster } from './console-cluster.js';
 import { size } from './console-spec.js';
 
 const { launchBrowser, openPage } = (await import(
-  new URL('../../../test/dist/browser/browser.js', import.meta.url).pathname
+  fileURLToPath(new URL('../../../test/dist/browser/browser.js', import.meta.url))
 )) as typeof import('../../test/browser/browser.js');
 
 /** How long a person looks at a page before the next click, ms. */

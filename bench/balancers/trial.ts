@@ -2,11 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import type { Manifest, Params } from '@shoal/common';
 import type { LoadReport } from '../../test/load/report.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const reporting = (await import(
   `${root}test/dist/load/report.js`
 )) as typeof import('../../test/load/report.js');

@@ -1,4 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
@@ -11,7 +12,7 @@ const run = promisify(execFile);
 const skip = needs('serf', 'nftables', 'iproute2', 'network-namespace');
 
 async function bench(...args: string[]): Promise<Map<string, Report['figures'][number]>> {
-  const main = new URL('../main.js', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('../main.js', import.meta.url));
   // nft is in /usr/sbin.
   const env = { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` };
   const { stdout } = await run(process.execPath, [main, ...args, '--json'], { env, timeout: 110_000 });
@@ -53,7 +54,7 @@ test('options that make no sense, or that a benchmark does not know, are refused
   ] as const) {
     t.throws(() => readArguments(command.split(' '), known), new UsageError(error), command);
   }
-  const main = new URL('../main.js', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('../main.js', import.meta.url));
   for (const [command, error] of [
     ['gosip', /^there is no benchmark "gosip", expected one of .+\n$/],
     ['gossip --nodes 2', /^--nodes is 2, expected 3 to 250\n$/],

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 
 /**
  * Runs an entry of this directory in network and process namespaces of its own: nothing but the benchmark is on its
@@ -9,7 +10,7 @@ import { spawn } from 'node:child_process';
 export function runIsolated<T>(entry: string, input: object): Promise<T> {
   const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
   const namespaces = [...user, '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  const program = new URL(entry, import.meta.url).pathname;
+  const program = fileURLToPath(new URL(entry, import.meta.url));
   const child = spawn('unshare', [...namespaces, '--', process.execPath, program], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import type { Profile } from '@shoal/gossip';
 
 /** How one member of a cluster is to be started. */
@@ -32,7 +33,7 @@ export interface Peer {
   read(line: string, observer: string): Observation | undefined;
 }
 
-const entry = new URL('./process.js', import.meta.url).pathname;
+const entry = fileURLToPath(new URL('./process.js', import.meta.url));
 
 const beliefs: Readonly<Record<string, 'alive' | 'dead'>> = {
   join: 'alive',

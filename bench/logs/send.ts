@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { deflateSync } from 'node:zlib';
 import { type BatchAck__Output, type LogBatch, services } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { timeOfLine } from './text.js';
 
-const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const agent = fileURLToPath(new URL('../../../packages/agent/dist', import.meta.url));
 const { linkClient } = (await import(
   `${agent}/trust/enroll/channel.js`
 )) as typeof import('../../packages/agent/src/trust/enroll/channel.js');

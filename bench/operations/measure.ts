@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import type { OperationOutput } from '@shoal/common';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { type Cell, cells } from '@shoal/controller/testing/two-sites';
@@ -9,7 +10,7 @@ import type { Test } from 'tap';
 import { type LargeCluster, largeCluster, type Size } from './cluster.js';
 import { lateRequests } from './requests.js';
 
-const tests = new URL('../../../test/dist/integration', import.meta.url).pathname;
+const tests = fileURLToPath(new URL('../../../test/dist/integration', import.meta.url));
 const { cases } = (await import(
   `${tests}/rights-cases.js`
 )) as typeof import('../../test/integration/rights-cases.js');

@@ -1,9 +1,10 @@
+import { fileURLToPath } from 'node:url';
 import { type ClientDuplexStream, credentials, loadPackageDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { controllerServerName } from '@shoal/common';
 import type { TlsFiles } from './messages.js';
 
-const file = new URL('../../propagation/etcd.proto', import.meta.url).pathname;
+const file = fileURLToPath(new URL('../../propagation/etcd.proto', import.meta.url));
 
 type Stub = new (
   address: string,

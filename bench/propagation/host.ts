@@ -1,9 +1,11 @@
 // What the nodes of the propagation benchmark report about hosts that don't exist.
+
 import { randomUUID } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
 import type { Manifest, NodeReport } from '@shoal/common';
 import type { ControllerLink } from '../../packages/agent/src/cluster/link/link.js';
 
-const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const agent = fileURLToPath(new URL('../../../packages/agent/dist', import.meta.url));
 const { statBatch } = (await import(
   `${agent}/cluster/link/batches.js`
 )) as typeof import('../../packages/agent/src/cluster/link/batches.js');

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { canonicalJson, createLogger, type Manifest, type NodeReport } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 import { enrollNodes } from '../shared/enroll-nodes.js';
@@ -5,7 +6,7 @@ import { hostState, type SamplingLink, sendSamples, statusesOf } from './host.js
 import { type Arrival, usesPerToken } from './messages.js';
 import { enqueue } from './work-queue.js';
 
-const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const agent = fileURLToPath(new URL('../../../packages/agent/dist', import.meta.url));
 const { ControllerLink: Link } = (await import(
   `${agent}/cluster/link/link.js`
 )) as typeof import('../../packages/agent/src/cluster/link/link.js');

@@ -5,13 +5,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { builtinBlueprintsDir, parseAddress } from '@shoal/common';
 import { TestVendor } from '@shoal/common/testing';
 import type { ControllerClient } from '../../packages/cli/src/client/client.js';
 import { freePort } from '../shared/free-port.js';
 import { type ProcessSample, sampleProcess } from '../shared/processes.js';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const { connect } = (await import(
   `${root}packages/cli/dist/client/client.js`
 )) as typeof import('../../packages/cli/src/client/client.js');

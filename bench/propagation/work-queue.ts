@@ -1,6 +1,8 @@
+import { fileURLToPath } from 'node:url';
+
 // Thousands of agents share a worker's thread. If it verified all their manifests, or dialed for all of them,
 // before it read its sockets again, pings would time out, which wouldn't happen on hosts of their own.
-const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const agent = fileURLToPath(new URL('../../../packages/agent/dist', import.meta.url));
 const { Offers } = (await import(
   `${agent}/cluster/link/offers.js`
 )) as typeof import('../../packages/agent/src/cluster/link/offers.js');

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { sampleProcess } from '../shared/processes.js';
 import type { Arrival, WorkerAnswer, WorkerRequest } from './messages.js';
 
@@ -22,7 +23,7 @@ export class Workers {
 
   /** `execPath`: the Node.js that runs them. */
   constructor(execPath: string = process.execPath) {
-    const program = new URL('./worker.js', import.meta.url).pathname;
+    const program = fileURLToPath(new URL('./worker.js', import.meta.url));
     this.#children = Array.from({ length: workerCount }, () => fork(program, { execPath, execArgv: [] }));
     // The server gets a core before the clients do, which in a real cluster have their own hosts.
     for (const { pid } of this.#children) {

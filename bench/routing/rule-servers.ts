@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 import { confined } from './contender.js';
 import { rulePorts, user } from './rule-cases.js';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Where `node scripts/programs/oauth2-proxy.mjs --install` puts it. */
 export const oauth2Proxy: string = join(root, 'out/oauth2-proxy/bin/oauth2-proxy');

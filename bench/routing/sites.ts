@@ -1,6 +1,7 @@
+import { fileURLToPath } from 'node:url';
 import type { Params } from '@shoal/common';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = (await import(
   `${root}test/dist/lab/subjects/edge/edge-routes.js`
 )) as typeof import('../../test/lab/subjects/edge/edge-routes.js');

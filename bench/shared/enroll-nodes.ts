@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { credentials } from '@grpc/grpc-js';
 import {
   controllerChannelOptions,
@@ -14,7 +15,7 @@ import {
 } from '@shoal/common';
 import type { NodeIdentity } from '../../packages/agent/src/trust/enroll/stored-identity.js';
 
-const agent = new URL('../../../packages/agent/dist', import.meta.url).pathname;
+const agent = fileURLToPath(new URL('../../../packages/agent/dist', import.meta.url));
 const { identityOf } = (await import(
   `${agent}/trust/enroll/stored-identity.js`
 )) as typeof import('../../packages/agent/src/trust/enroll/stored-identity.js');

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import type { Manifest, MemberView, Params } from '@shoal/common';
 import {
   builtinBlueprintsDir,
@@ -13,7 +14,7 @@ import {
 import type { Converger } from '../../packages/agent/src/converge/converger.js';
 import type { TemplateFacts } from '../../packages/agent/src/converge/model/facts.js';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const { createConverger } = (await import(
   `${root}packages/agent/dist/converge/create-converger.js`
 )) as typeof import('../../packages/agent/src/converge/create-converger.js');

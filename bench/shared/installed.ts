@@ -1,7 +1,8 @@
 import { copyFile, mkdir, mkdtemp, readFile, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-export const root: string = new URL('../../..', import.meta.url).pathname;
+export const root: string = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A new directory below node_modules, where the controller's bundle finds lmdb. */
 export async function installDirectory(): Promise<string> {

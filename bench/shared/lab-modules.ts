@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 
-const root = new URL('../../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const cluster = (await import(
   `${root}test/dist/lab/cluster/cluster.js`
 )) as typeof import('../../test/lab/cluster/cluster.js');

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { test } from 'tap';
 import { UsageError } from './arguments.js';
 import { checkNeeds, file, openFiles, program } from './needs.js';
@@ -15,7 +16,7 @@ test('one line names everything that is missing, and how to get it', (t) => {
 });
 
 test('a benchmark that lacks something ends before it starts, without a stack trace', (t) => {
-  const main = new URL('../main.js', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('../main.js', import.meta.url));
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, 'propagation', '--links', '8,16'], {
     encoding: 'utf8',
     env: { PATH: t.testdir() },

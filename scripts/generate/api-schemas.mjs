@@ -3,13 +3,15 @@
 //
 // Comments become descriptions, and their tags keywords: `@maximum 1000`. `@asType integer` sets the type.
 // `@pattern {@link NAME}` takes the value from the constant NAME of @shoal/common.
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { SyntaxKind } from 'typescript/unstable/ast';
 import { API, SymbolFlags } from 'typescript/unstable/sync';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const project = join(root, 'packages/common/tsconfig.json');
 const source = join(root, 'packages/common/src/api/');
 /** Some views are declared outside of `api/`, next to the code that needs them. */

@@ -1,12 +1,14 @@
 // Generates packages/common/src/wire/proto/generated from proto/: TypeScript types, and the descriptor that is
 // loaded at run time, so that no .proto file is needed on a host. `--check` fails when the two have drifted.
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const require = createRequire(join(root, 'packages/common/package.json'));
 const protobuf = createRequire(require.resolve('@grpc/proto-loader'))('protobufjs');
 const target = join(root, 'packages/common/src/wire/proto/generated');

@@ -1,11 +1,13 @@
 // Generates docs/schemas/ from the schemas that the programs themselves check by, with the words of scripts/generate/schema-notes/: for
 // editors. `--check` fails when the two have drifted, when a key has no words, or when words have no key.
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const target = join(root, 'docs/schemas');
 const { parse } = createRequire(join(root, 'packages/common/package.json'))('yaml');
 
@@ -14,10 +16,10 @@ execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/agent', 'pack
   stdio: ['ignore', 'inherit', 'inherit'],
 });
 await import('./blueprints.mjs');
-const common = await import(join(root, 'packages/common/dist/index.js'));
-const { ownKeywords } = await import(join(root, 'packages/common/dist/base/config/validator.js'));
-const agent = await import(join(root, 'packages/agent/dist/host/config.js'));
-const controller = await import(join(root, 'packages/controller/dist/config.js'));
+const common = await import('../../packages/common/dist/index.js');
+const { ownKeywords } = await import('../../packages/common/dist/base/config/validator.js');
+const agent = await import('../../packages/agent/dist/host/config.js');
+const controller = await import('../../packages/controller/dist/config.js');
 
 /** Keywords that only our own checks know, or that say what `title` and notes say. */
 const dropped = new Set([...Object.keys(ownKeywords), 'discriminator']);

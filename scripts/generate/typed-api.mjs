@@ -10,8 +10,8 @@ execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/controller'],
   cwd: root,
   stdio: 'inherit',
 });
-const { operations } = await import(join(root, 'packages/controller/dist/features.js'));
-const typed = (name) => import(join(root, 'packages/controller/dist/serve/typed', name));
+const { operations } = await import('../../packages/controller/dist/features.js');
+const typed = (name) => import(`../../packages/controller/dist/serve/typed/${name}`);
 const { buildApi } = await typed('api.js');
 const { fieldNumbers } = await typed('field-numbers.js');
 const { nestedTypes, shortName, unspecified, wellKnown } = await typed('model.js');

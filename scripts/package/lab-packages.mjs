@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import process from 'node:process';
 
 const root = join(import.meta.dirname, '../..');
-const { writeLabKeys } = await import(join(root, 'test/dist/lab/cluster/license.js'));
-const { packagesDirectory } = await import(join(root, 'test/dist/lab/cluster/shoal.js'));
+const { writeLabKeys } = await import('../../test/dist/lab/cluster/license.js');
+const { packagesDirectory } = await import('../../test/dist/lab/cluster/shoal.js');
 
 const keys = await writeLabKeys();
 const args = ['scripts/package.mjs', '--if-stale', '--no-build', '--no-rpm', '--out', packagesDirectory()];

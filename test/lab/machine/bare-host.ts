@@ -39,7 +39,8 @@ export async function createBareHost(): Promise<BareHost> {
   const environment = ['HOME=/home/dev', 'USER=dev', 'PATH=/usr/local/bin:/usr/bin:/bin'];
   const setUser = ['setpriv', '--reuid=dev', '--regid=dev', '--init-groups', 'env', '--chdir=/home/dev'];
   const asUser = (script: string): string[] => [...setUser, ...environment, 'sh', '-ec', script];
-  const copy = (from: string, to: string) => host.exec(asUser(`cp -R ${from} ${to}`), { timeoutMs: 120_000 });
+  const copy = (from: string, to: string) =>
+    host.exec(asUser(`cp -R ${from} '${to}'`), { timeoutMs: 120_000 });
   await copy('/mnt/npm-cache', '.npm');
   // The cache is keyed by the registry's address.
   const registry = await output('npm', 'config', 'get', 'registry');

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { test } from 'tap';
 import { bytesOfHex, hexOfBytes, knownCases, readCorpus } from './corpus.js';
 import type { EntryPoint } from './entry-point.js';
@@ -113,14 +114,14 @@ test('real members survive a second of attacks, and stop cleanly', async (t) => 
 
 test('the command says what it takes, and answers with its status', async (t) => {
   const run = (...args: string[]): ReturnType<typeof spawnSync> =>
-    spawnSync(process.execPath, [new URL('main.js', import.meta.url).pathname, ...args], {
+    spawnSync(process.execPath, [fileURLToPath(new URL('main.js', import.meta.url)), ...args], {
       encoding: 'utf8',
     });
   for (const [option, value, error] of [
     ['--target', 'nothing', /--target is "nothing", expected packets, streams, state, sockets or all/],
     ['--seconds', 'x', /--seconds is "x", expected a number above 0/],
     ['--replay', '/nope', /--replay can't read \/nope: ENOENT/],
-    ['--replay', new URL('main.js', import.meta.url).pathname, /: it is not JSON/],
+    ['--replay', fileURLToPath(new URL('main.js', import.meta.url)), /: it is not JSON/],
     ['--sekunds', '3', /Unknown option '--sekunds'/],
   ] as const) {
     const wrong = run(option, value);

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
 import { type Test, test } from 'tap';
 import { run } from '../cli/run.js';
 import { formatViolation } from '../invariants/violation.js';
@@ -128,7 +129,7 @@ test('the command line explains itself, and refuses what makes no sense', async 
 });
 
 test('ends quietly when nobody reads on', async (t) => {
-  const main = new URL('../cli/main.js', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('../cli/main.js', import.meta.url));
   const seed = ['chaos', '--seed', '1', '--nodes', '12', '--seconds', '20', '--trace'];
   const child = spawn(process.execPath, [main, ...seed]);
   const errors = text(child.stderr);

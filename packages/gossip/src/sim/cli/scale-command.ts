@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
 import { knownByAllMs } from '../invariants/deaths.js';
 import { formatViolation } from '../invariants/violation.js';
 import { playScale, type ScaleResult } from '../scale/scale.js';
@@ -89,7 +90,7 @@ function playOne(nodes: number, request: ScaleRequest, output: Output): Row {
 
 async function playInProcess(nodes: number, request: ScaleRequest): Promise<Row> {
   const { minutes, seed, churn, loss, partition } = request;
-  const main = new URL('./main.js', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('./main.js', import.meta.url));
   const flags = [
     '--nodes',
     nodes,

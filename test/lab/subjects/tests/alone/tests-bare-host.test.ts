@@ -3,6 +3,7 @@ import { createBareHost } from '../../../machine/bare-host.js';
 import { waitFor } from '../../../machine/wait-for.js';
 
 // The README's two commands, each in a clean clone of the newest commit. Nothing installed can hide a missing step.
+// The folders' names have a space and an accent, which URLs encode and shells split.
 
 const { host, clone, asUser, destroy } = await createBareHost();
 t.teardown(destroy);
@@ -24,10 +25,10 @@ t.test('the user has Node, and none of the programs that other tests need', asyn
 });
 
 t.test('npm start serves', async (t) => {
-  await clone('start');
+  await clone('ma démo');
   const took = stopwatch();
   let output = '';
-  const demo = host.exec(asUser('cd start; echo $$ > ../pid; exec npm start'), {
+  const demo = host.exec(asUser('cd "ma démo"; echo $$ > ../pid; exec npm start'), {
     timeoutMs: 600_000,
     onOutput: (text) => (output += text),
   });
@@ -45,9 +46,9 @@ t.test('npm start serves', async (t) => {
 });
 
 t.test('npm test passes', async (t) => {
-  await clone('test');
+  await clone('à tester');
   const took = stopwatch();
-  const { code, stdout } = await host.exec(asUser('cd test; npm test 2>&1'), {
+  const { code, stdout } = await host.exec(asUser('cd "à tester"; npm test 2>&1'), {
     timeoutMs: 1_200_000,
     check: false,
   });
