@@ -30,7 +30,7 @@ export function offerNext(state: RolloutState, observation: Observation): Advanc
       targets: [],
     };
   }
-  if (pending.length === 0 && offered.length === 0) return finish(state, observation);
+  if (pending.length === 0 && offered.length === 0) return finishOncePromoted(state, observation);
   if (state.status === 'paused') return { state: waiting(state, ''), targets: [] };
   const current = batchOf([...pending, ...offered]);
   const canary = current === undefined ? { state, isHeld: false } : promote(state, current, observation);
@@ -184,6 +184,16 @@ function offer(state: RolloutState, chosen: readonly Candidate[], { at }: Observ
   }
   const nodes = state.nodes.map((node) => offered.get(node.node) ?? node);
   return { state: { ...state, status: 'running', waits: '', nodes }, targets };
+}
+
+/** The end gives the revision to offline nodes, so those behind a canary must wait for its promotion too. */
+function finishOncePromoted(state: RolloutState, observation: Observation): Advance {
+  const behind = state.nodes.find(({ status, batch }) => status === 'offline' && batch > 1);
+  if (behind === undefined || state.policy.strategy !== 'canary' || state.promoted)
+    return finish(state, observation);
+  if (state.status === 'paused') return { state: waiting(state, ''), targets: [] };
+  const canary = promote(state, behind.batch, observation);
+  return canary.isHeld ? { state: canary.state, targets: [] } : finish(canary.state, observation);
 }
 
 /**

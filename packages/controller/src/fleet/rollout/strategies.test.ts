@@ -127,6 +127,19 @@ t.test("a canary whose nodes are all offline isn't promoted", async (t) => {
   t.same(under(state), ['n0']);
 });
 
+t.test("a canary isn't promoted because all other nodes are offline", async (t) => {
+  const world = worldOf(2);
+  let state = world.begin({ strategy: 'canary' });
+  world.runs('n0');
+  world.change('n1', { presence: 'offline' });
+  state = world.settle(state);
+  t.same([state.status, world.wanted], ['awaiting-promotion', { n0: 2 }]);
+  state = world.ask(state, 'pause');
+  t.same([state.status, world.wanted], ['paused', { n0: 2 }]);
+  state = world.ask(world.ask(state, 'resume'), 'promote');
+  t.same([state.status, world.wanted], ['succeeded', { n0: 2, n1: 2 }]);
+});
+
 t.test("a canary that was removed isn't promoted by time alone", async (t) => {
   const world = worldOf(3);
   let state = world.begin({ strategy: 'canary', canary: { promote: '10m' } });
