@@ -1,140 +1,36 @@
-import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { gunzipSync } from 'node:zlib';
 import { createProgram } from '@shoal/cli';
-import { createLogger } from '@shoal/common';
-import { ownNetwork } from '@shoal/common/testing/own-network';
+import { sha256 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
-import { type RunningController, startController } from '@shoal/controller';
 import { allLines, filesIn, openLogs } from '@shoal/controller/testing/logs';
 import { Gossip, Keyring } from '@shoal/gossip';
 import { open } from 'lmdb';
 import { TOTP } from 'otpauth';
-import t, { type Test } from 'tap';
+import t from 'tap';
 import { Agents } from '../agents.js';
 import { controllerFor } from '../controller.js';
 import { temporaryDirectory } from '../demo.js';
+import { root } from '../runner/repository.js';
 import { type ApiDocument, apiLines, type Schema, schemaLines } from './api-lines.js';
+import {
+  clientOf,
+  clockOf,
+  linesOf,
+  logger,
+  network,
+  opened,
+  releases,
+  textOf,
+  unpacked,
+} from './released-data.js';
 
-// What earlier releases stored and offered. Files in released/COMMIT/ are as that release made them, and are
-// never changed.
-
-/** The data of each has the admin ann, three nodes and revisions, and a service with an uploaded blueprint. */
-const demo = { version: '0.1.0', cluster: 'demo', site: 'demo' } as const;
-const releases = [
-  {
-    ...demo,
-    commit: '096d33e',
-    openApi: 'openapi.json',
-    author: 'admin',
-    note: 'params: { text: { secret: note-text } }',
-    secretVersion: 'f035e11dfe156682',
-  },
-  {
-    ...demo,
-    commit: 'ef3ba15e',
-    openApi: 'openapi.json.gz',
-    author: 'ann',
-    note: 'params: { text: { secret: note-text },',
-    secretVersion: '8f031fddbe46235a',
-    // The controller's clock continues from here, because tokens, bans, events and certificates expire.
-    stoppedAt: 1798356819144,
-  },
-  {
-    commit: '46fb25b1',
-    version: '0.2.0',
-    cluster: 'shoal',
-    site: 'default',
-    openApi: 'openapi.json.gz',
-    author: 'git:main',
-    note: 'text: {secret: note-text}',
-    secretVersion: 'e01579e128fb0784',
-    stoppedAt: 1798729032397,
-  },
-] as const;
-const [first, second, third] = releases;
-type Release = (typeof releases)[number];
-
-const root = join(import.meta.dirname, '../../..');
-const network = await ownNetwork('127.62');
-const logger = createLogger({ name: 'test', level: 'silent' });
-const password = 'correct horse battery';
+const [first, second, third, fourth] = releases;
 const apiToken =
   'shoal_api_J3_qNR9eqGfai3N7TQclYv9atEM7eVZqjChaoHgh1mpK-U_ngnHeeRhCXNu0AZ_XKDvpbe1JZTHMEuLPqutQvtFKWPGAUOJmnPRjabAT2Y8';
 
 const missing = (from: Iterable<string>, present: ReadonlySet<string>): string[] =>
   [...from].filter((line) => !present.has(line));
-
-const fileOf = ({ commit }: Release, name: string): string =>
-  join(root, 'test/integration/released', commit, name);
-
-async function textOf(release: Release, name: string): Promise<string> {
-  const content = await readFile(fileOf(release, name));
-  return String(name.endsWith('.gz') ? gunzipSync(content) : content);
-}
-
-const linesOf = async (release: Release, name: string): Promise<string[]> =>
-  (await textOf(release, name)).trim().split('\n');
-
-const clockOf = (release: Release): (() => number) =>
-  'stoppedAt' in release ? () => release.stoppedAt + Math.round(performance.now()) : Date.now;
-
-/** Returns the data directory that a release left. */
-async function unpacked(t: Test, release: Release): Promise<string> {
-  const directory = await temporaryDirectory(t);
-  await promisify(execFile)('tar', ['-xzf', fileOf(release, 'controller.tar.gz'), '-C', directory]);
-  return join(directory, 'controller');
-}
-
-/** A controller on the data that a release left. */
-async function opened(t: Test, release: Release, dataDir?: string): Promise<RunningController> {
-  const controller = await startController({
-    env: {},
-    config: {
-      cluster: { name: release.cluster },
-      dataDir: dataDir ?? (await unpacked(t, release)),
-      http: { listen: `${network}.1:0` },
-      grpc: { listen: `${network}.1:0` },
-      gossip: { listen: `${network}.1:9896` },
-      blueprints: [join(root, 'examples/blueprints')],
-      retention: {
-        audit: { age: '36500d', bytes: '1GiB' },
-        logs: { age: '36500d', bytes: '1GiB' },
-        stats: { age: '36500d', bytes: '1GiB' },
-      },
-    },
-    logger,
-    now: clockOf(release),
-  });
-  t.teardown(() => controller.stop());
-  return controller;
-}
-
-/** Sends REST requests with these headers. After a login, it also sends the cookie. */
-function clientOf({ addresses }: RunningController, credentials: Record<string, string> = {}) {
-  const headers: Record<string, string> = {
-    'content-type': 'application/json',
-    'x-shoal-csrf': '1',
-    ...credentials,
-  };
-  const send = (path: string, body?: object): Promise<Response> =>
-    fetch(`http://${addresses.http}/api/v1${path}`, {
-      headers,
-      ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
-    });
-  return {
-    get: async <T>(path: string): Promise<T> => (await (await send(path)).json()) as T,
-    post: async (path: string, body: object): Promise<unknown> => (await send(path, body)).json(),
-    /** Returns the status. */
-    async logIn(name: string, factor: { code?: string } = {}): Promise<number> {
-      const session = await send('/login', { name, password, ...factor });
-      headers['cookie'] = session.headers.get('set-cookie')?.split(';')[0] ?? '';
-      return session.status;
-    },
-  };
-}
 
 /** Everything in the store of a data directory, or of a copy, read without the controller's code. */
 async function entriesIn(directory: string): Promise<string[]> {
@@ -370,6 +266,20 @@ t.test('46fb25b1: its tasks, Git source, settings and idempotency keys are still
   );
 });
 
+t.test('bb5e8e59: logs in blocks are whole, in a pack and in an open segment', async (t) => {
+  const dir = join(await unpacked(t, fourth), 'logs');
+  t.same([filesIn(dir, '.pack').length, filesIn(dir, '.seg').length], [1, 2]);
+  const storage = await openLogs(t, dir);
+  const found = async (search: string): Promise<string[]> =>
+    (await allLines(storage, { node: 'node-1', search })).map(({ line }) => line);
+  const lineOf = (number: number): string => `line ${number} ${sha256(String(number))}`;
+  t.strictSame(
+    await found(''),
+    Array.from({ length: 2700 }, (_, index) => lineOf(index + 1)),
+  );
+  for (const number of [7, 2600]) t.strictSame(await found(sha256(String(number))), [lineOf(number)]);
+});
+
 t.test('every metric still exists, with its type', async (t) => {
   const directory = await temporaryDirectory(t);
   const { addresses, parts } = await controllerFor(t, { directory, network, logger });
@@ -384,12 +294,12 @@ t.test('every metric still exists, with its type', async (t) => {
   });
   const pages = `${await pageOf(agent)}\n${await pageOf(addresses.http)}`;
   const present = new Set(pages.match(/(?<=^# TYPE ).*/gm));
-  for (const release of [second, third])
+  for (const release of releases.slice(1))
     t.same(missing(await linesOf(release, 'metrics.txt'), present), [], release.commit);
 });
 
 t.test('configuration files still have all their keys', async (t) => {
-  for (const release of [second, third]) {
+  for (const release of releases.slice(1)) {
     const schemas: Record<string, Schema> = JSON.parse(await textOf(release, 'schemas.json.gz'));
     t.equal(Object.keys(schemas).length, 4);
     for (const [name, schema] of Object.entries(schemas)) {
@@ -410,6 +320,6 @@ t.test('@shoal/gossip still has all its exports, also types and methods', async 
   }
   for (const { name, prototype } of [Gossip, Keyring])
     for (const member of Object.getOwnPropertyNames(prototype)) present.add(`${name}.${member}`);
-  for (const release of [second, third])
+  for (const release of releases.slice(1))
     t.same(missing(await linesOf(release, 'exports.txt'), present), [], release.commit);
 });
