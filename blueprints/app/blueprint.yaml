@@ -59,6 +59,10 @@ parameters:
     default: []
     examples: [[python3-venv, libpq5]]
     description: System packages to install before the program starts, such as its runtime and libraries
+  packageServices:
+    type: boolean
+    default: false
+    description: Let newly installed packages run their own services, such as memcached. By default, those are stopped and disabled
   prepare:
     type: array
     items: { type: string, expected: "a text; put numbers in quotes" }
@@ -245,8 +249,9 @@ steps:
     type: package
     name: "{{ params.package }}"
     version: "{{ params.packageVersion }}"
+    startUnits: &startUnits "{{ params.packageServices }}"
     when: params.package != ''
-  - { id: packages, type: package, name: "{{ params.packages }}" }
+  - { id: packages, type: package, name: "{{ params.packages }}", startUnits: *startUnits }
 
   - id: old-releases
     type: exec

@@ -74,6 +74,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('git/'), ['test/browser/git.']],
   ),
+  subject([agent('converge/steps/package')], [lab('requests/requests-packages.')]),
   subject([agent('converge/ahead/')], [lab('containers/containers-traffic. apps/apps-miniflux.')]),
   subject(
     [agent('observe/backlog/ trim-logs. read-services.'), ['deploy/systemd/shoal-trim-logs.']],

@@ -118,6 +118,9 @@ steps[].package.type: Installs a package.
 steps[].package.name: The package's name, or a parameter with a list of names.
 steps[].package.version: "Exact version. Default: any installed one, else the newest."
 steps[].package.minVersion: Oldest version that works, without epoch and revision. Hosts with an older one are refused.
+steps[].package.startUnits:
+  description: If false, the services and sockets of newly installed packages are stopped and disabled.
+  default: true
 steps[].package.alternatives: Packages that also satisfy the step, if the named one is missing or too old.
 steps[].package.hint: The remedy to show if a host's sources have no suitable package.
 steps[].package.manager: "The package manager. Default: dnf on Red Hat and related systems, otherwise apt. yum means dnf."

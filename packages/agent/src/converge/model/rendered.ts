@@ -89,6 +89,8 @@ export interface RenderedPackage extends RenderedBase {
   readonly minVersion?: string;
   readonly alternatives?: readonly string[];
   readonly hint?: string;
+  /** Absent: true. */
+  readonly startUnits?: false;
   /** Absent: apt. */
   readonly manager?: 'dnf';
 }

@@ -21,6 +21,7 @@ export async function renderPackage(step: PackageStep, renderer: Renderer): Prom
     throw new ShoalError('rendered-package-version-invalid', message);
   }
   const hint = (await renderer.text(step.hint ?? '', `${id}.hint`)).trim().replace(/\.$/, '');
+  const startUnits = await renderer.text(String(step.startUnits ?? true), `${id}.startUnits`);
   const rendered: RenderedPackage = {
     type: 'package',
     ...common(step),
@@ -29,6 +30,7 @@ export async function renderPackage(step: PackageStep, renderer: Renderer): Prom
     ...(minVersion && { minVersion }),
     ...(step.alternatives && { alternatives: step.alternatives }),
     ...(hint && { hint }),
+    ...(startUnits === 'false' && { startUnits: false }),
   };
   const version = step.version === undefined ? '' : await renderer.text(step.version, `${id}.version`);
   if (version === '') return rendered;
@@ -37,9 +39,15 @@ export async function renderPackage(step: PackageStep, renderer: Renderer): Prom
   throw new ShoalError('rendered-package-version-invalid', `expected a package version, found ${found}`);
 }
 
-/** A step as it counts for a service's digest: requirements alone don't change the service. */
+/** A step as it counts for a service's digest: what only matters for an installation doesn't change the service. */
 export function withoutRequirements(step: RenderedStep): RenderedStep {
   if (step.type !== 'package') return step;
-  const { minVersion: _minVersion, alternatives: _alternatives, hint: _hint, ...rest } = step;
+  const {
+    minVersion: _minVersion,
+    alternatives: _alternatives,
+    hint: _hint,
+    startUnits: _startUnits,
+    ...rest
+  } = step;
   return rest;
 }

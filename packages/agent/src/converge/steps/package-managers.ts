@@ -3,12 +3,12 @@ import type { RenderedPackage } from '../model/rendered.js';
 import { type DnfUndo, dnfPackageHandler } from './dnf-package.js';
 import { type PackageUndo, packageHandler } from './package.js';
 import { requirePackage, unmetRequirement } from './package-lookup.js';
+import { type AnyPackageUndo, withUnitControl } from './package-units.js';
 import { namesOf } from './package-verdict.js';
 
 const handlerFor = ({ manager }: RenderedPackage) => (manager === 'dnf' ? dnfPackageHandler : packageHandler);
 
-/** A package is installed, by apt or dnf. */
-export const anyPackageHandler: StepHandler<RenderedPackage, PackageUndo | DnfUndo> = {
+const installer: StepHandler<RenderedPackage, PackageUndo | DnfUndo> = {
   async check(step, context) {
     if (step.alternatives === undefined) return handlerFor(step).check(step, context);
     const unmet = await unmetRequirement(step, context);
@@ -26,6 +26,9 @@ export const anyPackageHandler: StepHandler<RenderedPackage, PackageUndo | DnfUn
   undo: (undo, context) =>
     'manager' in undo ? dnfPackageHandler.undo(undo, context) : packageHandler.undo(undo, context),
 };
+
+/** A package is installed, by apt or dnf. */
+export const anyPackageHandler: StepHandler<RenderedPackage, AnyPackageUndo> = withUnitControl(installer);
 
 /** The step for the first of its packages that the host can install. */
 async function chosen(step: RenderedPackage, context: StepContext): Promise<RenderedPackage> {

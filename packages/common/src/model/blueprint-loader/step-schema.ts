@@ -174,6 +174,7 @@ const systemPackage: JsonSchema = {
     items: { type: 'string', pattern: packagePattern, expected: "a package's name" },
   },
   hint: text,
+  startUnits: { type: ['boolean', 'string'], pattern: '^\\{[{%]', expected: 'true or false (or a template)' },
   manager: { type: 'string', enum: ['apt', 'yum', 'dnf'] },
 };
 

@@ -108,6 +108,11 @@ export interface PackageStep extends StepBase {
   readonly alternatives?: readonly string[];
   /** Template for the remedy, if the host's sources have no suitable package. */
   readonly hint?: string;
+  /**
+   * Or a template for it. False: the services and sockets of newly installed packages are stopped and disabled.
+   * Default: true. Agents before 0.4.0 ignore it.
+   */
+  readonly startUnits?: boolean | string;
   /** Default: `dnf` on Red Hat's family, otherwise `apt`. `yum` means `dnf`. */
   readonly manager?: 'apt' | 'yum' | 'dnf';
 }

@@ -29,6 +29,7 @@ const inheritances = new Map<string, Inheritance>([
         'package',
         'packageVersion',
         'packages',
+        'packageServices',
         'prepare',
         'prepareTimeout',
         'user',
