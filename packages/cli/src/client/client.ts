@@ -85,16 +85,20 @@ async function explain(error: unknown, { server, context, otherControllers }: Ta
   return known;
 }
 
+/** If the target is this host's controller, and systemd has just started it, waits until it answers. */
+export async function waitForLocalController(to: Target): Promise<void> {
+  if (to.file !== installedCredentialsFile) return;
+  const servers = [to.server, ...(to.otherControllers?.flat() ?? [])];
+  await waitWhileStarting(() => answeringServer(servers, to.caPem, 1000));
+}
+
 /** Runs `use` with a client that is closed afterwards. */
 export async function withConnection<T>(
   to: Target,
   use: (client: ControllerClient) => Promise<T>,
   options?: { timeoutMs?: number },
 ): Promise<T> {
-  if (to.file === installedCredentialsFile) {
-    const servers = [to.server, ...(to.otherControllers?.flat() ?? [])];
-    await waitWhileStarting(() => answeringServer(servers, to.caPem, 1000));
-  }
+  await waitForLocalController(to);
   const client = connect(to, options);
   try {
     return await use(client);

@@ -142,6 +142,12 @@ t.test('a stopped agent: a wrong clock, a full disk, a taken port, an open token
   t.match((await doctor(first)).stdout, /isn't enrolled yet.*Correct the name typo.invalid/s);
 });
 
+t.test('it waits for a controller that systemd has just started', async (t) => {
+  const { stdout } = await doctor(controller, 'systemctl restart shoal-controller');
+  t.match(stdout, /The controller is running.*All agents are version/s);
+  t.notMatch(stdout, /problem +(process|port|connection)/);
+});
+
 t.test('a stopped controller whose store belongs to root', async (t) => {
   await controller.exec(
     'systemctl stop shoal-controller && chown root /var/lib/shoal/controller/store/data.mdb',

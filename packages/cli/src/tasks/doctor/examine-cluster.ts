@@ -11,7 +11,7 @@ import {
   version,
 } from '@shoal/common';
 import { answeringServer } from '../../client/answering-server.js';
-import { connect, type Target } from '../../client/client.js';
+import { connect, type Target, waitForLocalController } from '../../client/client.js';
 import { type Check, type Examination, failed, ok, problem, type Topic, warning } from './check.js';
 import { checkSecretFiles } from './files.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
@@ -29,6 +29,7 @@ const topics: Readonly<Record<string, Topic>> = {
 
 /** Checks an operator's credentials, the way to the controller, and what it reports about all nodes. */
 export async function examineCluster(credentials: Target): Promise<Examination> {
+  await waitForLocalController(credentials);
   const { file = 'SHOAL_TOKEN', otherServers = [], otherControllers, caPem } = credentials;
   const all = otherControllers && [credentials.server, ...otherServers, ...otherControllers.flat()];
   const server = (all && (await answeringServer(all, caPem))) ?? credentials.server;

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { formatAddress, lockHolder, parseAddress } from '@shoal/common';
 import type { ControllerConfig, EtcdReport } from '@shoal/controller';
+import { waitWhileStarting } from '../../client/starting-controller.js';
 import { type Check, type Examination, failed, ok, problem, warning } from './check.js';
 import { noticeCheck } from './examine-cluster.js';
 import { checkDataDirectory, checkSecretFiles } from './files.js';
@@ -20,6 +21,7 @@ export async function examineController(configFile: string): Promise<ExaminedCon
   // `fixed` repeats settings as they were written, with their secrets and files.
   const { fixed: _, ...config } = await readControllerConfig({ configFile, env: process.env });
   const { dataDir, grpc } = config;
+  await waitWhileStarting(() => listens(config));
   const pid = await lockHolder(dataDir);
   const runs = pid !== undefined;
   const { etcd, storeChecks } = await checkStore(config);
@@ -51,6 +53,11 @@ export async function examineController(configFile: string): Promise<ExaminedCon
     details: { config, etcd },
     credentialsFile: join(dataDir, 'admin-credentials.json'),
   };
+}
+
+async function listens({ grpc, http, gossip, store }: ControllerConfig): Promise<boolean> {
+  const ports = store?.etcd === undefined ? [grpc, http, gossip] : [grpc, http];
+  return (await Promise.all(ports.map(({ listen }) => accepts(listen)))).every(Boolean);
 }
 
 async function checkStore(config: ControllerConfig): Promise<{ etcd?: EtcdReport; storeChecks: Check[] }> {
