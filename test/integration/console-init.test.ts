@@ -129,6 +129,7 @@ t.test('with a controller', async (t) => {
       ["build doesn't exist", 'dist\r'],
       ['Health path', 'healthz\r'],
       ['Migration', '\r'],
+      ['Going back one release is safe', 'y\r'],
       ['Variables', '.env\r'],
       ['PostgreSQL [new]', '\r'],
       ['Health path', '/healthz\r'],
@@ -138,7 +139,12 @@ t.test('with a controller', async (t) => {
     t.notMatch(output + specText(cwd), 'hush');
     t.match(services(cwd)['app'], {
       nodes: ['a'],
-      params: { upload: /^app\.tar\.gz@/, healthPath: '/healthz', environment: { SITE_KEY: 'public' } },
+      params: {
+        upload: /^app\.tar\.gz@/,
+        healthPath: '/healthz',
+        restore: 'safe',
+        environment: { SITE_KEY: 'public' },
+      },
     });
     t.match(await shoal(cwd, '--credentials', credentialsFile, 'plan', 'cluster.yaml'), { code: 0 });
   });

@@ -523,6 +523,14 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      blueprints('app/ shared/applications/'),
+      ['packages/agent/src/converge/attempt/', 'packages/agent/src/host/find-data.'],
+      ['packages/controller/src/observe/watch/', 'packages/controller/src/fleet/rollout/undo.'],
+    ],
+    [lab('requests/requests-rollback.')],
+  ),
+  subject(
+    [
       ['test/interop/frameworks/'],
       blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),

@@ -219,6 +219,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     queue,
     strictness,
+    restoresApplications: config.apply.restoreApplications ?? cluster.restoreApplications ?? false,
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,

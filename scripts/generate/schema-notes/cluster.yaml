@@ -84,7 +84,7 @@ services.*.tasks.*.beforeRollout:
   description: Run the task once for each new version of the service, before any node restarts with that version. Use it for database migrations.
   default: false
 services.*.tasks.*.oldVersionWorks:
-  description: Declares that the previous version of the service still works after this task has run, so that Shoal may roll back a failed release.
+  description: Declares that the previous version of the service still works after this task has run, so that Shoal may roll back a failed release. It is `true` by default if the parameter `restore` is `safe`.
   default: false
 services.*.tasks.*.schedule:
   description: When to run the task, as a cron expression.

@@ -1,4 +1,11 @@
-import type { EvidenceView, PlanGate, PlanRollout, RolloutNodeView, RolloutView } from '../api/views.js';
+import type {
+  EvidenceView,
+  FailureView,
+  PlanGate,
+  PlanRollout,
+  RolloutNodeView,
+  RolloutView,
+} from '../api/views.js';
 import type { RolloutStrategy } from '../model/spec/spec.js';
 import { intendedWords } from './intended-words.js';
 
@@ -38,6 +45,28 @@ export function failedRollbacks<Node extends Pick<RolloutNodeView, 'failure' | '
 /** `partly `, to precede "undone" or "rolled back", if a step couldn't be undone; otherwise empty. */
 export function partly(rollout: Parameters<typeof failedRollbacks>[0]): string {
   return failedRollbacks(rollout).length > 0 ? 'partly ' : '';
+}
+
+/** ` but not working`, to follow "undone" or "rolled back", if a node's previous version didn't work; otherwise empty. */
+export function notWorking({
+  nodes,
+}: {
+  readonly nodes: readonly Pick<RolloutNodeView, 'failure'>[];
+}): string {
+  return nodes.some(({ failure }) => failure?.rollbackFailure !== undefined) ? ' but not working' : '';
+}
+
+/** What went wrong with a node's rollback, to follow "the "; undefined: nothing. */
+export function rollbackFailureWords({
+  undone,
+  rollbackFailure,
+  lastingSteps,
+}: Pick<FailureView, 'undone' | 'rollbackFailure' | 'lastingSteps'>): string | undefined {
+  if (rollbackFailure === undefined) return undefined;
+  const { service, message } = rollbackFailure;
+  const what = undone ? `previous version of ${service} is back, but doesn't work` : 'rollback failed';
+  const lasting = lastingSteps === undefined ? '' : `. Without an undo command: ${lastingSteps.join(', ')}`;
+  return `${what}: ${message}${lasting}`;
 }
 
 /** Formats a duration in ms: `5s` in a terminal, `5 s` on a page. */

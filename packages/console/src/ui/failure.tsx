@@ -1,5 +1,5 @@
 import type { FailureView } from '@shoal/common';
-import { failureReason } from '@shoal/common/words';
+import { failureReason, rollbackFailureWords } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { withFullStop } from '../data/lib/format.js';
@@ -22,6 +22,7 @@ export function Failure({
   ...props
 }: FailureProps & { readonly where: ComponentChildren }): JSX.Element {
   const { failure } = props;
+  const broken = rollbackFailureWords(failure);
   return (
     <Notice
       tone={failure.untouched === true ? 'warn' : 'bad'}
@@ -33,7 +34,12 @@ export function Failure({
     >
       <p>{withFullStop(failureReason(failure).replace(/^the /, 'The '))}</p>
       <FailureDetails {...props} />
-      {failure.step !== 'deadline' && <p class="muted">{aftermath(failure)}</p>}
+      {broken !== undefined && (
+        <p>
+          <strong>{withFullStop(`The ${broken}`)}</strong>
+        </p>
+      )}
+      {broken === undefined && failure.step !== 'deadline' && <p class="muted">{aftermath(failure)}</p>}
     </Notice>
   );
 }
@@ -72,6 +78,7 @@ function what({ service, step }: FailureView): JSX.Element {
   if (step === 'gate') return <>{name} didn’t pass the gate</>;
   if (step === 'rehearsal') return <>{name} didn’t pass the rehearsal</>;
   if (step === 'health') return <>{name} is unhealthy after the change</>;
+  if (step === 'superseded') return <>the change was abandoned</>;
   if (step === 'deadline') return <>timed out</>;
   if (step === 'compile') return <>its configuration can’t be compiled</>;
   return (

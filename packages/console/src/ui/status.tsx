@@ -6,7 +6,7 @@ import type {
   RolloutStatus,
   RolloutView,
 } from '@shoal/common';
-import { hasUndone, partly } from '@shoal/common/words';
+import { hasUndone, notWorking, partly } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { drainingUnlessStopped } from '../data/lib/draining.js';
 import { Icon, type IconName } from './icon.js';
@@ -33,12 +33,7 @@ export const look = (tone: Tone, icon: IconName, word: string, meaning: string):
 const nodeLooks: Readonly<Record<NodeView['status'], Look>> = {
   ok: look('good', 'check', 'healthy', 'Connected, up to date and healthy'),
   converging: look('busy', 'sync', 'converging', 'A change is being applied'),
-  failed: look(
-    'warn',
-    'cross',
-    'change failed',
-    'The last change failed; the last good configuration is running',
-  ),
+  failed: look('warn', 'cross', 'change failed', 'The last change failed on this node'),
   unhealthy: look('bad', 'alert', 'unhealthy', 'A service fails its health check'),
   behind: look('warn', 'behind', 'behind', 'Not up to date, and no change is in progress'),
   drifted: look('warn', 'alert', 'drifted', 'Something was changed on the host since the last rollout'),
@@ -165,7 +160,15 @@ export function RolloutBadge({
   const shown = rolloutLooks[status] ?? unknown(status);
   if (rollout === undefined || !hasUndone(rollout)) return <Badge shown={shown} />;
   const meaning = `${shown.meaning}; all reachable nodes run their previous revision again`;
-  return <Badge shown={{ ...shown, word: `${shown.word}, ${partly(rollout)}rolled back`, meaning }} />;
+  return (
+    <Badge
+      shown={{
+        ...shown,
+        word: `${shown.word}, ${partly(rollout)}rolled back${notWorking(rollout)}`,
+        meaning,
+      }}
+    />
+  );
 }
 
 export function RolloutNodeBadge({ node }: { node: RolloutView['nodes'][number] }): JSX.Element {

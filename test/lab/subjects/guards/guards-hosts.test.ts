@@ -117,9 +117,7 @@ t.test('the port opens without the setting, and stays so if a change with it fai
   const broken = { ...site, reachableFrom: 'balancers', params: { ...site.params, root: '/srv/missing' } };
   const failing = { ...spec, services: { ...spec.services, site: broken } };
   t.equal((await cluster.apply(JSON.stringify(failing), 'a test', { check: false })).code, 7);
-  t.not(await backendFrom(controller), '000', 'the port is open');
-  // After the rollback's reload, nginx's old workers accept connections for another moment.
-  await until('the former root', async () => (await backendFrom(controller)) === '200');
+  t.equal(await backendFrom(controller), '200', 'the port is open, and has the former root');
 });
 
 t.test('a purge keeps the user that owns files in a writable path', async (t) => {

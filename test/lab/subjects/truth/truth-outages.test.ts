@@ -31,9 +31,7 @@ t.test('a wrong backendPort on an idle balancer gets a warning, and is rolled ba
   t.equal(code, 7);
   t.match(stderr, 'lb sends requests to port 8081 of web, but web listens on 8080');
   t.match(stderr, /step rehearsal: GET \/ at .* was answered with 503, 200 before/);
-  // After the rollback's reload, the old worker accepts connections for another moment.
-  const answers = async () => (await lab.fetch(`http://${edge.address}/`)).status === 200;
-  await t.resolves(lab.waitFor(answers, { what: 'answers from the former port', timeoutMs: 5000 }));
+  t.equal((await lab.fetch(`http://${edge.address}/`)).status, 200);
 });
 
 t.test('backends that were up must stay up, even if they still answer', async (t) => {

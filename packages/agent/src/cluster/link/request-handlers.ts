@@ -7,6 +7,7 @@ import {
   type ResponseBody,
 } from '@shoal/common';
 import type { Converger } from '../../converge/converger.js';
+import { findData } from '../../host/find-data.js';
 import type { Membership } from '../../membership/membership.js';
 import { idleConnections } from '../../observe/host/idle-connections.js';
 import type { Telemetry } from '../../observe/telemetry.js';
@@ -67,6 +68,7 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
         await leftovers.purge(service, purge);
         return {};
       }),
+    findData: ({ directories }) => orError(async () => ({ directory: (await findData(directories)) ?? '' })),
     check: ({ manifest, secrets, supply, fetchAhead }, identity) =>
       orError(async () => {
         const verified = verifyManifest(manifest, identity);

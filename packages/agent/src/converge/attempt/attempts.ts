@@ -8,7 +8,7 @@ import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import type { Progress } from '../context/progress.js';
-import { attemptSignals, Interrupted, neverSuperseded, Superseded } from '../context/signals.js';
+import { attemptSignals, Interrupted, neverSuperseded, Superseded, unlessFor } from '../context/signals.js';
 import type { Drains } from '../drain/drains.js';
 import { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { TemplateFacts } from '../model/facts.js';
@@ -161,7 +161,7 @@ export class Attempts {
     for (const command of journal.commands()) await waitForOrphan(command, host.clock, stop.stopping);
     if (stop.stopping.aborted) return interrupted(journal);
     if (journal.failure() === undefined && journal.timesResumed() >= mostResumes) {
-      return this.#rollBack(journal, interruptedTooOften(journal));
+      return this.#rollBack(journal, interruptedTooOften(journal), superseded);
     }
     await journal.append({ kind: 'resumed' }).catch(() => {});
     return this.#run(journal, superseded);
@@ -170,15 +170,15 @@ export class Attempts {
   async #run(journal: Journal, superseded: AbortSignal): Promise<Outcome> {
     for (const { service } of journal.begun()) this.#tried.begins(service, 0);
     const known = journal.failure();
-    if (known !== undefined) return this.#rollBack(journal, known);
+    if (known !== undefined) return this.#rollBack(journal, known, superseded);
     try {
       await this.#apply(this.#contextOf(journal, superseded));
       return { kind: 'done' };
     } catch (thrown) {
       if (thrown instanceof Interrupted) return interrupted(journal);
-      if (thrown instanceof Superseded) return this.#rollBack(journal, abandoned);
+      if (thrown instanceof Superseded) return this.#rollBack(journal, abandoned, superseded);
       const { failure } = StepFailed.of('', 'commit', thrown);
-      return this.#rollBack(journal, { ...failure, undone: false });
+      return this.#rollBack(journal, { ...failure, undone: false }, superseded);
     }
   }
 
@@ -222,15 +222,21 @@ export class Attempts {
     await host.state.update({ written: withWritten(paths, same, secrets.redactor) });
   }
 
-  async #rollBack(journal: Journal, failure: Failure): Promise<Outcome> {
+  async #rollBack(journal: Journal, failure: Failure, superseded: AbortSignal): Promise<Outcome> {
     const attempt = this.#contextOf(journal, neverSuperseded);
     const { host, signals, progress, tried } = attempt;
     if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
     if (this.backgroundUpdates.rendering === undefined) this.backgroundUpdates.attach(attempt);
     await keepMigrated(failure, attempt, this.#options.rendering);
     await keepOutAgain(attempt);
-    const rolledBack = await undoAttempt(failure, attempt);
+    // A change of members has no result to report, and the next one must not wait for an unhealthy service.
+    const replaced =
+      journal.begin.purpose === 'facts' ? undefined : unlessFor(host.state.current.running?.hash, superseded);
+    const rolledBack = await undoAttempt(failure, attempt, replaced).catch((thrown: unknown) =>
+      thrown instanceof Interrupted ? undefined : Promise.reject(thrown),
+    );
     await this.backgroundUpdates.detach();
+    if (rolledBack === undefined) return interrupted(journal);
     const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
     const reported = untouched ? { ...rolledBack, untouched } : rolledBack;
     if (signals.ending.aborted) return interrupted(journal);
@@ -248,7 +254,7 @@ export class Attempts {
     const isPostponed = purpose === 'manifest' && cause.passing === true && cause.undone;
     const failure = kept && purpose === 'manifest' && !isPostponed ? withKept(cause, kept) : cause;
     // An abandoned attempt isn't a failure. Only a failed rollback has to be remembered.
-    const isSuperseded = failure.superseded === true && failure.undone;
+    const isSuperseded = failure.superseded === true && failure.undone && !failure.rollbackFailure;
     const isRemembered = purpose === 'manifest' && !isSuperseded && !isPostponed;
     const failed = isRemembered ? { failed: { hash, revision, attempt, failure } } : {};
     const error = await host.state.remember({ ...failed, endedAttempt: id });

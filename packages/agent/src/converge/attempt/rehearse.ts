@@ -7,9 +7,11 @@ import { type Backends, lostBackends, lostWords, readBackends } from '../rehears
 import {
   type Compared,
   differenceOf,
+  isAnswered,
   isRefused,
   isSlow,
   judgeRehearsal,
+  nameOf,
   type RehearsalResult,
   type Rehearsed,
 } from '../rehearsal/compare.js';
@@ -67,7 +69,12 @@ export async function noteOldAnswers(service: RenderedService, attempt: Deps): P
         old === undefined
           ? { question: given, reply: { status: 0, ms: 0 } }
           : await pageLoader.explore(given);
-      return { question: { ...question, origin: stage.after }, before: reply, isPending: pending === true };
+      return {
+        question: { ...question, origin: stage.after },
+        before: reply,
+        oldOrigin: stage.before,
+        isPending: pending === true,
+      };
     },
   );
   const answers = { requests, backends: await readBackends(old?.metrics ?? []) };
@@ -103,6 +110,29 @@ export async function rehearse(
   if (problem !== undefined) throw new StepFailed(name, step, new StepError(problem));
   progress.event(name, step, 'done', result.found?.replace(`${step}: `, '') ?? result.gap ?? '');
   return closed === undefined ? result : { warning: closed, ...result };
+}
+
+/**
+ * After a rollback, repeats the requests that the old version had served. Throws StepError if one fails now. Other
+ * differences don't count: the process may be cold, and the backends of a load balancer may be rolled back too.
+ */
+export async function rehearseRestored(service: string, attempt: Deps): Promise<void> {
+  const { journal, host, signals } = attempt;
+  const served = (journal.oldAnswers(service)?.requests ?? []).filter(
+    ({ before, isPending }) => !isPending && isAnswered(before),
+  );
+  const end = host.clock.elapsed() + retryForMs.slow;
+  await mapUntilDeadline(served, longestMs, attempt, async ({ question, before, oldOrigin }) => {
+    while (oldOrigin !== undefined) {
+      const { status, error } = await send({ ...question, origin: oldOrigin }, before);
+      if (status > 0 && status < 500) return;
+      const got = status === 0 ? `got no answer (${error})` : `was answered with ${status}`;
+      if (host.clock.elapsed() >= end)
+        throw new StepError(`${nameOf(question)} at ${oldOrigin} ${got}, ${before.status} before`);
+      await host.clock.sleep(againMs, signals.wakes);
+      throwIfStopped(signals);
+    }
+  });
 }
 
 async function compare(

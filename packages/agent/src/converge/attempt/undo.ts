@@ -2,6 +2,7 @@ import { usualStopMs } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, Supervisor } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
+import { Interrupted } from '../context/signals.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
 import { isStopped, setApplied } from '../model/state.js';
 import { undoStep } from '../steps/run-step.js';
@@ -17,13 +18,20 @@ import { holdRequests } from './hold.js';
 import type { BegunStep, Journal } from './journal.js';
 import { undoContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
+import { type RestoredService, verifyRollback } from './verify-rollback.js';
 
 /**
  * Rolls back an attempt: drains services that must restart, stops processes of new services, undoes steps in
  * reverse order, then restores the old processes and releases them once healthy. An error in one part doesn't
  * stop the others. Resolves with the failure to report. Safe to repeat after an interruption.
+ *
+ * With `replaced`, it then calls `verifyRollback`, and can throw Interrupted.
  */
-export async function undoAttempt(failure: Failure, attempt: AttemptContext): Promise<Failure> {
+export async function undoAttempt(
+  failure: Failure,
+  attempt: AttemptContext,
+  replaced?: AbortSignal,
+): Promise<Failure> {
   const { journal, host, progress, backgroundUpdates } = attempt;
   if (backgroundUpdates) progress.enter('undoing');
   const problems: string[] = [];
@@ -77,11 +85,21 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
   const slowLast = touchedInForce(journal, host).toSorted(
     (a, b) => Number(stopsSlowly(a)) - Number(stopsSlowly(b)),
   );
+  const restored: RestoredService[] = [];
   for (const service of slowLast) {
-    await tried(service.name, 'service', () =>
-      restoreProcess(service, journal, host, restarted.has(service.name)),
-    );
-    await tried(service.name, 'drain', () => releaseService(service, attempt));
+    let action: RestoreAction | undefined;
+    await tried(service.name, 'service', async () => {
+      action = await restoreProcess(service, journal, host, restarted.has(service.name));
+      return restoreWords(action);
+    });
+    await tried(service.name, 'drain', async () => {
+      const gate = await releaseService(service, attempt);
+      if (gate instanceof StepError && replaced === undefined)
+        progress.event(service.name, 'health', 'output', `with the previous files: ${gate.message}`);
+      // An agent before this one may have restored the process a moment ago.
+      const isReloaded = action !== 'none' || journal.timesResumed() > 0;
+      if (action !== undefined && action !== 'stop') restored.push({ service, isReloaded, gate });
+    });
     await backgroundUpdates?.enter(service.name, 'restored');
   }
   for (const begun of serviceSteps(journal)) {
@@ -89,9 +107,16 @@ export async function undoAttempt(failure: Failure, attempt: AttemptContext): Pr
   }
   for (const service of journal.draining()) await undrainService(service, attempt);
   await endSurges();
+  const rollbackFailure = replaced && (await verifyRollback(restored, attempt, replaced));
   const lastingSteps = journal.lastingSteps();
   if (problems.length === 0)
-    return { ...failure, undone: true, ...(lastingSteps.length > 0 && { lastingSteps }) };
+    return {
+      ...failure,
+      undone: true,
+      ...(rollbackFailure && { rollbackFailure }),
+      ...(lastingSteps.length > 0 && { lastingSteps }),
+    };
+  if (rollbackFailure) problems.push(`${rollbackFailure.service}: ${rollbackFailure.message}`);
   const message = `${failure.message.replace(/\.$/, '')}. Rollback failed: ${problems.join('; ')}`;
   return { ...failure, undone: false, message };
 }
@@ -164,17 +189,29 @@ async function drainAgain(service: ServiceInForce, attempt: AttemptContext): Pro
  * Releases the service once its old process is healthy. If it stays unhealthy, load balancers notice that
  * themselves.
  */
-async function releaseService(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
+async function releaseService(
+  service: ServiceInForce,
+  attempt: AttemptContext,
+): Promise<RestoredService['gate']> {
   if (!attempt.journal.draining().includes(service.name) && !attempt.drains.phases.isHeld(service.name))
-    return;
+    return undefined;
+  let gate: RestoredService['gate'];
   try {
-    if (!isStopped(service.name, attempt.host.state.current))
-      await uninterrupted(() => passGate(service, attempt));
+    if (!isStopped(service.name, attempt.host.state.current)) await passGate(service, attempt);
+    gate = 'passed';
   } catch (thrown) {
-    const text = `with the previous files: ${StepError.of(thrown).message}`;
-    attempt.progress.event(service.name, 'health', 'output', text);
+    if (!(thrown instanceof Interrupted)) gate = StepError.of(thrown);
   }
   await undrainService(service.name, attempt);
+  return gate;
+}
+
+type RestoreAction = ReturnType<typeof decideAction>['action'] | 'stop';
+
+function restoreWords(action: RestoreAction): string {
+  if (action === 'stop') return 'the process stays stopped';
+  if (action === 'none') return 'the process still runs with the previous files';
+  return `${action}: the process runs with the previous files again`;
 }
 
 async function restoreProcess(
@@ -182,17 +219,17 @@ async function restoreProcess(
   journal: Journal,
   host: HostAccess,
   hasRestarted: boolean,
-): Promise<string> {
+): Promise<RestoreAction> {
   const { state, supervisor } = host;
   if (isStopped(service.name, state.current)) {
     await supervisor.stop(service.process);
-    return 'the process stays stopped';
+    return 'stop';
   }
   const removed = journal.removing().some(({ name }) => name === service.name);
   const asked = journal.hasBegunProcess(service.name);
   const running = (await supervisor.status(service.process)).state === 'running';
   // The attempt never reached the service step, so a running process still has the old files.
-  if (running && !asked && !removed && !hasRestarted) return 'the process still runs with the previous files';
+  if (running && !asked && !removed && !hasRestarted) return 'none';
   const wanted = wantedOf(service.process, service.files, supervisor.kind);
   // A released process was never touched.
   const applied =
@@ -203,9 +240,9 @@ async function restoreProcess(
     journal,
     host,
   });
-  const text = isDown ? 'the process stays stopped' : await restoreTo(service, wanted, applied, supervisor);
+  const action = isDown ? 'stop' : await restoreTo(service, wanted, applied, supervisor);
   await state.remember(setApplied(service.name, wanted));
-  return text;
+  return action;
 }
 
 function isUnitChanged({ process }: ServiceInForce, journal: Journal): boolean {
@@ -217,10 +254,9 @@ async function restoreTo(
   wanted: Applied,
   applied: Applied | undefined,
   supervisor: Supervisor,
-): Promise<string> {
+): Promise<RestoreAction> {
   const status = await supervisor.status(service.process);
   const { action } = decideAction(status.state === 'running', applied, wanted);
-  if (action === 'none') return 'the process still runs with the previous files';
-  await supervisor[action](service.process);
-  return `${action}: the process runs with the previous files again`;
+  if (action !== 'none') await supervisor[action](service.process);
+  return action;
 }

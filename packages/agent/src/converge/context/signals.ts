@@ -11,6 +11,17 @@ export interface AttemptSignals extends Pick<AgentStop, 'stopping' | 'ending'> {
 /** For rollbacks: a newer manifest doesn't stop them. */
 export const neverSuperseded: AbortSignal = new AbortController().signal;
 
+/** Follows `superseded`, unless the requested manifest has this hash. The loop gives that as the signal's reason. */
+export function unlessFor(hash: string | undefined, superseded: AbortSignal): AbortSignal {
+  const controller = new AbortController();
+  const follow = (): void => {
+    if (superseded.reason !== hash) controller.abort();
+  };
+  if (superseded.aborted) follow();
+  else superseded.addEventListener('abort', follow, { once: true });
+  return controller.signal;
+}
+
 export function attemptSignals(
   { stopping, ending }: Pick<AgentStop, 'stopping' | 'ending'>,
   superseded: AbortSignal,

@@ -119,7 +119,7 @@ export class ConvergeLoop {
     const hash = this.#currentTask?.hash;
     if (offer === undefined || hash === undefined || hash === offer.hash) return;
     if (isRefused(offer, this.#options.host.state.current)) return;
-    this.#currentTask?.superseded.abort();
+    this.#currentTask?.superseded.abort(offer.hash);
   }
 
   /** Starts to follow members and lease. One change is assumed, because the agent was away. */

@@ -87,6 +87,8 @@ export interface Failure {
   readonly untouched?: boolean;
   /** See `Journal.lastingSteps`. Absent: none. */
   readonly lastingSteps?: string[];
+  /** A service that didn't work after the rollback. Absent: none. */
+  readonly rollbackFailure?: { readonly service: string; readonly message: string };
   /** It was abandoned because another manifest is requested. */
   readonly superseded?: boolean;
   /** The cause is temporary, so a retry may succeed. */

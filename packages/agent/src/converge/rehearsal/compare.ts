@@ -16,6 +16,8 @@ import type { RehearsalRequest, Reply } from './send.js';
 export interface Rehearsed {
   readonly question: RehearsalRequest;
   readonly before: Reply;
+  /** Where the old version was asked. Absent in the journals of agents before 0.4. */
+  readonly oldOrigin?: string;
   /** See `RehearsedPath.pending`. */
   readonly isPending: boolean;
 }
@@ -118,7 +120,8 @@ function isRedirect({ status }: Reply): boolean {
   return status < 400 && outcomeOf(status) === 'refused';
 }
 
-function isAnswered({ status }: Reply): boolean {
+/** Whether it is 2xx or 3xx. */
+export function isAnswered({ status }: Reply): boolean {
   return status > 0 && status < 400;
 }
 
@@ -133,7 +136,8 @@ function replies(all: readonly Compared[]): string[] {
   ];
 }
 
-function nameOf({ host, path }: RehearsalRequest): string {
+/** `GET shop.example/cart` */
+export function nameOf({ host, path }: RehearsalRequest): string {
   return `GET ${host}${path}`;
 }
 

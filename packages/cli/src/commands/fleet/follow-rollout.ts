@@ -142,6 +142,7 @@ export type RequestedEnd = 'abort' | 'keep';
 function isDone({ status, undone, nodes }: RolloutView, requested: RequestedEnd | undefined): boolean {
   if (requested === undefined) return false;
   if (status === 'aborted' && requested === 'keep') return true;
+  if (nodes.some((node) => node.failure?.rollbackFailure)) return false;
   // Nodes that ran nothing before can't be rolled back.
   return undone || (status === 'aborted' && nodes.every((node) => node.status !== 'failed'));
 }

@@ -1,4 +1,4 @@
-import type { FailureView } from '@shoal/common';
+import { type FailureView, rollbackFailureWords } from '@shoal/common';
 import { type Palette, printable } from './text.js';
 
 /** A failure on a node as text: node, service, step, and the output of the failed command. */
@@ -10,7 +10,8 @@ export function failureLines(node: string, failure: FailureView, paint: Palette)
     .filter((line) => line.trim() !== '' && !failure.message.includes(line.trim()))
     .map((line) => `  ${printable(line)}\n`)
     .join('');
-  return head + output + aftermath(failure);
+  const broken = rollbackFailureWords(failure);
+  return head + output + (broken ? `  ${paint.bad(`the ${printable(broken)}`)}\n` : aftermath(failure));
 }
 
 function aftermath({ undone, untouched, lastingSteps }: FailureView): string {

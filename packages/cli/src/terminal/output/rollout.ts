@@ -2,6 +2,7 @@ import {
   evidenceWords,
   formatDuration,
   isRolloutEnded,
+  notWorking,
   partly,
   type RolloutNodeView,
   type RolloutView,
@@ -49,7 +50,7 @@ export function rolloutText(rollout: RolloutView, paint: Palette): string {
   const { revision, from, status, strategy, batches, startedAt, endedAt, undone } = rollout;
   const how = `${strategy}${batches > 1 ? `, ${batches} batches` : ''}`;
   const end = undone
-    ? `${paintRolloutStatus(status, paint)}, ${partly(rollout)}undone`
+    ? `${paintRolloutStatus(status, paint)}, ${partly(rollout)}undone${notWorking(rollout)}`
     : paintRolloutStatus(status, paint);
   const took = endedAt === null ? '' : `, took ${seconds(rollout)}`;
   return [
@@ -97,7 +98,7 @@ export function rolloutTable(rollouts: readonly RolloutView[], paint: Palette): 
   return formatTable(rollouts, [
     { heading: 'REVISION', cell: (r) => String(r.revision), right: true },
     { heading: 'STATUS', cell: (r) => paintRolloutStatus(r.status, paint) },
-    { heading: 'UNDONE', cell: (r) => (r.undone ? partly(r).trim() || 'yes' : '-') },
+    { heading: 'UNDONE', cell: (r) => (r.undone ? (partly(r).trim() || 'yes') + notWorking(r) : '-') },
     { heading: 'STRATEGY', cell: (r) => r.strategy },
     { heading: 'NODES', cell: done },
     { heading: 'STARTED', cell: (r) => ago(r.startedAt) },

@@ -100,6 +100,12 @@ const programQuestions = (name: string): Question[] => [
     at: /\/tasks/,
   },
   {
+    key: 'safeRestore',
+    label: 'Going back one release is safe',
+    kind: 'flag',
+    hint: 'Each release leaves data that the one before can use. Shoal then undoes a bad release, even after a migration.',
+  },
+  {
     key: 'environment',
     label: 'Variables',
     kind: 'environment',
@@ -224,12 +230,13 @@ export const application: Recipe = {
   ],
   add(answers, around) {
     const builder = new RecipeBuilder(answers, around);
-    const { source, command, healthPath, migration } = answers.texts;
+    const { source, command, healthPath, migration, safeRestore } = answers.texts;
     const [entrance, port] = [chooseEntrance(builder), builder.port(8081)];
     const common = {
       ...(command && { command: commandWords(command) }),
       port,
       ...(healthPath && { healthPath }),
+      ...(safeRestore && { restore: 'safe' }),
     };
     (source === 'image' ? addContainer : addProgram)(builder, common, environmentOf(builder));
     if (migration) {

@@ -21,6 +21,14 @@ export interface FailureView {
   readonly untouched?: boolean;
   /** Steps that ran and have no undo command, such as a migration, as `service/step`. Absent: none. */
   readonly lastingSteps?: readonly string[];
+  /** With `undone`, the previous version was back, but didn't work. Otherwise it couldn't be restored. Absent: neither. */
+  readonly rollbackFailure?: RollbackFailureView;
+}
+
+/** Why a rollback didn't end with a working previous version. */
+export interface RollbackFailureView {
+  readonly service: string;
+  readonly message: string;
 }
 
 /**

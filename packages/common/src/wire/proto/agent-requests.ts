@@ -13,6 +13,7 @@ const table = {
   action: { response: 'actionResult', capability: 'runsApplications' },
   serviceFiles: { response: 'serviceFilesResult', capability: 'runsApplications', timeoutMs: 25_000 },
   leftovers: { response: 'leftoversResult', capability: 'runsApplications', timeoutMs: 60_000 },
+  findData: { response: 'findDataResult', capability: 'findsData', timeoutMs: 5000 },
   check: { response: 'checkResult', timeoutMs: 60_000 },
   // Twice `probeTimeoutMs`.
   probe: { response: 'probeResult', capability: 'probes', timeoutMs: 10_000 },

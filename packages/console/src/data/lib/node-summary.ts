@@ -1,7 +1,10 @@
 import type { NodeView } from '@shoal/common';
 
 type States = Readonly<
-  Record<'current' | 'restored' | 'halfRestored' | 'rejected' | 'failed' | 'empty' | 'outdated', string>
+  Record<
+    'current' | 'restored' | 'halfRestored' | 'broken' | 'rejected' | 'failed' | 'empty' | 'outdated',
+    string
+  >
 >;
 
 const states: Readonly<Record<'present' | 'past', States>> = {
@@ -9,6 +12,7 @@ const states: Readonly<Record<'present' | 'past', States>> = {
     current: 'Up to date',
     restored: 'Up to date; the last attempt failed and was rolled back',
     halfRestored: 'Up to date; the last attempt failed and couldn’t be rolled back completely',
+    broken: 'The last attempt failed and was rolled back, but the previous version didn’t work',
     rejected: 'Up to date; the last change was rejected before it started',
     failed: 'The desired configuration failed; the last good one is running',
     empty: 'Nothing has been applied yet',
@@ -18,6 +22,7 @@ const states: Readonly<Record<'present' | 'past', States>> = {
     current: 'Was up to date',
     restored: 'Was up to date; the last attempt had failed and was rolled back',
     halfRestored: 'Was up to date; the last attempt had failed and couldn’t be rolled back completely',
+    broken: 'The last attempt had failed and was rolled back, but the previous version didn’t work',
     rejected: 'Was up to date; the last change had been rejected before it started',
     failed: 'The desired configuration had failed; the last good one was running',
     empty: 'Nothing had been applied yet',
@@ -32,6 +37,7 @@ const states: Readonly<Record<'present' | 'past', States>> = {
 export function configurationState({ connected, desired, running, failed }: NodeView): string {
   if (desired === null) return 'The spec has nothing for this node yet';
   const words = states[connected ? 'present' : 'past'];
+  if (failed?.failure.undone && failed.failure.rollbackFailure) return words.broken;
   if (running?.hash === desired.hash) {
     if (failed === null) return words.current;
     if (!failed.failure.undone) return words.halfRestored;

@@ -62,6 +62,7 @@ export interface BaseConfig {
     readonly unconfirmed?: 'stop' | 'warn';
     readonly changedAnswers?: 'stop' | 'warn';
     readonly brokenAnswers?: 'stop' | 'warn';
+    readonly restoreApplications?: boolean;
   };
   /** `allowedRegistries`: hosts, with their ports, as in the names of images. Default: all. */
   readonly images?: { readonly allowedRegistries?: readonly string[] };
@@ -162,6 +163,7 @@ const schema = {
     unconfirmed: { enum: ['stop', 'warn'] },
     changedAnswers: { enum: ['stop', 'warn'] },
     brokenAnswers: { enum: ['stop', 'warn'] },
+    restoreApplications: { type: 'boolean' },
   }),
   images: section({
     allowedRegistries: {

@@ -1,4 +1,4 @@
-import { isRolloutEnded, partly, plainText } from '@shoal/common';
+import { isRolloutEnded, notWorking, partly, plainText } from '@shoal/common';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
@@ -57,7 +57,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
       ? `${failure.service ? `${failure.service} on ` : ''}${node}: ${failure.message}`
       : cause;
     return failed(
-      `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ` and was ${partly({ nodes })}undone` : ''}`,
+      `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ` and was ${partly({ nodes })}undone${notWorking({ nodes })}` : ''}`,
       why,
     );
   }

@@ -38,7 +38,10 @@ export function scopedDrains(node: string, services: readonly string[], scope: R
 }
 
 function scopedFailure(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
-  return scope.has(node, failure.service) ? failure : { ...failure, message: hidden, output: '' };
+  const { service, rollbackFailure } = failure;
+  const shown = scope.has(node, service) ? failure : { ...failure, message: hidden, output: '' };
+  if (rollbackFailure === undefined || scope.has(node, rollbackFailure.service)) return shown;
+  return { ...shown, rollbackFailure: { ...rollbackFailure, message: hidden } };
 }
 
 /** A rollout with the progress of all nodes, but only the messages in the scope. */

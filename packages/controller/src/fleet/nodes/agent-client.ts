@@ -12,6 +12,7 @@ import {
   type ReportValues,
   type RequestBody,
   type RequestName,
+  rollbackFailureWords,
   type ServiceFileView,
   ShoalError,
   type StepDifference__Output,
@@ -20,6 +21,7 @@ import {
 } from '@shoal/common';
 import { parseMembers } from './members-result.js';
 import type { PendingRequests } from './pending-requests.js';
+import { failureView } from './report.js';
 
 /** Time limit for deleting what a service left, ms. */
 const purgeTimeoutMs = 600_000;
@@ -177,6 +179,8 @@ export class AgentClient {
 function repairFailed(node: string, failure: StepFailure__Output): ShoalError {
   const { service, step, message, output, undone } = failure;
   const said = output === '' ? '' : `\n${output}`;
-  const after = undone ? 'its changes were undone' : 'not all of its changes could be undone';
+  const broken = rollbackFailureWords(failureView(failure));
+  const usual = undone ? 'its changes were undone' : 'not all of its changes could be undone';
+  const after = broken === undefined ? usual : `the ${broken}`;
   return new ShoalError('node-repair-failed', `${node}: ${service}/${step}: ${message}; ${after}${said}`);
 }

@@ -82,7 +82,16 @@ export function failureView(failure: StepFailure__Output | null): FailureView {
   const { service = '', step = '', message = '', output = '', undone = false, untouched } = failure ?? {};
   const lastingSteps = failure?.lastingSteps?.slice(0, 100) ?? [];
   const lasting = lastingSteps.length === 0 ? {} : { lastingSteps };
-  const view = { service, step, message, output: output.slice(-longestOutput), undone, ...lasting };
+  const rollbackFailure = failure?.rollbackFailure;
+  const view = {
+    service,
+    step,
+    message,
+    output: output.slice(-longestOutput),
+    undone,
+    ...lasting,
+    ...(rollbackFailure && { rollbackFailure }),
+  };
   return untouched === true ? { ...view, untouched } : view;
 }
 

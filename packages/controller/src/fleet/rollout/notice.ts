@@ -62,7 +62,12 @@ export function attentionNotice(state: RolloutState, now: number): Notice | unde
   if (status === 'failed') {
     const actions = [seeAction(`shoal rollout show --revision ${revision}`, `/rollouts/${revision}`)];
     const how = isRejected(state) ? 'was rejected; nothing was changed' : 'failed';
-    return noticeOf(state, { text: `The rollout of revision ${revision} ${how}`, actions });
+    const text = sentences(
+      `The rollout of revision ${revision} ${how}`,
+      policy.isUndo && `It should have replaced revision ${state.from}, which went bad after its rollout`,
+      rollbackWords(state),
+    );
+    return noticeOf(state, { text, actions });
   }
   if (policy.isUndo) {
     const actions = [seeAction(`shoal rollout show --revision ${state.from}`, `/rollouts/${state.from}`)];
@@ -125,7 +130,10 @@ function words(actions: readonly NoticeAction[], ...parts: readonly (string | un
 
 /** Which node and step failed. The node's failure has the details. */
 function failureWords(state: RolloutState): string {
-  const failed = state.nodes.find(({ failure }) => failure !== null);
+  // Nodes that come earlier in the list may have failed later, in their rollback.
+  const [failed] = state.nodes
+    .filter(({ failure }) => failure !== null)
+    .sort((a, b) => (a.endedAt ?? 0) - (b.endedAt ?? 0));
   if (failed?.failure == null) return state.cause;
   const { service, step } = failed.failure;
   const where = service === '' ? step : `${service}/${step}`;
@@ -236,6 +244,7 @@ function endWords(state: RolloutState, newest: number): Words {
         ],
     why,
     undone ? undoneWords(state) : undefined,
+    rollbackWords(state),
     migrated.length > 0
       ? `No node returns to the old version of ${migrated.join(', ')}, because its task has run, or may have`
       : undefined,
@@ -260,5 +269,17 @@ function undoneWords(state: RolloutState): string {
   );
   if (failed.length > 0)
     return `Its changes were only partly undone: ${steps.length === 0 ? 'a step' : listed([...new Set(steps)], 3)} couldn't be undone on ${nodeNames(failed)}`;
+  if (rollbackWords(state) !== '') return '';
   return hasUndone(state) ? 'Its changes were undone' : 'Nothing was changed';
+}
+
+/** Where a rollback didn't end with a working previous version; empty: nowhere. The nodes' failures have the details. */
+export function rollbackWords({ nodes }: Pick<RolloutState, 'nodes'>): string {
+  const [back = [], stuck = []] = [true, false].map((undone) =>
+    nodes.filter(({ failure }) => failure?.rollbackFailure !== undefined && failure.undone === undone),
+  );
+  return sentences(
+    back.length === 0 ? '' : `The previous version is back, but doesn't work on ${nodeNames(back)}`,
+    stuck.length === 0 ? '' : `The rollback failed on ${nodeNames(stuck)}`,
+  );
 }

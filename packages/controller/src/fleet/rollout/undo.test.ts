@@ -1,5 +1,5 @@
 import t from 'tap';
-import { nextDeadline, supersede } from './machine.js';
+import { advance, nextDeadline, supersede } from './machine.js';
 import { policyOf } from './policy.js';
 import { beginRollout } from './state.js';
 import { revisionSummary, rolloutView } from './view.js';
@@ -126,4 +126,45 @@ t.test('a node that joins during an undo is untouched at the end', async (t) => 
   state = world.settle(state);
   t.equal(state.status, 'failed');
   t.match(statuses(state), { a: 'undone', c: 'untouched' });
+});
+
+const broken = { ...failure, rollbackFailure: { service: 'web', message: 'not healthy' } };
+
+t.test(
+  "an old version that doesn't work is reported, also from a node that was still changing",
+  async (t) => {
+    const world = worldOf('a', 'b');
+    let state = world.begin({ strategy: 'all-at-once' });
+    world.fails('a', broken);
+    state = world.settle(state);
+    world.change('b', { failed: { hash: 'new-b', revision: 2, attempt: 1, failure: broken }, settled: true });
+    state = world.settle(state);
+    t.same(statuses(state), { a: 'failed', b: 'failed' });
+    t.match(
+      rolloutView(state).message,
+      /^a failed \(web\/conf\)\. The previous version is back, but doesn't work on a.* b\./,
+    );
+    t.equal(revisionSummary(state, 1), 'revision 2 (failed, undone but not working; nodes run 1)');
+  },
+);
+
+t.test("a node whose return fails isn't called rolled back, until another try succeeds", async (t) => {
+  const world = worldOf('a', 'b');
+  let state = world.begin();
+  world.runs('a');
+  state = world.settle(state);
+  world.runs('b');
+  const verdicts = { nodes: new Map([['b', { failure: { ...failure, step: 'gate' } }]]) };
+  state = world.settle(world.store(advance(state, { ...world.observation, verdicts })));
+  for (const name of ['b', 'a']) {
+    world.at += 1;
+    world.fails(name);
+    state = world.settle(state);
+  }
+  const stuck = { failure: { undone: false, rollbackFailure: { message: /keeps the new version/ } } };
+  t.match(state, { status: 'failed', undone: false, nodes: [stuck, stuck] });
+  t.match(rolloutView(state).message, 'b failed (web/gate). The rollback failed on a');
+  state = world.ask(state, 'abort');
+  world.runs('a', 'b');
+  t.match(rolloutView(world.settle(state)).message, 'Its changes were undone');
 });

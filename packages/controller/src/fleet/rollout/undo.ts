@@ -1,3 +1,4 @@
+import type { FailureView } from '@shoal/common';
 import type { ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
 import { withExtraTime } from './extra-time.js';
@@ -56,6 +57,36 @@ export function beginUndo(
   return { state: { ...base, canaryAt: null, endedAt: null, undone: false }, targets };
 }
 
+/** The node's failure, with the reason why its return didn't end with a working previous version; null: no such report. */
+function failedReturn(node: RolloutNode, seen: ObservedNode): FailureView | null {
+  const refused = failureAt(node, seen, seen.back, node.previous);
+  // For the agent, the return is a change like any other, and undoing that brings the new version back.
+  if (refused?.undone && seen.running !== seen.back) {
+    const { untouched: _, ...failure } = node.failure ?? refused;
+    const cause = node.failure === null ? '' : `: ${refused.message}`;
+    const message = `the node keeps the new version, because revision ${node.previous} failed${cause}`;
+    return { ...failure, undone: false, rollbackFailure: { service: refused.service, message } };
+  }
+  // It was still changing, so the agent has rolled back the attempt before this one.
+  const { failed } = seen;
+  if (!runs(seen, seen.back) || failed?.hash !== seen.hash || failed.attempt < node.attempt - 1) return null;
+  const { rollbackFailure } = failed.failure;
+  return rollbackFailure ? { ...(node.failure ?? failed.failure), undone: true, rollbackFailure } : null;
+}
+
+/** Adds the result of its return to a failed node. Returns the same node if there is no news. */
+function withReturn(node: RolloutNode, seen: ObservedNode): RolloutNode {
+  if (node.failure === null) return node;
+  const { rollbackFailure, ...rest } = node.failure;
+  if (rollbackFailure === undefined) {
+    const failure = failedReturn(node, seen);
+    return failure === null ? node : { ...node, failure };
+  }
+  // An operator has asked for the rollback again, and this time it has passed its gate.
+  const isRepaired = !rest.undone && runs(seen, seen.back);
+  return isRepaired ? { ...node, failure: { ...rest, undone: true } } : node;
+}
+
 /** Updates a node that is being undone from its observation. */
 function judgeUndo(
   before: RolloutNode,
@@ -63,14 +94,16 @@ function judgeUndo(
   { at, policy }: { at: number; policy: RolloutState['policy'] },
 ): RolloutNode {
   // A failed node returns too, and `settlement` waits for it.
-  if (before.status === 'failed') return seen.settled ? before : withExtraTime(before, seen, at);
+  if (before.status === 'failed')
+    return seen.settled ? withReturn(before, seen) : withExtraTime(before, seen, at);
   if (!isReturning(before)) return before;
   const node = keepRetrying(withExtraTime(before, seen, at), seen, {
     at,
     nodeDeadlineMs: policy.nodeDeadlineMs,
   });
-  if (runs(seen, seen.back)) return { ...node, status: 'undone', endedAt: at };
-  const failure = failureAt(node, seen, seen.back, node.previous);
+  const broken = failedReturn(node, seen);
+  if (runs(seen, seen.back) && broken === null) return { ...node, status: 'undone', endedAt: at };
+  const failure = broken ?? failureAt(node, seen, seen.back, node.previous);
   if (failure !== null) return { ...node, status: 'failed', endedAt: at, failure };
   const left = (node.deadlineAt ?? 0) - at;
   if (seen.presence === 'offline') {

@@ -2,6 +2,7 @@ import {
   hasUndone,
   isRolloutEnded,
   noticeText,
+  notWorking,
   partly,
   type RolloutNodeView,
   type RolloutView,
@@ -69,7 +70,7 @@ export function revisionSummary(state: RolloutState, active: number): string {
   const { revision, status, undone } = state;
   if (status === 'succeeded') return `revision ${revision}`;
   if (!isRolloutEnded(status)) return `revision ${revision} (${states[status]})`;
-  const back = hasUndone(state) ? `, ${partly(state)}undone` : '';
+  const back = hasUndone(state) ? `, ${partly(state)}undone${notWorking(state)}` : '';
   const nodes = undone && active > 0 ? `; nodes run ${active}` : '';
   return `revision ${revision} (${status}${undone ? back : ', not undone'}${nodes})`;
 }

@@ -112,9 +112,10 @@ export function failureKey(failed: NodeFailure | null): string {
 export function rejectionEvents(node: string, before: string, failed: NodeFailure | null): EventDraft[] {
   if (failed === null || failureKey(failed) === before) return [];
   const { revision, failure } = failed;
-  const { service, step, message, undone, untouched = false } = failure;
+  const { service, step, message, undone, untouched = false, rollbackFailure } = failure;
   const where = service === '' ? step : `${service}/${step}`;
   const then = undone ? 'was rolled back' : "couldn't be rolled back completely";
+  const after = rollbackFailure ? `. The previous version of ${rollbackFailure.service} doesn't work` : '';
   const what = untouched
     ? `${node} rejected revision ${revision}`
     : `Revision ${revision} failed on ${node} and ${then}`;
@@ -123,9 +124,9 @@ export function rejectionEvents(node: string, before: string, failed: NodeFailur
       kind: 'change-rejected',
       node,
       link: `/rollouts/${revision}`,
-      severity: undone || untouched ? 'warning' : 'critical',
+      severity: (undone || untouched) && !rollbackFailure ? 'warning' : 'critical',
       service: service === '' ? null : service,
-      text: `${what} (${where}): ${plainText(message, longestMessage)}`,
+      text: `${what} (${where}): ${plainText(message, longestMessage)}${after}`,
       together: (nodes) => `Revision ${revision} was rejected by ${nodes} nodes`,
     },
   ];

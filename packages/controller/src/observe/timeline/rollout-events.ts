@@ -1,4 +1,5 @@
 import { hasUndone, isRolloutEnded, partly, plainText, type RolloutStatus } from '@shoal/common';
+import { rollbackWords } from '../../fleet/rollout/notice.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import type { EventDraft } from './event-draft.js';
 
@@ -67,16 +68,18 @@ function endedEvent(seen: SeenRollout): EventDraft {
   const ended = { kind: 'rollout-ended', link: `/rollouts/${revision}` } as const;
   const subject = `The rollout of revision ${revision}`;
   const undone = hasUndone(seen) ? ` and was ${partly(seen)}rolled back` : '';
+  const broken = rollbackWords(seen);
+  const after = broken === '' ? '' : `. ${broken}`;
   if (status === 'failed') {
     const why = plainText(cause, longestReason);
     const text = `${subject} failed${undone}${why === '' ? '' : `: ${why}`}`;
-    return { ...ended, severity: 'critical', text };
+    return { ...ended, severity: 'critical', text: text + after };
   }
   if (status === 'aborted') {
     const by = request?.what === 'abort' ? request.by : null;
     const text =
       by === null ? `${subject} was aborted${undone}` : `${by} aborted the rollout of revision ${revision}`;
-    return { ...ended, severity: 'warning', by, text };
+    return { ...ended, severity: broken === '' ? 'warning' : 'critical', by, text: text + after };
   }
   if (status === 'superseded') {
     return { ...ended, text: `Revision ${revision} was replaced before its rollout was complete` };

@@ -16,8 +16,9 @@ export interface WatchedInstance {
 /** What a rollout has changed on one node. */
 export interface NodeChange {
   readonly node: string;
-  readonly before: readonly ManifestService[];
-  readonly after: readonly ManifestService[];
+  /** Undefined: that manifest doesn't compile. */
+  readonly before: readonly ManifestService[] | undefined;
+  readonly after: readonly ManifestService[] | undefined;
   /** The steps that can't be undone, as `service/step`; undefined: unknown. */
   readonly lasting: readonly string[] | undefined;
 }
@@ -27,26 +28,36 @@ export const alertMs: number = 3_600_000;
 /** How long a suspicion may delay the end of the watch, ms. */
 const overtimeMs = 30_000;
 
-/** Why the revision before must not be restored without a person; undefined: it may. */
+/** Why the revision before must not be restored without a person; undefined: only `dataObstacle` can object. */
 export function restoreObstacle(
   onFailure: 'undo' | 'stop',
   changes: readonly NodeChange[],
 ): string | undefined {
   if (onFailure !== 'undo') return 'rollout.onFailure is stop';
   for (const { node, before, after, lasting } of changes) {
+    if (before === undefined || after === undefined) return `the configuration of ${node} can't be compiled`;
     // A restore doesn't change this node, and its report is about an earlier revision.
     if (isDeepStrictEqual(before, after)) continue;
     if (lasting === undefined) return `${node} didn't report whether its steps can be undone`;
     if (lasting.length > 0) return `the step ${lasting[0]} can't be undone`;
-    for (const name of new Set([...after, ...before].map((service) => service.name))) {
-      const [old, now] = [before, after].map((services) => services.find((service) => service.name === name));
-      if (isDeepStrictEqual(old, now)) continue;
+    for (const { name, old, now } of touchedOn({ before, after })) {
       if (old === undefined) return `that would remove ${name} from ${node}`;
       if (!isDeepStrictEqual(secretsOf(old), secretsOf(now))) return `that would change secrets of ${name}`;
-      if (hasData(old) || (now && hasData(now))) return `that would touch ${name}, which has data`;
     }
   }
   return undefined;
+}
+
+/** The services that differ on a node. Each is undefined in a revision that doesn't have it there. */
+export function touchedOn({ before = [], after = [] }: Pick<NodeChange, 'before' | 'after'>): {
+  readonly name: string;
+  readonly old: ManifestService | undefined;
+  readonly now: ManifestService | undefined;
+}[] {
+  return [...new Set([...after, ...before].map(({ name }) => name))].flatMap((name) => {
+    const [old, now] = [before, after].map((services) => services.find((service) => service.name === name));
+    return isDeepStrictEqual(old, now) ? [] : { name, old, now };
+  });
 }
 
 function secretsOf(service: ManifestService | undefined): unknown[] {

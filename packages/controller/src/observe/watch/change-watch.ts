@@ -21,7 +21,8 @@ import {
   type Verdicts,
 } from '../../fleet/rollout/state.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
-import type { NodeChange, WatchedInstance } from './after-end.js';
+import { type NodeChange, restoreObstacle, type WatchedInstance } from './after-end.js';
+import { type DataSources, dataObstacle } from './application-data.js';
 import type { NodeQuestions } from './ask-nodes.js';
 import { type Instance, inspectInstance, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
@@ -29,7 +30,7 @@ import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membershi
 import type { Topology } from './topology.js';
 
 export interface ChangeWatchDeps {
-  readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'view' | 'primaries'>;
+  readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;
@@ -40,6 +41,7 @@ export interface ChangeWatchDeps {
   /** Where access rules and maintenance pages differ from those in the traffic that is compared with. */
   readonly intended: readonly ChangedBalancer[];
   readonly strictness: Strictness;
+  readonly restoresApplications: boolean;
   /** When nodes last ran a good revision, if that was before their turn. */
   readonly goodUntil: ReadonlyMap<string, number>;
   readonly now: () => number;
@@ -190,11 +192,40 @@ export class ChangeWatch {
     }));
   }
 
-  /** What restoring the revision before would change. */
-  changes(state: RolloutState): NodeChange[] {
+  /** Why the revision before must not be restored without a person; undefined: it may. */
+  async obstacle(state: RolloutState): Promise<string | undefined> {
+    const changes = this.#changes(state);
+    return (
+      restoreObstacle(state.policy.onFailure, changes) ?? dataObstacle(changes, this.#dataSources(state))
+    );
+  }
+
+  #dataSources({ from, revision }: RolloutState): DataSources {
+    const { nodes, old, topology, restoresApplications } = this.#deps;
+    const instancesAt = (number: number, of: Topology | undefined, name: string) =>
+      (of?.nodesOf(name, nodes.places()) ?? []).map(({ name: node }) => ({
+        node,
+        service: this.#servicesAt(node, number)?.find((one) => one.name === name),
+      }));
+    return {
+      restoresApplications,
+      instances: (name) => [...instancesAt(revision, topology, name), ...instancesAt(from, old, name)],
+      references: (name) => [...topology.references(name), ...(old?.references(name) ?? [])],
+      async findData(node, directories) {
+        const { directory, error } = await nodes
+          .ask(node)
+          .request('findData', { directories: [...directories] });
+        if (error !== '') throw new Error(error);
+        return directory;
+      },
+    };
+  }
+
+  /** What restoring the revision before would change. Nodes that were removed since don't count. */
+  #changes(state: RolloutState): NodeChange[] {
     const { nodes } = this.#deps;
     return state.nodes
-      .filter(({ batch }) => batch > 0)
+      .filter(({ node, batch }) => batch > 0 && nodes.place(node))
       .map(({ node, status }) => {
         const isKnown = status === 'succeeded' && nodes.connection(node)?.can('givesEvidence');
         const [before, after] = [this.#servicesAt(node, state.from), this.#servicesAt(node, state.revision)];
@@ -233,13 +264,15 @@ export class ChangeWatch {
     const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
     const services = isReporting
       ? reported.map(({ service }) => service)
-      : this.#servicesAt(node, state.revision).flatMap(({ name }) => (changed.has(name) ? [name] : []));
+      : (this.#servicesAt(node, state.revision) ?? []).flatMap(({ name }) =>
+          changed.has(name) ? [name] : [],
+        );
     return services.map((service) => {
       const own = reported.find((one) => one.service === service);
       const isNewBackend =
         status === 'offered' &&
         topology.pools.some((pool) => pool.service === service) &&
-        (previous === 0 || !this.#servicesAt(node, state.from).some(({ name }) => name === service));
+        (previous === 0 || !this.#servicesAt(node, state.from)?.some(({ name }) => name === service));
       return {
         node,
         service,
@@ -260,10 +293,11 @@ export class ChangeWatch {
     });
   }
 
-  #servicesAt(node: string, revision: number): readonly ManifestService[] {
+  /** Undefined if the node's manifest doesn't compile. */
+  #servicesAt(node: string, revision: number): readonly ManifestService[] | undefined {
     const place = this.#deps.nodes.place(node);
     const compiled = place && this.#deps.manifests.at(place, revision);
-    return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
+    return ShoalError.is(compiled) ? undefined : (compiled?.manifest.services ?? []);
   }
 
   #failure({ node, previous }: RolloutNode, service: string, message: string): FailureView {

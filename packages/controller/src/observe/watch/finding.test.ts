@@ -125,7 +125,7 @@ t.test('after the end, the revision before is restored only if the change is cle
   t.end();
 });
 
-t.test('a restore must be able to undo everything, and must leave services, secrets and data alone', (t) => {
+t.test('a restore must be able to undo everything, and must leave services and secrets alone', (t) => {
   const app = { name: 'app', params: { v: 1 }, process: {}, steps: [] } as unknown as ManifestService;
   const changed = { ...app, params: { v: 2 } };
   const db = { ...app, name: 'db', peers: ['one'] };
@@ -145,11 +145,6 @@ t.test('a restore must be able to undo everything, and must leave services, secr
     obstacle({ after: [db, { ...app, secrets: [{ path: ['p'], name: 's', version: '2' }] }] }),
     'secrets of app',
   );
-  t.match(obstacle({ after: [{ ...db, params: {} }, app] }), 'db, which has data');
-  const container = (volumes: unknown) =>
-    ({ ...app, process: { container: {} }, params: { volumes } }) as unknown as ManifestService;
-  t.match(obstacle({ after: [db, container([{ name: 'data', path: '/d' }])] }), 'app, which has data');
-  t.equal(obstacle({ after: [db, container([{ tmpfs: '1MiB', path: '/d' }])] }), undefined);
   t.end();
 });
 

@@ -10,6 +10,7 @@ import {
   proxiedSites,
   runsOn,
   type ServiceSpec,
+  serviceReferences,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 
@@ -67,6 +68,14 @@ export class Topology {
       for (const pool of this.pools) if (pool.balancer === name) found.add(pool.service);
     }
     return [...found].slice(1);
+  }
+
+  /** What a service needs, and the services that its parameters name. */
+  references(name: string): string[] {
+    const service = this.service(name);
+    const blueprint = service && this.content.blueprints.get(service.blueprint);
+    const named = service && blueprint ? serviceReferences(blueprint, service) : [];
+    return [...this.needs(name), ...named.map((one) => one.service)];
   }
 
   /** Those of these nodes that run a service. */

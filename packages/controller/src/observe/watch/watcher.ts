@@ -18,7 +18,7 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
-import { alertMs, nextWatch, restoreObstacle } from './after-end.js';
+import { alertMs, nextWatch } from './after-end.js';
 import { NodeQuestions, type Period, type Reading } from './ask-nodes.js';
 import { ChangeWatch } from './change-watch.js';
 import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
@@ -31,6 +31,8 @@ export interface WatcherDeps {
   readonly rollouts: Pick<Rollouts, 'newest' | 'put'>;
   readonly queue: SerialQueue;
   readonly strictness: Strictness;
+  /** The setting `apply.restoreApplications`. */
+  readonly restoresApplications: boolean;
   /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
   readonly restore: (undo: {
     from: number;
@@ -194,8 +196,11 @@ export class Watcher {
     const wasAwaited = changeWatch.isAwaited;
     await changeWatch.look(state);
     if (watch === undefined) return wasAwaited || changeWatch.isAwaited ? wake() : undefined;
-    const obstacle = () => restoreObstacle(state.policy.onFailure, changeWatch.changes(state));
-    const next = nextWatch(watch, now(), changeWatch.watched(), obstacle);
+    const [at, watched] = [now(), changeWatch.watched()];
+    // Nodes are only asked for their data if nothing else speaks against a restore.
+    const isDue = nextWatch(watch, at, watched, () => undefined).status === 'restored';
+    const obstacle = isDue ? await changeWatch.obstacle(state) : undefined;
+    const next = nextWatch(watch, at, watched, () => obstacle);
     if (next !== watch) await this.#store(revision, next);
   }
 

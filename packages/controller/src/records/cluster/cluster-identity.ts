@@ -23,9 +23,12 @@ export interface ClusterIdentity {
   readonly changedAnswers?: 'stop' | undefined;
   /** Default of `apply.brokenAnswers`, likewise. */
   readonly brokenAnswers?: 'stop' | undefined;
+  /** Default of `apply.restoreApplications`, likewise. */
+  readonly restoreApplications?: true | undefined;
 }
 
-interface StoredIdentity extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers' | 'brokenAnswers'> {
+interface StoredIdentity
+  extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers' | 'brokenAnswers' | 'restoreApplications'> {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -46,6 +49,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     unconfirmed: 'stop',
     changedAnswers: 'stop',
     brokenAnswers: 'stop',
+    restoreApplications: true,
   };
 }
 
@@ -86,5 +90,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     unconfirmed: stored.unconfirmed,
     changedAnswers: stored.changedAnswers,
     brokenAnswers: stored.brokenAnswers,
+    restoreApplications: stored.restoreApplications,
   };
 }

@@ -54,8 +54,9 @@ function failureDraft(node: NodeView): Draft[] {
   const { name, failed, running } = node;
   if (failed === null)
     return [{ code: 'node-failed', text: `The last change of node ${name} failed`, actions: [show(node)] }];
-  const { undone } = failed.failure;
-  const again = undone && running !== null ? `. It runs revision ${running.revision} again` : '';
+  const { undone, rollbackFailure } = failed.failure;
+  const broken = rollbackFailure ? `, but ${rollbackFailure.service} didn't work after the rollback` : '';
+  const again = undone && running !== null ? `. It runs revision ${running.revision} again${broken}` : '';
   const text = `Revision ${failed.revision} failed on node ${name}: ${failureReason(failed.failure)}${again}`;
   return [{ code: 'node-failed', text, actions: [show(node)] }];
 }

@@ -71,7 +71,7 @@ function releaseOf(state: RolloutState, { services, bad }: Change): Release {
   const { node = '', failure } = changed.find((one) => one.failure !== null) ?? {};
   const outcome =
     status === 'failed'
-      ? undone && failure?.undone
+      ? undone && failure?.undone && !changed.some((one) => one.failure?.rollbackFailure)
         ? 'undone'
         : 'failed'
       : status === 'undoing'

@@ -31,6 +31,8 @@ import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
 import type { EnrollmentClient as _shoal_v1_EnrollmentClient, EnrollmentDefinition as _shoal_v1_EnrollmentDefinition } from './shoal/v1/Enrollment.js';
+import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from './shoal/v1/FindDataRequest.js';
+import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from './shoal/v1/FindDataResult.js';
 import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__Output as _shoal_v1_FullOfferRequest__Output } from './shoal/v1/FullOfferRequest.js';
 import type { GatePolicy as _shoal_v1_GatePolicy, GatePolicy__Output as _shoal_v1_GatePolicy__Output } from './shoal/v1/GatePolicy.js';
 import type { GossipKeys as _shoal_v1_GossipKeys, GossipKeys__Output as _shoal_v1_GossipKeys__Output } from './shoal/v1/GossipKeys.js';
@@ -83,6 +85,7 @@ import type { RepairRequest as _shoal_v1_RepairRequest, RepairRequest__Output as
 import type { RepairResult as _shoal_v1_RepairResult, RepairResult__Output as _shoal_v1_RepairResult__Output } from './shoal/v1/RepairResult.js';
 import type { RepairedStep as _shoal_v1_RepairedStep, RepairedStep__Output as _shoal_v1_RepairedStep__Output } from './shoal/v1/RepairedStep.js';
 import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output } from './shoal/v1/Retry.js';
+import type { RollbackFailure as _shoal_v1_RollbackFailure, RollbackFailure__Output as _shoal_v1_RollbackFailure__Output } from './shoal/v1/RollbackFailure.js';
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
 import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from './shoal/v1/ServiceEvidence.js';
@@ -164,6 +167,8 @@ export interface ProtoGrpcType {
        * sees a secret from a caller that was talked into trusting another CA.
        */
       Enrollment: SubtypeConstructor<typeof grpc.Client, _shoal_v1_EnrollmentClient> & { service: _shoal_v1_EnrollmentDefinition }
+      FindDataRequest: MessageTypeDefinition<_shoal_v1_FindDataRequest, _shoal_v1_FindDataRequest__Output>
+      FindDataResult: MessageTypeDefinition<_shoal_v1_FindDataResult, _shoal_v1_FindDataResult__Output>
       FullOfferRequest: MessageTypeDefinition<_shoal_v1_FullOfferRequest, _shoal_v1_FullOfferRequest__Output>
       GatePolicy: MessageTypeDefinition<_shoal_v1_GatePolicy, _shoal_v1_GatePolicy__Output>
       GossipKeys: MessageTypeDefinition<_shoal_v1_GossipKeys, _shoal_v1_GossipKeys__Output>
@@ -220,6 +225,7 @@ export interface ProtoGrpcType {
       RepairResult: MessageTypeDefinition<_shoal_v1_RepairResult, _shoal_v1_RepairResult__Output>
       RepairedStep: MessageTypeDefinition<_shoal_v1_RepairedStep, _shoal_v1_RepairedStep__Output>
       Retry: MessageTypeDefinition<_shoal_v1_Retry, _shoal_v1_Retry__Output>
+      RollbackFailure: MessageTypeDefinition<_shoal_v1_RollbackFailure, _shoal_v1_RollbackFailure__Output>
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
       ServiceEvidence: MessageTypeDefinition<_shoal_v1_ServiceEvidence, _shoal_v1_ServiceEvidence__Output>

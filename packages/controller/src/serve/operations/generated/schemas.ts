@@ -849,8 +849,20 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Steps that ran and have no undo command, such as a migration, as `service/step`. Absent: none.',
       },
+      rollbackFailure: {
+        $ref: '#/components/schemas/RollbackFailure',
+        description:
+          "With `undone`, the previous version was back, but didn't work. Otherwise it couldn't be restored. Absent: neither.",
+      },
     },
     required: ['service', 'step', 'message', 'output', 'undone'],
+    additionalProperties: false,
+  },
+  RollbackFailure: {
+    description: "Why a rollback didn't end with a working previous version.",
+    type: 'object',
+    properties: { service: { type: 'string' }, message: { type: 'string' } },
+    required: ['service', 'message'],
     additionalProperties: false,
   },
   Retry: {

@@ -18,6 +18,7 @@ import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesRe
 import type { LeftoversResult as _shoal_v1_LeftoversResult, LeftoversResult__Output as _shoal_v1_LeftoversResult__Output } from '../../shoal/v1/LeftoversResult.js';
 import type { PoolResult as _shoal_v1_PoolResult, PoolResult__Output as _shoal_v1_PoolResult__Output } from '../../shoal/v1/PoolResult.js';
 import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from '../../shoal/v1/OpenRequestsResult.js';
+import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from '../../shoal/v1/FindDataResult.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AgentMessage {
@@ -92,12 +93,17 @@ export interface AgentMessage {
    * The answer to `ControllerMessage.open_requests`.
    */
   'openRequestsResult'?: (_shoal_v1_OpenRequestsResult | null);
+  /**
+   * The answer to `ControllerMessage.find_data`.
+   */
+  'findDataResult'?: (_shoal_v1_FindDataResult | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
   '_actionResult'?: "actionResult";
   '_serviceFilesResult'?: "serviceFilesResult";
   '_leftoversResult'?: "leftoversResult";
+  '_findDataResult'?: "findDataResult";
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
   '_openRequestsResult'?: "openRequestsResult";
@@ -176,12 +182,17 @@ export interface AgentMessage__Output {
    * The answer to `ControllerMessage.open_requests`.
    */
   'openRequestsResult'?: (_shoal_v1_OpenRequestsResult__Output | null);
+  /**
+   * The answer to `ControllerMessage.find_data`.
+   */
+  'findDataResult'?: (_shoal_v1_FindDataResult__Output | null);
   '_probeResult'?: "probeResult";
   '_programsResult'?: "programsResult";
   '_serviceReportResult'?: "serviceReportResult";
   '_actionResult'?: "actionResult";
   '_serviceFilesResult'?: "serviceFilesResult";
   '_leftoversResult'?: "leftoversResult";
+  '_findDataResult'?: "findDataResult";
   '_answersResult'?: "answersResult";
   '_poolResult'?: "poolResult";
   '_openRequestsResult'?: "openRequestsResult";

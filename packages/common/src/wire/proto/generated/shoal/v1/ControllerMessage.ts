@@ -24,6 +24,7 @@ import type { LeftoversRequest as _shoal_v1_LeftoversRequest, LeftoversRequest__
 import type { Pace as _shoal_v1_Pace, Pace__Output as _shoal_v1_Pace__Output } from '../../shoal/v1/Pace.js';
 import type { PoolRequest as _shoal_v1_PoolRequest, PoolRequest__Output as _shoal_v1_PoolRequest__Output } from '../../shoal/v1/PoolRequest.js';
 import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from '../../shoal/v1/OpenRequestsRequest.js';
+import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from '../../shoal/v1/FindDataRequest.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ControllerMessage {
@@ -126,12 +127,14 @@ export interface ControllerMessage {
   'pace'?: (_shoal_v1_Pace | null);
   'pool'?: (_shoal_v1_PoolRequest | null);
   'openRequests'?: (_shoal_v1_OpenRequestsRequest | null);
+  'findData'?: (_shoal_v1_FindDataRequest | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
   '_action'?: "action";
   '_serviceFiles'?: "serviceFiles";
   '_leftovers'?: "leftovers";
+  '_findData'?: "findData";
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_openRequests'?: "openRequests";
@@ -243,12 +246,14 @@ export interface ControllerMessage__Output {
   'pace'?: (_shoal_v1_Pace__Output | null);
   'pool'?: (_shoal_v1_PoolRequest__Output | null);
   'openRequests'?: (_shoal_v1_OpenRequestsRequest__Output | null);
+  'findData'?: (_shoal_v1_FindDataRequest__Output | null);
   '_probe'?: "probe";
   '_findPrograms'?: "findPrograms";
   '_serviceReport'?: "serviceReport";
   '_action'?: "action";
   '_serviceFiles'?: "serviceFiles";
   '_leftovers'?: "leftovers";
+  '_findData'?: "findData";
   '_answers'?: "answers";
   '_pool'?: "pool";
   '_openRequests'?: "openRequests";

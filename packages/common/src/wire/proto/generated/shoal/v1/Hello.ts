@@ -113,6 +113,10 @@ export interface Hello {
    * The agent understands `ControllerMessage.open_requests`.
    */
   'reportsOpenRequests'?: (boolean);
+  /**
+   * The agent answers `FindDataRequest`.
+   */
+  'findsData'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -132,6 +136,7 @@ export interface Hello {
   '_fetchesAhead'?: "fetchesAhead";
   '_fetchesUploads'?: "fetchesUploads";
   '_takesLogPolicies'?: "takesLogPolicies";
+  '_findsData'?: "findsData";
   '_claim'?: "claim";
 }
 
@@ -245,6 +250,10 @@ export interface Hello__Output {
    * The agent understands `ControllerMessage.open_requests`.
    */
   'reportsOpenRequests'?: (boolean);
+  /**
+   * The agent answers `FindDataRequest`.
+   */
+  'findsData'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -264,5 +273,6 @@ export interface Hello__Output {
   '_fetchesAhead'?: "fetchesAhead";
   '_fetchesUploads'?: "fetchesUploads";
   '_takesLogPolicies'?: "takesLogPolicies";
+  '_findsData'?: "findsData";
   '_claim'?: "claim";
 }

@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { RollbackFailure as _shoal_v1_RollbackFailure, RollbackFailure__Output as _shoal_v1_RollbackFailure__Output } from '../../shoal/v1/RollbackFailure.js';
 
 export interface StepFailure {
   'service'?: (string);
@@ -28,6 +29,11 @@ export interface StepFailure {
    * Steps that ran and have no way to be undone, as `service/step`. They don't make `undone` false.
    */
   'lastingSteps'?: (string)[];
+  /**
+   * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
+   */
+  'rollbackFailure'?: (_shoal_v1_RollbackFailure | null);
+  '_rollbackFailure'?: "rollbackFailure";
 }
 
 export interface StepFailure__Output {
@@ -57,4 +63,9 @@ export interface StepFailure__Output {
    * Steps that ran and have no way to be undone, as `service/step`. They don't make `undone` false.
    */
   'lastingSteps': (string)[];
+  /**
+   * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
+   */
+  'rollbackFailure'?: (_shoal_v1_RollbackFailure__Output | null);
+  '_rollbackFailure'?: "rollbackFailure";
 }
