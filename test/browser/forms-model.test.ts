@@ -11,7 +11,7 @@ import {
   type Spec,
   setInYaml,
 } from '@shoal/common';
-import { schemaAt } from '@shoal/common/words';
+import { schemaAt, secretCounterpart } from '@shoal/common/words';
 import t from 'tap';
 import { stringify } from 'yaml';
 import { loadLogic } from './console-logic.js';
@@ -26,11 +26,16 @@ interface Entered {
   readonly params: readonly (readonly [string, unknown])[];
 }
 
-const { toInput, paramsInput, serviceEdits } = await loadLogic<{
+const { toInput, paramsInput, serviceEdits, formWords } = await loadLogic<{
+  formWords(text: string): string;
   toInput(schema: JsonSchema, value: unknown): unknown;
   paramsInput(subject: Subject, entered: Entered): { members: Entered['params'] };
-  serviceEdits(subject: Subject, entered: Entered): OperationInput<'spec.edit'>['edits'];
-}>(['changes/forms/inputs', 'changes/forms/service-edits']);
+  serviceEdits(
+    subject: Subject,
+    entered: Entered,
+    suffix: string,
+  ): Pick<OperationInput<'spec.edit'>, 'edits'>;
+}>(['changes/forms/inputs', 'changes/forms/service-edits', 'changes/forms/form-words']);
 
 const seeds = 6;
 const texts = [
@@ -89,7 +94,13 @@ for (const blueprint of blueprints.list()) {
       const wrong: string[] = [];
       for (let seed = 1; seed <= seeds; seed += 1) {
         const { below, pick, value } = generator(seed * 7919 + reference.length);
-        const all = Object.entries(blueprint.parameters);
+        // The form moves secrets out of a parameter that can't have any.
+        const all = Object.entries(blueprint.parameters).map(([name, own]): [string, JsonSchema] => [
+          name,
+          secretCounterpart(blueprint.parameters, name)
+            ? { ...own, additionalProperties: { type: 'string', enum: texts } }
+            : own,
+        ]);
         const [key, schema] = pick(all);
         const given = all
           .filter(([name]) => name === key || below(3) === 0)
@@ -120,7 +131,7 @@ for (const blueprint of blueprints.list()) {
           (parseYaml(yaml, 'cluster.yaml').value as Spec).services['web'] as ServiceSpec;
         const subject = { reference, blueprint, service: read(text) };
         const save = (params: Entered['params']) =>
-          setInYaml(text, serviceEdits(subject, { name: 'web', params }))?.text;
+          setInYaml(text, serviceEdits(subject, { name: 'web', params }, 'x').edits)?.text;
 
         if (save(paramsInput(subject, { name: 'web', params: [] }).members) !== text)
           wrong.push(`seed ${seed}: changed`);
@@ -164,8 +175,25 @@ t.test('each rule of a virtual host and of a route passes the form unchanged', a
     });
     const sites = [{ ...off, routes: [off] }, ...generated];
     const subject = { reference, blueprint, service: { blueprint: reference, nodes: 'all' as const } };
-    t.strictSame(serviceEdits(subject, { name: 'lb', params: [['sites', toInput(schema, sites)]] }), [
-      { op: 'set', path: ['services', 'lb', 'params', 'sites'], value: sites },
-    ]);
+    t.strictSame(
+      serviceEdits(subject, { name: 'lb', params: [['sites', toInput(schema, sites)]] }, 'x').edits,
+      [{ op: 'set', path: ['services', 'lb', 'params', 'sites'], value: sites }],
+    );
   }
+});
+
+t.test('no version of a blueprint makes a form advise the syntax of YAML', async (t) => {
+  const texts = new Set<string>();
+  JSON.stringify(
+    blueprints.list().map(({ parameters }) => parameters),
+    (key, value) => {
+      if (/^(description|expected)$/.test(key) && typeof value === 'string') texts.add(value);
+      return value;
+    },
+  );
+  const isForYaml = (text: string) => /in quotes|"|such as \[|\{ secret:/.test(text);
+  t.ok([...texts].some(isForYaml));
+  t.same([...texts].map(formWords).filter(isForYaml), []);
+  t.equal(formWords('a mode in quotes, such as "0750"'), 'a mode, such as `0750`');
+  t.equal(formWords('a text without quotes'), 'a text without quotes');
 });

@@ -121,6 +121,9 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     await field(route, 'Allow 1').fill(office);
     await field(route, 'Password 1').selectOption('ops-password');
     await field(route, 'Header 1').fill('X-Team');
+    await field(route, 'Value 1').fill('night-shift');
+    await field(route, 'Store X-Team as a secret').check();
+    await yaml.getByText('secret: edge-x-team-').waitFor();
     await press(route, 'Add to Request headers');
     await field(route, 'Header 2').fill('X-Debug');
     await yaml.getByText('X-Debug: ""').waitFor();
@@ -131,7 +134,7 @@ test('rules are added to a route on the demo', { skip: needs('chromium', 'nginx'
     const auth = `ops:${password}`;
     t.equal(await ask('/admin', { localAddress: elsewhere, auth }), '403');
     t.equal(await ask('/admin', { localAddress: office }), '401');
-    t.equal(await ask('/admin', { localAddress: office, auth }), '200 team ops, debug undefined');
+    t.equal(await ask('/admin', { localAddress: office, auth }), '200 team night-shift, debug undefined');
     t.equal(await ask('/', { localAddress: elsewhere }), '200 team undefined, debug on');
     const stored = await context.request.post(`${url}/api/v1/spec/edit`, { headers, data: { edits: [] } });
     t.match(

@@ -10,7 +10,11 @@ interface Conflict {
 interface Logic {
   toInput(schema: unknown, value: unknown): unknown;
   rebased(subject: object, before: object, entered: object, choose: (conflict: Conflict) => string): object;
-  serviceEdits(subject: object, entered: object): { path: string[]; value?: unknown }[];
+  serviceEdits(
+    subject: object,
+    entered: object,
+    suffix: string,
+  ): { edits: { path: string[]; value?: unknown }[] };
 }
 
 const { toInput, rebased, serviceEdits } = await loadLogic<Logic>([
@@ -30,7 +34,7 @@ function merged(base: object[], mine: object[], theirs: object[], side = 'mine')
     conflicts.push(path.join('.'));
     return side;
   });
-  return [serviceEdits(subject, next)[0]?.value, ...conflicts];
+  return [serviceEdits(subject, next, 'x').edits[0]?.value, ...conflicts];
 }
 
 const site = (name: string, more: object = {}) => ({ hosts: [name], backend: 'app', ...more });

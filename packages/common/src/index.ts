@@ -225,6 +225,8 @@ export * from './model/spec-checks/blueprint-checks.js';
 export * from './model/spec-checks/check-spec.js';
 export * from './model/spec-checks/check-units.js';
 export * from './model/spec-checks/shared-users.js';
+export { checkNewJson, swallowedKeyWarnings } from './model/spec-checks/swallowed-keys.js';
+export { includedText } from './model/spec-folder/part-loader.js';
 export * from './model/spec-folder/render-spec-folder.js';
 export * from './model/spec-folder/spec-directory.js';
 export type { FolderEntry, SpecFiles } from './model/spec-folder/spec-files.js';

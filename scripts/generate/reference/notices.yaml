@@ -150,6 +150,14 @@ Services:
       The spec refers to an upload that isn't on the controller's disk, for example after a restore. The service keeps
       running, but new nodes may be unable to install it.
     remedy: Upload the release again with `shoal deploy SERVICE PATH`.
+  spec-misread:
+    shows: ["… has settings that may have no effect, because a // or /* comment was read as part of them: …"]
+    means: >-
+      Shoal 0.3.0 and earlier read a comment in JSON as part of the key or value next to it. The service runs without
+      that setting, which can be an endpoint's token check.
+    remedy: >-
+      Remove the comments, check the plan, and apply the spec again. A JSON file that you load with `!include` can keep
+      its comments, if you apply it with a newer `shoal` command.
   blueprint-faulty:
     shows: ["… uses …, in which … to get the corrected version"]
     means: The service runs an old version of a built-in blueprint, which has the known fault that the message describes.

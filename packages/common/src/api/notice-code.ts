@@ -139,6 +139,7 @@ export type NoticeCode =
   | 'service-warning'
   | 'settings-unusable'
   | 'signing-key-unconfirmed'
+  | 'spec-misread'
   | 'sso-failing'
   | 'task-failed'
   | 'task-missed'

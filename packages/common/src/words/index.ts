@@ -4,10 +4,17 @@
  */
 
 export * from '../base/config/is-mapping.js';
+export { withoutJsonComments } from '../base/config/json-comments.js';
 export * from '../base/maps.js';
 export * from '../base/text/listed.js';
 export * from '../base/text/typed-text.js';
 export { schemaAt } from '../model/blueprint/schema-places.js';
+export {
+  isCredential,
+  isSecretVariable,
+  secretCounterpart,
+  takesSecrets,
+} from '../model/secrets/secret-variable.js';
 export * from './alike-nodes.js';
 export * from './backup-words.js';
 export * from './capitalized.js';

@@ -120,3 +120,48 @@ t.test('plan and status name a way around an access rule', async (t) => {
   const { notices } = await call(admin, 'status.get', {});
   t.match(notices.filter(({ code }) => code === 'access-rule-bypassed').map(noticeText), [way]);
 });
+
+t.test('a plan warns about variables that look like secrets, without their values', async (t) => {
+  const harmless = {
+    TOKEN_TTL: '3600',
+    SORT_KEY: 'name',
+    COMMIT: 'a1'.repeat(20),
+    API_KEY: { secret: 'ops' },
+    PRIVATE_KEY: '/run/key.pem',
+  };
+  const environment = { ...harmless, DB_PASSWORD: 'hunter22', DB: 'postgres://shop:hunter22@db/shop' };
+  const params = { package: 'python3', command: ['python3'], port: 8104, environment };
+  t.strictSame(
+    await warningsOf(specOf({ api: { blueprint: 'app', nodes: ['a'], params } })),
+    ['DB_PASSWORD', 'DB'].map(
+      (name) =>
+        `services.api.params.environment.${name} looks like a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
+    ),
+  );
+});
+
+t.test('a swallowed key is refused when it is new, and reported when it already runs', async (t) => {
+  const { controller } = await builtinCluster(t, { a: 'default' });
+  const call = callerOf(controller);
+  const gateway = (name: string, key: string) =>
+    `  ${name}: { blueprint: krakend, nodes: [a], params: { configuration: { "extra_config": {\n    ${key}: {} } } } }\n`;
+  const head = 'cluster: shoal\nservices:\n';
+  const commented = '// Check\n    "auth/validator"';
+  const spec = head + gateway('gw', commented);
+  await t.rejects(call(admin, 'spec.apply', { spec }), { message: /:4:5: .*start no comment/ });
+
+  const apply = async (spec: string) =>
+    ended(controller, (await call(admin, 'spec.apply', { spec })).revision);
+  const notices = async () =>
+    (await call(admin, 'status.get', {})).notices.filter(({ code }) => code === 'spec-misread');
+  // The key as an older command sends it.
+  await apply(head + gateway('gw', `'// Check "auth/validator"'`));
+  const text = /^gw has settings .*"auth\/validator" in params.configuration.extra_config\./;
+  t.match(await notices(), [{ text }]);
+  t.match((await call(admin, 'spec.preview', { spec })).warnings, [text]);
+  await t.rejects(call(admin, 'spec.apply', { spec: spec + gateway('other', commented) }), {
+    message: /start no comment/,
+  });
+  await apply(head + gateway('gw', '"auth/validator"'));
+  t.strictSame(await notices(), []);
+});

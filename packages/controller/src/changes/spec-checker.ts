@@ -4,6 +4,7 @@ import {
   certificateUses,
   checkFeatures,
   checkImmutable,
+  checkNewJson,
   checkPorts,
   checkSpec,
   checkUnits,
@@ -26,6 +27,7 @@ import {
   type SpecContext,
   sharedCertificateWarnings,
   specValidator,
+  swallowedKeyWarnings,
   validate,
   type YamlDocument,
 } from '@shoal/common';
@@ -116,6 +118,11 @@ export class SpecChecker {
       throw new ShoalError('spec-other-cluster', formatProblem(problem), { problems: [problem] });
     }
     const running = await this.#running();
+    checkNewJson(
+      spec,
+      running.map((content) => content.spec),
+      document,
+    );
     const warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
@@ -129,6 +136,7 @@ export class SpecChecker {
       ...texts,
       ...completed.warnings,
       ...faults,
+      ...swallowedKeyWarnings(spec).map((warning) => warning.text),
       ...backendPortWarnings(spec, blueprints),
       ...sharedCertificateWarnings({ spec, blueprints }),
     ];

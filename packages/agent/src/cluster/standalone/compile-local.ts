@@ -1,6 +1,7 @@
 import {
   builtinBlueprintsDir,
   checkFeatures,
+  checkJson,
   checkPorts,
   checkSpec,
   compileManifest,
@@ -61,7 +62,7 @@ export async function compileLocal(sources: LocalSources): Promise<Manifest> {
   const { node, revision, secrets = { file: 'the file of secrets', values: [] } } = sources;
   const names = secrets.values.map(({ name }) => name);
   const howToSet = (name: string) => `add it to ${secrets.file}: "${name}: VALUE"`;
-  const document = parseYaml(text, sources.file);
+  const document = checkJson(parseYaml(text, sources.file));
   checkSpec(spec, blueprints, { nodes: [node], secrets: { names, howToSet } }, document);
   await runBlueprintChecks(spec, blueprints, [node], document);
   await checkPorts(spec, blueprints, [node], document);

@@ -1,4 +1,5 @@
 import {
+  checkJson,
   meantOrKnown,
   type ParameterSchema,
   parseYaml,
@@ -164,5 +165,5 @@ async function settingEdits(
 
 function readValue([path, text]: Assignment, parameters: Readonly<Record<string, ParameterSchema>>): unknown {
   const isText = schemaAt({ properties: parameters }, path)?.['type'] === 'string' && !/^[{"']/.test(text);
-  return isText || text === '' ? text : parseYaml(text, path.join('.')).value;
+  return isText || text === '' ? text : checkJson(parseYaml(text, path.join('.'))).value;
 }

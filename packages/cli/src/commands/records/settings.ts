@@ -1,4 +1,11 @@
-import { isMapping, parseYaml, type SettingsName, type SettingsView, ShoalError } from '@shoal/common';
+import {
+  checkJson,
+  isMapping,
+  parseYaml,
+  type SettingsName,
+  type SettingsView,
+  ShoalError,
+} from '@shoal/common';
 import { Argument, type Command } from 'commander';
 import { readSpec } from '../../tasks/blueprint/read-spec.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -47,7 +54,7 @@ export function addSettingsCommands(program: Command): void {
     .action(
       action(async (context, name: SettingsName, path: string) => {
         const { spec: text, file } = await readSpec(path);
-        await set(context, name, parseYaml(text, file).value);
+        await set(context, name, checkJson(parseYaml(text, file)).value);
       }),
     );
   settings

@@ -1,9 +1,9 @@
 import { meantOrKnown } from '../../base/config/nearest.js';
 import { bareHost, cleanHost, cleanText } from '../../base/text/typed-text.js';
+import { isSecretVariable } from '../../model/secrets/secret-variable.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
 import type { Question, QuestionKind, Variable } from '../recipes/question.js';
 import { parseEnvFile } from './env-file.js';
-import { isSecretVariable } from './secret-variable.js';
 
 /** Whether variables are secrets, by name, where the user has decided. */
 export type Secrecy = Readonly<Record<string, boolean>>;
@@ -15,7 +15,7 @@ interface Answer {
 }
 
 /** The controller refuses a shorter secret. */
-const isTooShort = (value: string): boolean => value !== '' && value.trim().length < 4;
+export const isTooShort = (value: string): boolean => value !== '' && value.trim().length < 4;
 
 const itemsOf = (typed: string): string[] => [...new Set(cleanText(typed).match(/[^\s,]+/g))];
 

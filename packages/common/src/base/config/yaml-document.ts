@@ -5,6 +5,7 @@ import { withPlainLineEnds } from '../text/decode-text.js';
 import { type Coroutine, runBlocking, runYielding } from '../time/coroutine.js';
 import { composeYaml, maxYamlDepth } from './compose-yaml.js';
 import { loadYaml } from './lazy.js';
+import { misreadJson } from './misread-json.js';
 import { badReference, type Diagnostic, oddTexts, offsetOf } from './yaml-places.js';
 import { syntaxDiagnostics } from './yaml-syntax.js';
 
@@ -27,6 +28,8 @@ export interface YamlDocument {
    * at the end.
    */
   oddTexts(): readonly Problem[];
+  /** Mistakes in JSON that YAML reads as the text `found`, such as comments. See `checkJson`. */
+  misreadJson(): readonly { readonly problem: Problem; readonly found: string }[];
 }
 
 /** Size limit of a YAML text, in bytes. */
@@ -71,7 +74,11 @@ export function* parseSteps(
   try {
     const document = yield* composeYaml(text, lines, tags);
     const found = [...document.errors, ...document.warnings];
-    if (found.length > 0) throw problemsError(syntaxDiagnostics(found, text).map(problemOf), 'yaml-invalid');
+    if (found.length > 0)
+      throw problemsError(
+        syntaxDiagnostics(found, text, misreadJson(document, text)).map(problemOf),
+        'yaml-invalid',
+      );
     const reference = badReference(document);
     if (reference !== undefined) throw problemsError([problemOf(reference)], 'yaml-invalid');
     const value: unknown = document.toJS({ maxAliasCount });
@@ -81,6 +88,8 @@ export function* parseSteps(
       value,
       positionOf: (path, part = 'value') => at(file, lines, offsetOf(document, path, part)),
       oddTexts: () => oddTexts(document).map(problemOf),
+      misreadJson: () =>
+        misreadJson(document, text).map((one) => ({ problem: problemOf(one), found: one.found })),
     };
   } catch (thrown) {
     if (ShoalError.is(thrown)) throw thrown;
@@ -88,6 +97,19 @@ export function* parseSteps(
     const problem = problemOf({ message: describeFailure(thrown), offset });
     throw problemsError([problem], 'yaml-invalid', { cause: thrown });
   }
+}
+
+/**
+ * Returns a document that a user has just given. Parsing can't check this, because stored texts must still open.
+ * @throws ShoalError `yaml-invalid` for the first misread JSON that `matters`
+ */
+export function checkJson(
+  document: YamlDocument,
+  matters: (found: string) => boolean = () => true,
+): YamlDocument {
+  const first = document.misreadJson().find(({ found }) => matters(found));
+  if (first !== undefined) throw problemsError([first.problem], 'yaml-invalid');
+  return document;
 }
 
 /** Wraps a value that has no text. All positions are the start of the file. */
@@ -98,6 +120,7 @@ export function documentOfValue(value: unknown, file: string): YamlDocument {
     value,
     positionOf: () => ({ file, line: 1, column: 1 }),
     oddTexts: () => [],
+    misreadJson: () => [],
   };
 }
 

@@ -1,17 +1,23 @@
 import type { YAMLError } from 'yaml';
 import { oddCharacters } from '../text/odd-characters.js';
+import { commentMessage } from './misread-json.js';
 import type { Diagnostic } from './yaml-places.js';
 
 /**
  * The parser errors worth showing: all duplicate keys, but only the first of the other errors, which usually
- * causes the rest.
+ * causes the rest. Misread JSON before that error is the more likely cause.
  */
-export function syntaxDiagnostics(errors: readonly YAMLError[], text: string): Diagnostic[] {
+export function syntaxDiagnostics(
+  errors: readonly YAMLError[],
+  text: string,
+  [misread]: readonly Diagnostic[],
+): Diagnostic[] {
   const syntax = errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
   const [first] = syntax.sort((a, b) => a.pos[0] - b.pos[0]);
   if (first !== undefined && text.trimStart().startsWith('```')) {
     return [{ message: 'remove the Markdown fence (```) around the text', offset: text.indexOf('```') }];
   }
+  if (first !== undefined && misread !== undefined && misread.offset <= first.pos[0]) return [misread];
   const duplicates = errors.filter(
     ({ code, pos }) => code === 'DUPLICATE_KEY' && pos[0] < (first?.pos[0] ?? Infinity),
   );
@@ -29,6 +35,7 @@ function messageOf({ code, message, pos }: YAMLError, text: string): string {
   if (tag !== undefined)
     return `${tag} takes one path, and only works in the spec files of a folder: shoal plan FOLDER`;
   if (code === 'MULTIPLE_DOCS') return 'expected one document, found several';
+  if (/^\s*\/[/*]/.test(text.slice(pos[0]))) return commentMessage;
   return `YAML syntax: ${message.split('\n')[0]}${oddCharacters(lineAround(text, pos[0]))}`;
 }
 

@@ -156,7 +156,8 @@ function warningsOf(
         position: { file: `${files.place}/${name}`, line: 1, column: 1 },
       });
   }
-  warnings.push(...document.oddTexts().map((problem): Finding => ({ ...problem, severity: 'warning' })));
+  const odd = [...document.oddTexts(), ...document.misreadJson().map(({ problem }) => problem)];
+  warnings.push(...odd.map((problem): Finding => ({ ...problem, severity: 'warning' })));
   for (const exposure of secretExposures(blueprint)) warn(exposure, ['parameters']);
   return warnings;
 }

@@ -1,9 +1,11 @@
+import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
+import { parameterPlaces, type SchemaPlace, schemaPlaces } from '../blueprint/schema-places.js';
 import { keyIn, type ParamLayer, paramLayers, resolveEachLayer } from '../manifest/resolve-params.js';
 import { isSecretReference, secretReferences } from '../secrets/references.js';
+import { isCredential, secretCounterpart, takesSecrets } from '../secrets/secret-variable.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { addressesAmong } from './address-references.js';
 import { referencesAmong, replaceCertificates } from './certificate-references.js';
@@ -91,9 +93,29 @@ export function plainSecrets(blueprint: Blueprint, params: Params): PlainPlace[]
 }
 
 function plainValues(service: string, { path, params }: ParamLayer, blueprint: Blueprint): string[] {
-  return plainSecrets(blueprint, params).map(
-    (place) =>
-      `${['services', service, ...path, ...place.path].join('.')} is a secret, but the spec contains it as plain text; use { secret: NAME } (shoal secret set NAME)`,
+  const nameOf = (place: DocumentPath): string => ['services', service, ...path, ...place].join('.');
+  const advice = 'but the spec contains it as plain text; use { secret: NAME }';
+  const known = plainSecrets(blueprint, params).map((place) => place.path);
+  const guessed = plainCredentials(blueprint, params).filter(
+    (place) => !known.some((above) => above.every((key, at) => key === place[at])),
+  );
+  return [
+    ...known.map((place) => `${nameOf(place)} is a secret, ${advice} (shoal secret set NAME)`),
+    ...guessed.map((place) => {
+      const other = secretCounterpart(blueprint.parameters, String(place[0]));
+      return `${nameOf(place)} looks like a secret, ${advice}${other ? ` in ${other}` : ''} (shoal secret set NAME)`;
+    }),
+  ];
+}
+
+/** A blueprint can't mark the entries that users name themselves, such as variables and headers. */
+function plainCredentials(blueprint: Blueprint, params: Params): DocumentPath[] {
+  return parameterPlaces(blueprint, params).flatMap(({ path, schema, value }) =>
+    Object.entries(isMapping(schema['additionalProperties']) && isMapping(value) ? value : {})
+      .filter(
+        ([name, text]) => typeof text === 'string' && isCredential(name, text) && takesSecrets(path.at(-1)),
+      )
+      .map(([name]) => [...path, name]),
   );
 }
 

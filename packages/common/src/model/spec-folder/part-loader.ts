@@ -1,7 +1,9 @@
 import type { ScalarTag } from 'yaml';
 import { maxYamlDepth } from '../../base/config/compose-yaml.js';
 import { isMapping } from '../../base/config/is-mapping.js';
+import { withoutJsonComments } from '../../base/config/json-comments.js';
 import {
+  checkJson,
   type DocumentPath,
   maxYamlBytes,
   parseYamlAsync,
@@ -47,7 +49,9 @@ export class PartLoader {
    * @throws ShoalError `invalid_input` with the position
    */
   async load(file: string): Promise<SourcedValue> {
-    const document = await parseYamlAsync(await this.#reader.text(file), this.#reader.shown(file), tags);
+    const document = checkJson(
+      await parseYamlAsync(await this.#reader.text(file), this.#reader.shown(file), tags),
+    );
     const [source, value] = [{ document, path: [] }, document.value ?? {}];
     if (!isPlainMapping(value))
       throw errorAt(source, 'expected a mapping with keys of a spec, such as "services"');
@@ -94,7 +98,7 @@ export class PartLoader {
     });
     this.#measure(text, source, tag === '!file' ? depth : 0);
     if (tag === '!file') return { ...source, content: text };
-    const included = await parseYamlAsync(text, this.#reader.shown(path));
+    const included = checkJson(await parseYamlAsync(includedText(path, text), this.#reader.shown(path)));
     if (included.value === null) throw errorAt(source, `${tag}: ${included.file} is empty`);
     return this.#expand(included.value, included, [], depth);
   }
@@ -110,6 +114,11 @@ export class PartLoader {
         'spec-too-large',
       );
   }
+}
+
+/** What `!include` parses. JSON goes through the YAML parser too, which knows positions and finds duplicate keys. */
+export function includedText(path: string, text: string): string {
+  return /\.ya?ml$/i.test(path) ? text : withoutJsonComments(text);
 }
 
 /** Tags such as `!!set` and `!!binary` give other objects. */

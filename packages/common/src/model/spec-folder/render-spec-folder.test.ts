@@ -299,3 +299,37 @@ t.test('a key that an empty overlay should have set is reported at the overlay',
   });
   await t.resolves(render({ 'services/web.yaml': web, 'environments/live.yaml': '' }, 'live'));
 });
+
+const including = (name: string, text: string) => ({ ...withParams(`!include ${name}`), [name]: text });
+
+t.test('included JSON can have comments, whatever its name', async (t) => {
+  const json = `// The "gateway
+{
+\t// TODO: check the token, always
+\t"auth": { "url": "https://a.example/*x*/", "on": true /* for now */ }, // why
+\t/* "old": 1,
+\t*/ "roles": [ // "admin",
+\t\t"a\\"//,]", ],
+} // end`;
+  const expected = { auth: { url: 'https://a.example/*x*/', on: true }, roles: ['a"//,]'] };
+  for (const name of ['k.json', 'k.JSONC', 'k.conf', 'k'])
+    for (const text of [json, `\uFEFF${json.replaceAll('\n', '\r\n')}`])
+      t.strictSame(await paramsOf(including(name, text)), expected, name);
+  t.match(
+    await refusal(including('k.json', '{ /* a\nb */ "a": 1,\n"a": 2 }')),
+    /^d\/k.json:3:1: duplicate key/,
+  );
+});
+
+t.test('YAML in a file named .json keeps its meaning', async (t) => {
+  const text = "{ # why\n a: https://a.example/*, 'b': [/*, /x/*/], c: 0x10, d: 12345678901234567890, }";
+  const expected = { a: 'https://a.example/*', b: ['/*', '/x/*/'], c: 16, d: 1.2345678901234567e19 };
+  t.strictSame(await paramsOf(including('k.json', text)), expected);
+});
+
+t.test('a comment of JSON is refused where the text is YAML', async (t) => {
+  const json = '{\n      // why\n      "auth": {} }';
+  t.match(await refusal(including('k.yaml', json)), /^d\/k.yaml:2:7: .*start no comment/);
+  t.match(await refusal(including('k.json', json.replace('{}', 'on'))), /^d\/k.json:2:7: .*start no comment/);
+  t.match(await refusal(withParams(json)), /^d\/services\/web.yaml:6:7: .*start no comment/);
+});

@@ -20,6 +20,7 @@ import { ReasonField } from '../../ui/reason-field.js';
 import { NodeCheckPanel, problemsOf, useNodeCheck } from '../editor/node-check.js';
 import { PlannedCreations } from '../editor/planned-creations.js';
 import { failureSentence, PlanWarnings, RenewedSecrets } from '../editor/planned-rollout.js';
+import { formWarning } from './form-words.js';
 import { actionSentences, portSentence } from './plan-sentences.js';
 import { StepPanel } from './step-panel.js';
 
@@ -111,7 +112,7 @@ function Planned({
   };
   return (
     <form class="form" onSubmit={submit}>
-      <PlanWarnings warnings={[...edited.warnings, ...removals, ...plan.warnings]} />
+      <PlanWarnings warnings={[...edited.warnings, ...removals, ...plan.warnings.map(formWarning)]} />
       <LostRules texts={lostRules} />
       <ul class="plan-sentences">
         {sentences.map((text) => (

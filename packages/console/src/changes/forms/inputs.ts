@@ -1,12 +1,21 @@
 import type { JsonSchema } from '@shoal/common';
-import { isMapping, schemaAt } from '@shoal/common/words';
+import { isMapping, schemaAt, withoutJsonComments } from '@shoal/common/words';
 
 /** What the controls for one value hold. Undefined in its place: the value isn't set. */
 export type Input =
-  | { readonly kind: 'text' | 'number' | 'json'; readonly text: string }
+  | Typed
   | Reference
   | { readonly kind: 'list'; readonly items: readonly (Input | undefined)[] }
   | { readonly kind: 'mapping'; readonly members: readonly Member[] };
+
+interface Typed {
+  readonly kind: 'text' | 'number' | 'json';
+  readonly text: string;
+  /** The text becomes a new secret, and the spec gets its name. */
+  readonly isSecret?: boolean;
+  /** The user has set `isSecret`, so it is no longer guessed. */
+  readonly isDecided?: boolean;
+}
 
 /** A stored secret or certificate. Without a name, it is created with the revision. */
 export interface Reference {
@@ -16,11 +25,19 @@ export interface Reference {
 
 export type Member = readonly [key: string, input: Input | undefined];
 
-/** Names what a reference without a name creates. `path` starts at the parameter; `hosts` are for certificates. */
-export type Create = (kind: Reference['kind'], path: readonly string[], hosts: readonly string[]) => string;
+/**
+ * Names a new secret or certificate. `path` starts at the parameter; `hosts` are for certificates; `typed` is the value
+ * of a secret that isn't random.
+ */
+export type Create = (
+  kind: Reference['kind'],
+  path: readonly string[],
+  hosts: readonly string[],
+  typed?: string,
+) => string;
 
 /** References that people type into text fields, as they would in a spec. */
-const typedReference =
+export const typedReference =
   /^\{ *(secret|certificate|signingKey|address|host): +([\w.-]+)(?: *, *via: +(\w+))? *\}$/;
 
 /** The schemas of a mapping's fixed keys. */
@@ -93,7 +110,10 @@ export function toValue(
       return undefined;
     case 'text': {
       const [, key, name, via] = typedReference.exec(input.text) ?? [];
-      return key === undefined ? input.text : { [key]: name, ...(via && { via }) };
+      if (key !== undefined) return { [key]: name, ...(via && { via }) };
+      return input.isSecret && input.text !== ''
+        ? { secret: create('secret', path, [], input.text) }
+        : input.text;
     }
     case 'number':
     case 'json':
@@ -132,11 +152,21 @@ function withoutValue(schema: JsonSchema, key: string): Input | undefined {
 function parsed(text: string): unknown {
   if (text.trim() === '') return undefined;
   try {
-    return JSON.parse(text, (_, value) =>
+    return JSON.parse(withoutJsonComments(text), (_, value) =>
       typeof value === 'number' && !Number.isFinite(value) ? text : value,
     );
   } catch {
     return text;
+  }
+}
+
+/** Why a text that starts like a mapping or a list isn't JSON. The controller would only report that it is a text. */
+export function jsonMistake(text: string): string | undefined {
+  try {
+    if (/^\s*[{[]/.test(text)) JSON.parse(withoutJsonComments(text));
+    return undefined;
+  } catch (thrown) {
+    return `This isn’t valid JSON. ${(thrown as SyntaxError).message}`;
   }
 }
 

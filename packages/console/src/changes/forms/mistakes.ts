@@ -1,5 +1,6 @@
 import type { Problem } from '@shoal/common';
 import { capitalized } from '@shoal/common/words';
+import { formWords } from './form-words.js';
 
 /** A problem, with its path below the place that gets it. */
 export interface Mistake {
@@ -11,7 +12,10 @@ export interface Mistake {
 
 /** A problem's message for its field, which needs no path in front. */
 export function fieldText(message: string): string {
-  return capitalized(message.replace(/^(services|create)[.[]\S*: /, ''));
+  const text = message.replace(/^(services|create)[.[]\S*: /, '');
+  return capitalized(
+    text.replace(/^expected .*?(?=, found |$)/, (expected) => formWords(expected).replaceAll('`', '')),
+  );
 }
 
 /** A missing key is reported at its mapping, but belongs to its own field. */
@@ -22,7 +26,7 @@ function placed(path: readonly string[], message: string): Mistake {
   const [, expected] = /^bad key ".*" in \S+: (expected .*)$/s.exec(message) ?? [];
   return expected === undefined
     ? { path, text: fieldText(message) }
-    : { path, text: capitalized(expected), isOfKey: true };
+    : { path, text: fieldText(expected), isOfKey: true };
 }
 
 /** Sorts the controller's problems into those of a service, and the texts of all others. */

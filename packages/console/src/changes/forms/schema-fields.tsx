@@ -1,5 +1,5 @@
 import type { JsonSchema } from '@shoal/common';
-import { capitalized, isMapping } from '@shoal/common/words';
+import { capitalized, isMapping, takesSecrets } from '@shoal/common/words';
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Field } from '../../ui/field.js';
@@ -18,6 +18,8 @@ import {
   withMember,
 } from './inputs.js';
 import { type Mistake, mistakesAt, mistakeText } from './mistakes.js';
+import { canBeSecret, withSecrecy } from './secrecy.js';
+import { SecretChoice } from './secret-choice.js';
 import { type FieldProps, hintFor, SingleField } from './single-field.js';
 
 /** The controls for any place of a schema. */
@@ -296,6 +298,7 @@ function titleOf(schema: unknown): string | undefined {
 
 /** The members of a mapping whose keys the user chooses. */
 function NamedEntries({
+  name,
   label,
   schema,
   members,
@@ -308,6 +311,12 @@ function NamedEntries({
   const isOfName = ({ path, isOfKey }: Mistake) => isOfKey === true && path.length === 0;
   const replace = (index: number, member: Member) =>
     change(members.map((one, at) => (at === index ? member : one)));
+  const hasSecretChoice = ([key, input]: Member) =>
+    takesSecrets(name) && canBeSecret(partSchema(schema, key), input);
+  const edit = (index: number, member: Member) => {
+    const before = members[index] ?? member;
+    replace(index, [before, member].every(hasSecretChoice) ? withSecrecy(name, before[1], member) : member);
+  };
   const remove = (index: number) => {
     countRemoval();
     change(members.filter((_, at) => at !== index));
@@ -319,7 +328,7 @@ function NamedEntries({
           <Field
             label={`${keyTitle} ${index + 1}`}
             value={key}
-            onInput={(typed) => replace(index, [typed, input])}
+            onInput={(typed) => edit(index, [typed, input])}
             error={
               members.slice(index + 1).some(([other]) => other === key)
                 ? 'An entry below has the same name, and replaces this one'
@@ -333,8 +342,16 @@ function NamedEntries({
             input={input}
             isRequired={false}
             mistakes={mistakesAt(mistakes, key).filter((mistake) => !isOfName(mistake))}
-            onChange={(typed) => replace(index, [key, typed])}
+            hasSecretChoice={hasSecretChoice([key, input])}
+            onChange={(typed) => edit(index, [key, typed])}
           />
+          {hasSecretChoice([key, input]) && (
+            <SecretChoice
+              mapping={name}
+              entry={[key, input]}
+              onChange={(chosen) => replace(index, [key, chosen])}
+            />
+          )}
         </Entry>
       ))}
       <button

@@ -1,7 +1,7 @@
 import type { JsonSchema, ServiceSpec } from '@shoal/common';
 import { isMapping } from '@shoal/common/words';
 import { isSecretName, looksSecret } from '../../data/drafts/secret-text.js';
-import { partSchema, toValue } from './inputs.js';
+import { type Input, partSchema, toValue } from './inputs.js';
 import { type FormValues, paramsSchema, type Subject } from './service-edits.js';
 
 /** The draft of a service's form. */
@@ -24,9 +24,15 @@ export function withoutSecretParams(subject: Subject, { entered, before }: Servi
   const params = entered.params.filter(([key, input]) => {
     const own = partSchema(schema, key);
     const values = [toValue(own, input, () => ''), before?.params?.[key]];
-    return !values.some((value) => holdsSecret(own, value, key));
+    return !hasTypedSecret(input) && !values.some((value) => holdsSecret(own, value, key));
   });
   return serviceDraft(before, { ...entered, params });
+}
+
+function hasTypedSecret(input: Input | undefined): boolean {
+  if (input?.kind === 'list') return input.items.some(hasTypedSecret);
+  if (input?.kind === 'mapping') return input.members.some(([, member]) => hasTypedSecret(member));
+  return input?.kind === 'text' && input.isSecret === true;
 }
 
 /** `path`: the keys down to the value, with spaces between them. */

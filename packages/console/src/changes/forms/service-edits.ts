@@ -1,4 +1,6 @@
 import type { Blueprint, JsonSchema, NodeSelector, OperationInput, ServiceSpec } from '@shoal/common';
+import { freeName } from '@shoal/common/answers';
+import { isMapping, secretCounterpart } from '@shoal/common/words';
 import {
   type Create,
   firstMembers,
@@ -86,8 +88,18 @@ export function rebased(
   };
 }
 
-/** The edits that write the form into the spec, with the secrets and certificates that it creates. */
-export function serviceEdits(subject: Subject, entered: FormValues): SpecEdit[] {
+/** What a form changes. */
+export interface ServiceChange {
+  readonly edits: SpecEdit[];
+  /** The secrets that the user has typed, by their new names. */
+  readonly newSecrets: Readonly<Record<string, string>>;
+}
+
+/**
+ * The edits that write the form into the spec, with the secrets and certificates that it creates. The names of typed
+ * secrets end with `suffix`, which should be random: a user with a scope can't see which names are taken.
+ */
+export function serviceEdits(subject: Subject, entered: FormValues, suffix: string): ServiceChange {
   const { reference, service } = subject;
   const { name, nodes, count } = entered;
   const edit = (path: readonly string[], value: unknown): SpecEdit =>
@@ -95,7 +107,14 @@ export function serviceEdits(subject: Subject, entered: FormValues): SpecEdit[] 
       ? { op: 'remove', path: ['services', name, ...path] }
       : { op: 'set', path: ['services', name, ...path], value };
   const creations: SpecEdit[] = [];
-  const create: Create = (kind, path, hosts) => {
+  const newSecrets: Record<string, string> = {};
+  const create: Create = (kind, path, hosts, typed) => {
+    if (typed !== undefined) {
+      const start = createdName(name, path.slice(-1)).replaceAll('_', '-').slice(0, 52);
+      const secret = freeName(`${start}-${suffix}`, (one) => Object.hasOwn(newSecrets, one));
+      newSecrets[secret] = typed;
+      return secret;
+    }
     const created = createdName(name, path);
     creations.push(
       kind === 'secret'
@@ -106,17 +125,36 @@ export function serviceEdits(subject: Subject, entered: FormValues): SpecEdit[] 
   };
   const schema = paramsSchema(subject);
   const values = new Map(Object.entries(toValue(schema, paramsInput(subject, entered), create) as object));
+  const changed = new Map(entered.params.map(([key]) => [key, values.get(key)]));
+  for (const [key] of entered.params)
+    for (const moved of movedSecrets(subject, values, key)) changed.set(...moved);
   const isDefault = (key: string) =>
     !Object.hasOwn(service?.params ?? {}, key) &&
-    JSON.stringify(values.get(key)) === JSON.stringify(partSchema(schema, key)['default']);
-  return [
+    JSON.stringify(changed.get(key)) === JSON.stringify(partSchema(schema, key)['default']);
+  const edits = [
     ...(service === undefined ? [edit([], { blueprint: reference })] : []),
     ...(nodes === undefined ? [] : [edit(['nodes'], nodes)]),
     ...(count === undefined ? [] : [edit(['count'], toValue({}, { kind: 'number', text: count }, create))]),
-    ...entered.params
-      .filter(([key]) => !isDefault(key))
-      .map(([key]) => edit(['params', key], values.get(key))),
+    ...[...changed].filter(([key]) => !isDefault(key)).map(([key, value]) => edit(['params', key], value)),
     ...creations,
+  ];
+  return { edits, newSecrets };
+}
+
+/** If another parameter takes the secrets among the entries of `key`, the new values of both. */
+function movedSecrets(
+  { blueprint }: Subject,
+  values: ReadonlyMap<string, unknown>,
+  key: string,
+): [string, object][] {
+  const [value, other] = [values.get(key), secretCounterpart(blueprint.parameters, key)];
+  if (other === undefined || !isMapping(value)) return [];
+  const entries = Object.entries(value);
+  const secrets = entries.filter(([, one]) => isMapping(one) && 'secret' in one);
+  if (secrets.length === 0) return [];
+  return [
+    [key, Object.fromEntries(entries.filter((entry) => !secrets.includes(entry)))],
+    [other, { ...Object(values.get(other)), ...Object.fromEntries(secrets) }],
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { EditedSpec } from '@shoal/common';
+import { assumedSecrets } from '@shoal/common/answers';
 import type { JSX, RefObject } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../../data/api/api-error.js';
@@ -15,7 +16,7 @@ import { ChangeOutcome } from './change-outcome.js';
 import { ChangeReview } from './change-review.js';
 import { FormConflict } from './form-conflict.js';
 import { type Mistake, sortProblems } from './mistakes.js';
-import { type FormValues, type Subject, serviceEdits } from './service-edits.js';
+import { type FormValues, type ServiceChange, type Subject, serviceEdits } from './service-edits.js';
 import { ServiceFields } from './service-fields.js';
 import { FormChoices } from './single-field.js';
 import { useFormValues } from './use-form-values.js';
@@ -34,9 +35,11 @@ interface ServiceFormProps {
   readonly reload: () => void;
 }
 
+type Reviewed = Pick<ServiceChange, 'newSecrets'> & { readonly edited: EditedSpec };
+
 /** Adds or changes a service: its form, then the plan, then the rollout. */
 export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): JSX.Element {
-  const [reviewed, setReviewed] = useState<EditedSpec>();
+  const [reviewed, setReviewed] = useState<Reviewed>();
   const [revision, setRevision] = useState<number>();
   const { entered, setEntered, conflicts, decide, restored } = useFormValues(
     subject,
@@ -80,7 +83,7 @@ export function ServiceForm({ subject, name, base, reload }: ServiceFormProps): 
     );
   return (
     <ChangeReview
-      edited={reviewed}
+      {...reviewed}
       reason={`${subject.service === undefined ? 'adds' : 'changes'} ${entered.name}`}
       onBack={back}
       onApplied={(number) => {
@@ -95,7 +98,7 @@ interface EditingProps extends Omit<ServiceFormProps, 'name'> {
   readonly entered: FormValues;
   readonly tried: string | undefined;
   readonly onChange: (entered: FormValues) => void;
-  readonly onReview: (edited: EditedSpec) => void;
+  readonly onReview: (reviewed: Reviewed) => void;
 }
 
 function Editing({ subject, base, reload, entered, tried, onChange, onReview }: EditingProps): JSX.Element {
@@ -106,6 +109,8 @@ function Editing({ subject, base, reload, entered, tried, onChange, onReview }: 
         entered.name,
         names.filter((one) => one !== tried),
       );
+  const [suffix] = useState(() => Math.random().toString(36).slice(2, 6));
+  const { edits, newSecrets } = serviceEdits(subject, entered, suffix);
   const edit = (signal?: AbortSignal) => {
     const renamed =
       tried === undefined || tried === entered.name
@@ -113,7 +118,7 @@ function Editing({ subject, base, reload, entered, tried, onChange, onReview }: 
         : [{ op: 'remove', path: ['services', tried] } as const];
     return call(
       'spec.edit',
-      { edits: [...renamed, ...serviceEdits(subject, entered)], basedOn: base.basedOn, check: true },
+      { edits: [...renamed, ...edits], basedOn: base.basedOn, check: true, ...assumedSecrets(newSecrets) },
       signal,
     );
   };
@@ -130,7 +135,7 @@ function Editing({ subject, base, reload, entered, tried, onChange, onReview }: 
     event.preventDefault();
     void request.run(async () => {
       const edited = nameError === undefined ? await edit().catch(() => undefined) : undefined;
-      if (edited !== undefined && !edited.problems?.length) return onReview(edited);
+      if (edited !== undefined && !edited.problems?.length) return onReview({ edited, newSecrets });
       setAttempts(attempts + 1);
       preview.reload();
     });

@@ -1,4 +1,5 @@
 import type { JsonSchema } from '@shoal/common';
+import { isTooShort } from '@shoal/common/answers';
 import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { formatValue, sentence } from '../../data/lib/format.js';
@@ -8,7 +9,16 @@ import { LinesField } from '../../ui/lines-field.js';
 import { SelectField } from '../../ui/select-field.js';
 import { verbatim } from '../../ui/use-clean-input.js';
 import { cleaningFor } from './cleaning.js';
-import { type Input, inputKind, type Member, pickerFor, type Reference, toInput } from './inputs.js';
+import { formWords } from './form-words.js';
+import {
+  type Input,
+  inputKind,
+  jsonMistake,
+  type Member,
+  pickerFor,
+  type Reference,
+  toInput,
+} from './inputs.js';
 import { type Mistake, mistakeText } from './mistakes.js';
 
 /** The names that pickers offer. */
@@ -27,22 +37,27 @@ export interface FieldProps {
   readonly schema: JsonSchema;
   readonly input: Input | undefined;
   readonly isRequired: boolean;
+  /** A checkbox next to it shows whether its text is a secret. */
+  readonly hasSecretChoice?: boolean;
   readonly mistakes: readonly Mistake[];
   readonly onChange: (input: Input | undefined) => void;
 }
 
 /** What a place is for. */
-export function hintFor({ description, expected }: JsonSchema): ComponentChildren {
-  const text = description ?? expected;
-  return typeof text === 'string' ? withInlineCode(sentence(text.trim())) : '';
+export function hintFor(schema: JsonSchema): ComponentChildren {
+  const text = formWords(String(schema['description'] ?? schema['expected'] ?? '').trim());
+  if (text === '' || text === 'a text') return '';
+  const isPicked = pickerFor(schema, '') === 'certificate';
+  return withInlineCode(sentence(isPicked ? text.replace('{ certificate: NAME }', 'a stored one') : text));
 }
 
 /** The control for a value without parts. */
 export function SingleField(props: FieldProps): JSX.Element {
   const { name, schema, input } = props;
   const options = schema['type'] === 'boolean' ? [true, false] : schema['enum'];
-  const picker =
-    input?.kind === 'secret' || input?.kind === 'certificate' ? input.kind : pickerFor(schema, name);
+  const isTypedSecret = input?.kind === 'text' && input.isSecret && !props.hasSecretChoice;
+  const held = isTypedSecret ? 'secret' : input?.kind;
+  const picker = held === 'secret' || held === 'certificate' ? held : pickerFor(schema, name);
   if (Array.isArray(options)) return <OptionField {...props} options={options} />;
   if (typeof schema['keyOf'] === 'string' && (input?.kind ?? 'text') === 'text')
     return <KeyField {...props} />;
@@ -61,10 +76,18 @@ function TextField({ label, schema, input, isRequired, mistakes, onChange }: Fie
   const [hasLines] = useState(kind === 'json' || (kind === 'text' && allowsLines) || value.includes('\n'));
   // Where there is a default, an empty text is a value of its own.
   const onInput = (text: string) => onChange(text === '' && !schema['default'] ? undefined : { kind, text });
-  const hint = [hintFor(schema), kind === 'json' && ' Write it as JSON.'];
-  const clean = kind === 'json' ? verbatim : cleaningFor(schema, label);
+  const isSecret = input?.kind === 'text' && input.isSecret === true;
+  const isQuoted = kind === 'text' && /^("[^"]*"|'[^']*')$/.test(value);
+  const hint = [
+    hintFor(schema),
+    kind === 'json' && ' Write it as JSON.',
+    isQuoted && ' The quotes are part of the value.',
+  ];
+  const clean = kind === 'json' || isSecret ? verbatim : cleaningFor(schema, label);
   const secret = schema['secret'] === true && { secret: true };
-  const field = { label, value, onInput, hint, clean, ...secret, error: mistakeText(mistakes) };
+  const tooShort = isSecret && isTooShort(value) ? 'A secret needs at least 4 characters' : undefined;
+  const error = (kind === 'json' ? jsonMistake(value) : tooShort) ?? mistakeText(mistakes);
+  const field = { label, value, onInput, hint, clean, ...secret, error };
   if (hasLines) return <LinesField {...field} rows={Math.min(value.split('\n').length, 12)} />;
   return <Field {...field} autocomplete="off" />;
 }
@@ -140,15 +163,18 @@ const newWords = {
   certificate: 'New certificate from the cluster’s CA',
 };
 // No stored name has these characters.
-const [asNew, asText] = ['(new)', '(text)'];
+const [asNew, asTyped, asText] = ['(new)', '(typed)', '(text)'];
 
 function ReferenceField(props: FieldProps & { kind: Reference['kind'] }): JSX.Element {
   const { label, schema, input, isRequired, mistakes, onChange, kind } = props;
   const name = input?.kind === kind ? input.name : undefined;
   const names = new Set([...useContext(FormChoices)[kind], ...(name === undefined ? [] : [name])]);
   const isText = input?.kind === 'text';
+  const isSecret = isText && input.isSecret === true;
+  const textOption = isSecret ? asTyped : asText;
   const choose = (chosen: string) => {
-    if (chosen === asText) onChange({ kind: 'text', text: '' });
+    if (chosen === asText || chosen === asTyped)
+      onChange({ kind: 'text', text: '', isSecret: chosen === asTyped, isDecided: true });
     else onChange(chosen === '' ? undefined : { kind, ...(chosen !== asNew && { name: chosen }) });
   };
   const hint = (
@@ -171,9 +197,10 @@ function ReferenceField(props: FieldProps & { kind: Reference['kind'] }): JSX.El
           ['', unsetWords(isRequired)],
           ...[...names].map((one) => [one, one] as const),
           [asNew, newWords[kind]],
+          ...(kind === 'secret' ? [[asTyped, 'New secret that you enter…'] as const] : []),
           [asText, 'Text in the spec…'],
         ]}
-        value={isText ? asText : input === undefined ? '' : (name ?? asNew)}
+        value={isText ? textOption : input === undefined ? '' : (name ?? asNew)}
         onChange={choose}
         hint={hint}
         error={isText ? undefined : mistakeText(mistakes)}
@@ -181,9 +208,14 @@ function ReferenceField(props: FieldProps & { kind: Reference['kind'] }): JSX.El
       {isText && (
         <TextField
           {...props}
-          label={`${label} as text`}
-          schema={{ ...schema, description: 'Everyone who can see the spec can read it' }}
-          onChange={(typed) => onChange(typed ?? { kind: 'text', text: '' })}
+          label={`${label} as ${isSecret ? 'a new secret' : 'text'}`}
+          schema={{
+            ...schema,
+            description: isSecret
+              ? 'It is stored encrypted, and isn’t shown again'
+              : 'Everyone who can see the spec can read it',
+          }}
+          onChange={(typed) => onChange({ ...input, text: typed?.kind === 'text' ? typed.text : '' })}
         />
       )}
     </>

@@ -418,3 +418,14 @@ t.test(
     t.equal(latest(next), 2);
   },
 );
+
+t.test('JSON with comments is followed, and a patch leaves that file alone', { skip }, async (t) => {
+  const { controller } = await following(t, {
+    ...spec('one', '  api: {blueprint: api, nodes: all, params: !include api.json}\n'),
+    'api.json': '{\n  // Why\n  "body": "from JSON"\n}\n',
+  });
+  t.match((await controller.parts.revisions.record(1)).spec, /^ +body: from JSON$/m);
+  await ended(controller, (await apply(controller, specOf('one', api('urgent')))).revision);
+  const { patch, missing } = await call(controller, 'git.patch', {});
+  t.same([patch, missing], ['', ['set services.api.params.body']]);
+});

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   editYaml,
   type GitPatch,
+  includedText,
   isMapping,
   parseSpecAsync,
   plainText,
@@ -106,6 +107,9 @@ async function editFile(
   // The editor knows no tags, so they become part of a plain text for the time.
   const text = texts.get(file)?.replace(/!(file|include) /g, 'SHOAL_TAG_$1 ');
   if (text === undefined) return;
+  // JSON is written anew, which would lose its comments. It has some if reading it drops slashes.
+  const json = text.trimStart();
+  if (includedText(file, json).split('/').length < json.split('/').length) return;
   const root = (await setInYamlAsync(text, []))?.value;
   const [, named = ''] = /^SHOAL_TAG_file +["']?(.+?)["']?$/.exec(String(valueAt(root, edit.path))) ?? [];
   if (followsFiles && typeof edit.value === 'string' && texts.has(posix.normalize(named))) {

@@ -2,11 +2,14 @@ import {
   type BlueprintFiles,
   type BlueprintOperations,
   blueprintFilesOf,
+  createNotice,
   type Logger,
   type NodeView,
+  type Notice,
   type OperationInput,
   problemsError,
   ShoalError,
+  swallowedKeyWarnings,
   unpackBlueprint,
 } from '@shoal/common';
 import { feature } from '../feature/feature.js';
@@ -87,13 +90,16 @@ export const blueprints = feature({
   operations,
   async open({ library, manifests, rollouts, logger }: FeatureDeps) {
     await checkBlueprints(library, logger);
-    const notices = async (nodes: readonly NodeView[]) => {
+    const notices = async (nodes: readonly NodeView[], isScoped = false) => {
       if (rollouts.head.active === 0) return [];
       const seen = new Set(nodes.flatMap(({ services }) => services.map(({ service }) => service)));
-      return faultNotices(await manifests.content(rollouts.head.active)).filter(({ subject }) =>
-        seen.has(subject.name),
+      const content = await manifests.content(rollouts.head.active);
+      const misread = swallowedKeyWarnings(content.spec).map(({ service, text }) =>
+        createNotice({ code: 'spec-misread', subject: { kind: 'service', name: service }, text }),
       );
+      const isSeen = ({ subject }: Notice): boolean => seen.has(subject.name);
+      return [...faultNotices(content).filter(isSeen), ...(isScoped ? misread.filter(isSeen) : misread)];
     };
-    return { parts: { library }, notices, scopedNotices: notices };
+    return { parts: { library }, notices, scopedNotices: (nodes) => notices(nodes, true) };
   },
 });
