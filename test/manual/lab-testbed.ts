@@ -1,8 +1,14 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createCluster } from '../lab/cluster/cluster.js';
 import { ensureInstalledLayer } from '../lab/cluster/installed-layer.js';
 import type { Host } from '../lab/machine/host.js';
+import { onExit } from '../lab/machine/on-exit.js';
 import { ensureRepositoryLayer } from '../lab/machine/repository-layer.js';
+import { publish, repositoryMount, repositorySources } from '../lab/machine/security-repository.js';
 import { sharedBackups } from '../lab/machine/shared-backups.js';
+import { useSmallDisk } from '../lab/machine/small-disk.js';
 import { createOperator, enableSsh, trustHosts } from '../lab/machine/ssh.js';
 import { buildImage } from '../lab/subjects/containers/containers-images.js';
 import { ensureContainersLayers } from '../lab/subjects/containers/containers-layer.js';
@@ -41,7 +47,7 @@ export function ensureServersLayer(): Promise<string> {
 
 /** Real hosts, which end with this process. The page's `.example` names point to the first node. */
 export async function labTestbed(scene: Scene, page: string): Promise<Testbed> {
-  const { nodes, spares, ssh, license, packages } = scene;
+  const { nodes, spares, ssh, smallDisk, outdated, license, packages } = scene;
   const sites = new Map(nodes.map((node) => node.split('@') as [string, string | undefined]));
   const layers = await layersWith[packages]();
   const {
@@ -56,7 +62,11 @@ export async function labTestbed(scene: Scene, page: string): Promise<Testbed> {
       ...(packages === 'servers' && { controller: await ensureInstalledLayer(['shoal'], layers) }),
     },
     containers: packages === 'containers',
-    binds: { '/opt/repository': root, '/etc/xdg/pip': await ensureDependencies('python') },
+    binds: {
+      '/opt/repository': root,
+      '/etc/xdg/pip': await ensureDependencies('python'),
+      ...(outdated.length > 0 && { [repositoryMount]: await exampleUpdates() }),
+    },
     shared: { '/mnt/backups': sharedBackups() },
     license: license ? {} : null,
     async prepare(host) {
@@ -64,6 +74,11 @@ export async function labTestbed(scene: Scene, page: string): Promise<Testbed> {
       await host.write('/etc/systemd/system/shoal-agent.service.d/site.conf', site);
     },
   });
+  for (const host of smallDisk.map(lab.host)) await useSmallDisk(host, 'agent');
+  for (const host of outdated.map(lab.host)) {
+    await host.write('/etc/apt/sources.list.d/updates.list', repositorySources);
+    await host.exec(`dpkg -i ${repositoryMount}/pool/lab/*.deb`);
+  }
   if (ssh.length > 0) {
     await enableSsh(ssh.map(lab.host), { publicKey: await createOperator(controller) });
     await trustHosts(controller, ssh.map(lab.host));
@@ -78,6 +93,16 @@ export async function labTestbed(scene: Scene, page: string): Promise<Testbed> {
     ...testbedOn(controller),
     nodes: Object.fromEntries(lab.hosts.map((host) => [host.name, testbedOn(host)])),
   };
+}
+
+/** The directory of a repository with `libexample`, and a security update for it. */
+async function exampleUpdates(): Promise<string> {
+  const directory = mkdtempSync(join(tmpdir(), 'shoal-updates-'));
+  onExit(() => rmSync(directory, { recursive: true, force: true }));
+  chmodSync(directory, 0o755);
+  await publish(directory, 'lab', [{ name: 'libexample', version: '1' }]);
+  await publish(directory, 'lab-security', [{ name: 'libexample', version: '2' }]);
+  return directory;
 }
 
 /** Runs commands on a host of the lab, with the lab's network in place of the manual's. */

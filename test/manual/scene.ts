@@ -14,6 +14,10 @@ export interface Scene {
   readonly spares: readonly string[];
   /** The hosts on which the reader can log in as `ops`. */
   readonly ssh: readonly string[];
+  /** The nodes whose agent has a disk of 64 MiB. */
+  readonly smallDisk: readonly string[];
+  /** The hosts on which a security update of `libexample` is pending. */
+  readonly outdated: readonly string[];
   /** False: the free tier. */
   readonly license: boolean;
   /** Which packages the lab's hosts have. */
@@ -38,6 +42,8 @@ const defaults: Scene = {
   nodes: ['web-1', 'web-2', 'web-3'],
   spares: [],
   ssh: [],
+  smallDisk: [],
+  outdated: [],
   license: true,
   packages: 'frameworks',
   setup: '',

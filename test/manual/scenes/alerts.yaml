@@ -9,6 +9,5 @@ setup: |
     location = /hooks/k3x9q7 { return 200; } }' > /etc/nginx/conf.d/chat.conf
   systemctl set-environment NODE_EXTRA_CA_CERTS=/etc/chat.crt
   systemctl restart nginx shoal-controller
-  wait_for shoal whoami
 needsHosts:
   shoal alert test: needs a chat server

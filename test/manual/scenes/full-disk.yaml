@@ -1,10 +1,5 @@
+smallDisk: [web-2]
 setup: |
-  # on web-2
-  systemctl stop shoal-agent
-  cp -a /var/lib/shoal /tmp
-  mount -t tmpfs -o size=64m tmpfs /var/lib/shoal
-  cp -a /tmp/shoal /var/lib
-  systemctl start shoal-agent
   # on controller
   apply_shop Hello
   # on web-2

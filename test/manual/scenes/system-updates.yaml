@@ -1,3 +1,4 @@
+outdated: [web-1, web-2]
 setup: |
   # on controller
   cat > cluster.yaml <<END
@@ -7,8 +8,6 @@ setup: |
     balancer: { blueprint: haproxy, nodes: [web-3], params: { service: shop } }
   END
   shoal apply cluster.yaml
-  # on web-1,web-2
-  sh $REPOSITORY/test/manual/scenes/offer-update.sh
 varies:
   # The command reads the progress at intervals, so it can miss a short phase.
   --yes: '^\S+ +(preparing|updating|checking):.*'
