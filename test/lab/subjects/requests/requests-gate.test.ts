@@ -27,7 +27,7 @@ const clients = `ask() {
     -m "$1" "https://shop.example$2" "\${@:3}" >/dev/null 2>>/run/answers
 }
 while sleep 1; do
-  ask 3 '/search/[1-8]' &
+  ask 4 '/search/[1-8]' &
   ask 9 '/orders/[1-3]' -d item=1 &
   ask "$(cat /run/patience)" /report &
   if ((RANDOM % 2)); then ask 4 /poll & else ask 8 /events -H 'Accept: text/event-stream' & fi

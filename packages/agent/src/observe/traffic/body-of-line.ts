@@ -42,6 +42,8 @@ export function bodyKindOf(logged: LoggedBody): BodyKind | undefined {
   const hasBody = status >= 200 && status < 204;
   if (status === 204 && method === 'GET') return 'empty';
   if ((!hasBody && status !== 206 && status !== 499) || method === 'HEAD') return undefined;
+  // HAProxy was still waiting for the request.
+  if (ended[1] === 'R') return undefined;
   const kind = kindOfType(contentType);
   const hasLeft = status === 499 || logged.completed === '' || /^[Cc]/.test(ended);
   const isCut = /^[SsPDKRI][DL]/.test(ended) || (received !== undefined && received < (announced ?? 0));

@@ -86,6 +86,7 @@ t.test('clients that leave for their own reasons fail nothing', (t) => {
     ],
     'a log that only now has the fields': [{ contentType: undefined, duration: 1 }, gaveUp],
     'sooner than the old version answered': [{ duration: 3 }, gaveUp],
+    'while HAProxy waits for their body': [{}, { status: '-1', duration: 1, ended: 'CR' }],
     'during an upload to nginx': [{}, { ...gaveUp, upstreamDuration: '0.000' }],
     'a repair': [{ contentLength: 0 }, {}],
   };

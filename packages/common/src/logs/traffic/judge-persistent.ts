@@ -40,7 +40,7 @@ const beyondBurst = { bad: 3, seconds: 5, certainty: 0.5 } as const;
 /** The share of a route's requests that must hang. */
 const hungShare = 0.02;
 /** Lower than for other faults of a route, because chance rarely meets the other conditions too. */
-const routeCertainty = 11;
+const routeCertainty = { failed: 11, hung: 14 } as const;
 /** Bad requests must have become this many times as frequent. */
 const leastFactor = 3;
 
@@ -88,7 +88,7 @@ function routeErrors({ before, after }: Pair): Symptom[] {
       bySecond: after.errorsBySecond,
       all: count(after),
       leastRise,
-      leastCertainty: routeCertainty,
+      leastCertainty: routeCertainty.failed,
       text: `${after.failed} of ${count(after)} requests failed for ${after.name} after the change, ${before.failed} of ${count(before)} before`,
     },
   ];
@@ -127,7 +127,8 @@ function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): 
       loggedAfter: stepSeconds(waits.length - 1),
       all: total(waits),
       leastRise: Math.max(hungShare, maxErrorRateIncrease),
-      leastCertainty: routeCertainty,
+      // Where long waits are usual, a minute may have had few of them by chance.
+      leastCertainty: before.bad === 0 ? routeCertainty.hung : leastCertainty,
       text:
         `${total(bySecond)} of ${total(waits)} requests for ${name} hung after the change: each took until the client gave up ` +
         `or it timed out. Before, ${before.bad} of ${before.all} took over ${stepSeconds(limit - 1).toFixed(1)}s. ` +

@@ -26,14 +26,19 @@ export function recordRoute(
   random: () => number,
   [changeAt, endAt]: readonly [number, number],
 ): (since: number, until: number) => TrafficWindow {
-  const all: { at: number; seconds: number; status: number }[] = [];
+  const all: { at: number; seconds: number; bucket: number; status: number }[] = [];
   for (let at = 0; at < endAt; at += Math.log(1 / (1 - random())) / perSecond) {
     const one = visit(at - changeAt, random);
     if (one === undefined) continue;
     const { takes = 0.02 + 0.06 * random(), patience = Number.POSITIVE_INFINITY, fails } = one;
     const seconds = Math.min(takes, patience, readTimeout);
     const unanswered = seconds === patience ? 499 : 504;
-    all.push({ at, seconds, status: seconds < takes ? unanswered : fails ? 502 : 200 });
+    all.push({
+      at,
+      seconds,
+      bucket: bucketOf(seconds),
+      status: seconds < takes ? unanswered : fails ? 502 : 200,
+    });
   }
   return (since, until) => {
     // The old version's requests have ended before the new one starts.
@@ -43,9 +48,9 @@ export function recordRoute(
     if (logged.length === 0) return noRequests;
     const [latency, waits, errorsBySecond]: [number[], number[], number[]] = [[], [], []];
     const unanswered: Unanswered[] = [];
-    for (const { at, seconds, status } of logged) {
-      const [second, step] = [Math.floor(at - since), waitStep(bucketOf(seconds))];
-      countAt(latency, bucketOf(seconds));
+    for (const { at, bucket, status } of logged) {
+      const [second, step] = [Math.floor(at - since), waitStep(bucket)];
+      countAt(latency, bucket);
       countAt(waits, step);
       if (status >= 500) countAt(errorsBySecond, second);
       if (status === 499 || status === 504) unanswered.push({ second, step, count: 1 });
