@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
+import { fixturesRoot } from '../runner/fixtures.js';
 import { root, sourceFiles } from '../runner/repository.js';
 
 // A checkout can be in a folder whose name has characters that URLs encode.
@@ -17,6 +18,12 @@ t.test('npm start installs the packages in a folder with a space and an accent',
     env: { PATH: programs },
   });
   t.match(stdout + stderr, `npm ci in ${checkout}`);
+});
+
+t.test('tests get directories whose paths need no quotes', async (t) => {
+  t.equal(fixturesRoot('/home/ann/shoal-0.4'), '/home/ann/shoal-0.4');
+  for (const checkout of ['/My Projects/shoal', '/Téléchargements'])
+    t.match(fixturesRoot(checkout), /^[\w./-]+$/);
 });
 
 t.test("no module takes its URL's pathname for a path", async (t) => {

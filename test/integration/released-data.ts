@@ -132,7 +132,10 @@ export interface RestClient {
 }
 
 /** Sends REST requests with these headers. After a login, it also sends the cookie. */
-export function clientOf({ addresses }: RunningController, credentials: Record<string, string> = {}): RestClient {
+export function clientOf(
+  { addresses }: RunningController,
+  credentials: Record<string, string> = {},
+): RestClient {
   const headers: Record<string, string> = {
     'content-type': 'application/json',
     'x-shoal-csrf': '1',

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { catalog, filesNamed, formatDurations, type Kind, parseDurations, type TestFile } from './catalog.js';
 import { findChange } from './change.js';
+import { fixturesRoot } from './fixtures.js';
 import { importGraph } from './imports.js';
 import { machineShare, planJobs } from './jobs.js';
 import { beginRun } from './other-runs.js';
@@ -95,6 +96,7 @@ async function main(): Promise<void> {
     ),
   );
   await beginRun();
+  process.env['TAP_CWD'] = fixturesRoot(root);
   const outcomes = await runFiles(jobs, { seconds: seconds - elapsed(), figures: words.length > 0 });
   if (hasLab) (await import('../lab/machine/run-record.js')).sweepDeadRuns();
   if (flags.record) {

@@ -12,7 +12,7 @@ register('./tap-hooks.js', import.meta.url);
 
 for (const path of process.argv.splice(2)) {
   void tap.test(path, async (t) => {
-    t.testdirName = join(root, '.tap/fixtures', path.replaceAll('/', '-'));
+    t.testdirName = join(process.env['TAP_CWD'] ?? root, '.tap/fixtures', path.replaceAll('/', '-'));
     beginFile(t);
     await import(pathToFileURL(join(root, compiledPath(path))).href);
   });
