@@ -1,5 +1,15 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from './repository.mjs';
 import { debianFile, purgeScript, scriptlets } from './rpm-scripts.mjs';
@@ -26,9 +36,12 @@ export function buildRpm({ name, tree, version, date, out }) {
   const architecture = architectures[process.arch];
   const file = `${name}-${rpmVersion}-1.${architecture}.rpm`;
   writeFileSync(`${tree}.spec`, specOf(name, rpmVersion, tree));
+  // rpmbuild gives this path to `rm -rf` unquoted. Below "My Projects", it would delete the folder "My".
+  const work = mkdtempSync(join(tmpdir(), 'shoal-rpm-'));
+  process.once('exit', () => rmSync(work, { recursive: true, force: true }));
   const macros = {
-    _topdir: `${tree}.work`,
-    _dbpath: `${tree}.work`,
+    _topdir: work,
+    _dbpath: work,
     _rpmdir: out,
     _rpmfilename: file,
     _binary_payload: 'w9.zstdio',
@@ -44,7 +57,7 @@ export function buildRpm({ name, tree, version, date, out }) {
   const defines = Object.entries(macros).map(([macro, value]) => `--define=${macro} ${value}`);
   execFileSync('rpmbuild', ['-bb', '--quiet', `--target=${architecture}`, ...defines, `${tree}.spec`], {
     stdio: ['ignore', 'ignore', 'inherit'],
-    env: { ...process.env, SOURCE_DATE_EPOCH: String(date) },
+    env: { ...process.env, SOURCE_DATE_EPOCH: String(date), SHOAL_TREE: tree },
   });
   return join(out, file);
 }
@@ -85,7 +98,7 @@ function specOf(name, version, tree) {
     '%description',
     ...description.map((line) => line.replace(/^ \.?/, '')),
     '%install',
-    `mkdir -p '%{buildroot}' && mv '${tree}'/* '%{buildroot}'`,
+    `mkdir -p '%{buildroot}' && mv "$SHOAL_TREE"/* '%{buildroot}'`,
     ...scriptlets(name),
     '%files',
     '%defattr(-,root,root,-)',

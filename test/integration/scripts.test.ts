@@ -20,6 +20,20 @@ const { placeLicenseKeys, readLicenseKeys } = (await import(join(scripts, 'packa
 const { stageCommand } = (await import(join(scripts, 'package/stages.mjs'))) as {
   stageCommand(options: { directory: string; version: string; licenseKeys: string }): Promise<object>;
 };
+const { buildRpm } = (await import(join(scripts, 'package/rpm.mjs'))) as {
+  buildRpm(options: { name: string; tree: string; version: string; date: number; out: string }): string;
+};
+
+t.test(
+  'building an rpm in a folder with a space deletes no other folder',
+  { skip: needs('rpm') },
+  async (t) => {
+    const directory = t.testdir({ My: {}, 'My Projects': { tree: { usr: { file: '' } } } });
+    const out = join(directory, 'My Projects');
+    t.ok(existsSync(buildRpm({ name: 'shoal', tree: join(out, 'tree'), version: '1.0.0', date: 1, out })));
+    t.ok(existsSync(join(directory, 'My')));
+  },
+);
 
 t.test('a digest depends on names and contents, not on the location', async (t) => {
   const first = t.testdir({ lock: 'one', source: { a: 'x', b: 'y', dist: { made: '1' } } });
