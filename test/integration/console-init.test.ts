@@ -103,7 +103,7 @@ t.test('Ctrl-C and Ctrl-D write nothing', async (t) => {
 t.test("a terminal takes several pasted answers, and doesn't show a password", async (t) => {
   const cwd = t.testdir();
   const { code, output } = await converse(cwd, `application ${offline} registryUser=me`, [
-    ['Host name', 'shop.example\rshop:1\r\r\r\r\r\r2\r'],
+    ['Host name', 'shop.example\rshop:1\r\r\r\r\r\r\r2\r'],
     ['(not shown)', 'hush-one\r'],
   ]);
   t.equal(code, 0);
