@@ -8,7 +8,7 @@ import type {
 } from '@shoal/common';
 import type { OpenTally, TrafficReader } from '../../observe/traffic/window.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
-import { manifestOf, member, startHost, toyService } from '../testing/harness.test.support.js';
+import { hostDirectory, manifestOf, member, startHost, toyService } from '../testing/harness.test.support.js';
 
 type Case = { testdir(): string; teardown(f: () => unknown): void };
 
@@ -74,9 +74,7 @@ export async function scene(
   members: MemberView[] = [other()],
   answer?: () => Promise<Partial<DrainAnswer__Output>>,
 ): Promise<Scene> {
-  // tap deletes the directory before it stops the host, unless the first teardown is registered earlier.
-  t.teardown(() => {});
-  const directory = t.testdir();
+  const directory = hostDirectory(t);
   const traffic = new FakeTraffic();
   const host = await startHost(t, {
     dataDir: `${directory}/data`,

@@ -6,6 +6,7 @@ import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import {
   fetchText,
+  hostDirectory,
   manifestOf,
   member,
   notesOf,
@@ -96,7 +97,7 @@ t.test('changed members that break a service are taken back, and leave nothing d
 
 t.test('probes must answer in a gate, and are not asked otherwise', async (t) => {
   const asked: string[] = [];
-  const directory = t.testdir();
+  const directory = hostDirectory(t);
   const host = await startHost(t, {
     dataDir: `${directory}/data`,
     address: '127.41.0.1',
@@ -123,7 +124,7 @@ t.test('probes must answer in a gate, and are not asked otherwise', async (t) =>
 t.test(
   'an agent that is killed while it drains has a successor that tells the same, and ends it',
   async (t) => {
-    const directory = t.testdir();
+    const directory = hostDirectory(t);
     const dataDir = `${directory}/data`;
     const slow = { quiet: '20ms', settle: '10m', timeout: '20m' };
     const toy = (body: string) => drainingToy({ directory, port: 18407, body, address: '127.41.0.1' }, slow);

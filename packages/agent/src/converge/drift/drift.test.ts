@@ -9,6 +9,7 @@ import { type RunCommand, runCommand } from '../../host/command.js';
 import type { TestHost, Toy } from '../testing/harness.test.support.js';
 import {
   fetchText,
+  hostDirectory,
   manifestOf,
   member,
   notesOf,
@@ -48,7 +49,7 @@ async function toyHost(
   as: (service: ManifestService) => ManifestService,
   options: { steps?: Toy['steps']; run?: RunCommand; mode?: string; files?: Record<string, string> } = {},
 ): Promise<Started> {
-  const directory = t.testdir(options.files ?? {});
+  const directory = hostDirectory(t, options.files ?? {});
   const { steps = [], mode } = options;
   const host = await startHost(t, {
     dataDir: join(directory, 'data'),
@@ -116,7 +117,7 @@ t.test('what group and others may not read is told without its content', async (
 });
 
 t.test('no part of a secret is told, also where a difference is cut', async (t) => {
-  const directory = t.testdir();
+  const directory = hostDirectory(t);
   const host = await startHost(t, { dataDir: join(directory, 'data'), address, driftIntervalMs });
   const value = 'hunter2-and-thirty-more-characters-of-it';
   const path = join(directory, 'open-to-all');
@@ -214,7 +215,7 @@ t.test('what drifted, and since when, is known again after a restart', async (t)
 });
 
 t.test('a repair that restarts the process drains it first', async (t) => {
-  const directory = t.testdir();
+  const directory = hostDirectory(t);
   const other = { ...member('two', '127.40.7.2'), tags: { svc: 'toy:h' } };
   const members = [member('one', address), other];
   const dataDir = join(directory, 'data');

@@ -168,6 +168,15 @@ process.on('SIGHUP', () => { note('reload'); current = JSON.parse(readFileSync(c
 process.on('SIGTERM', () => { note('stop'); process.exit(0); });
 `;
 
+/** `t.testdir()` for a host. tap deletes that before it stops the host, unless a teardown is registered earlier. */
+export function hostDirectory<Files>(
+  t: { testdir(files?: Files): string; teardown(f: () => unknown): void },
+  files?: Files,
+): string {
+  t.teardown(() => {});
+  return t.testdir(files);
+}
+
 /** A service of one small process that notes its starts, reloads and stops in \`<name>.notes\`. */
 export function toyService(toy: Toy): ManifestService {
   const { name = 'toy', directory, address = '127.40.0.1', port, body } = toy;
