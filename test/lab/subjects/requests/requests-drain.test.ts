@@ -30,9 +30,9 @@ for (const [name, packages] of Object.entries(versions))
     await delay(15_000);
     for (const version of [1, 2, 3]) {
       const begun = performance.now();
-      const { stdout } = await cluster.apply(spec(version), 'release', { timeoutMs: 300_000 });
+      const { stderr } = await cluster.apply(spec(version), 'release', { timeoutMs: 300_000 });
       const seconds = ((performance.now() - begun) / 1000).toFixed(1);
-      t.comment(`${name}: the release took ${seconds} s; ${stdout.match(/drained after \w+/g)?.join(', ')}`);
+      t.comment(`${name}: the release took ${seconds} s; ${stderr.match(/drained after \w+/g)?.join(', ')}`);
       t.equal((await cluster.lab.fetch(url)).body, `v${version}`);
     }
     t.same((await traffic.stop())[url]?.failures, []);

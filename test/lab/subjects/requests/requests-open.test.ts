@@ -17,7 +17,7 @@ const program = String.raw`
 function answer(request, response) {
   const { url } = request.resume();
   if (url === '/events') return setInterval(() => response.write('data: x\n\n'), 500);
-  if (url === '/download') return response.end(Buffer.alloc(4e7));
+  if (url === '/download') return response.end(Buffer.alloc(16e7));
   if (url === '/begun') response.flushHeaders();
   request.on('end', () => setTimeout(() => response.end('ok'), /slow|begun|grpc/.test(url) ? 20000 : 0));
 }
@@ -29,7 +29,7 @@ const requests = {
   slow: '-d order',
   begun: '-d order',
   upload: '-T /tmp/upload --limit-rate 40k',
-  download: '--limit-rate 2m',
+  download: '--limit-rate 8m',
   grpc: '-d call -H content-type:application/grpc',
 };
 await controller.exec('head -c 800k /dev/zero > /tmp/upload');
@@ -50,7 +50,9 @@ function release(
 ): Promise<string> {
   const command = ['/usr/lib/shoal/node', '/run/shoal-app/shop/main.js', version];
   const shop = { package: 'base-files', command, files: { 'main.js': program }, port: 8080, ...more };
-  const params = { service: 'shop', paths: [{ path: '/grpc', service: 'shop', port: 8090 }] };
+  // A second copy stands in for only one port.
+  const paths = on.length > 1 ? [{ path: '/grpc', service: 'shop', port: 8090 }] : [];
+  const params = { service: 'shop', paths };
   const services = {
     shop: { blueprint: 'app', nodes: on, params: shop },
     haproxy: { blueprint: 'haproxy', nodes: ['one'], params },
@@ -108,7 +110,7 @@ for (const path of ['begun', 'upload', 'download', 'grpc'] as const)
   t.test(`after "drain --wait", a restart cuts nothing: ${path}`, async (t) => {
     const errors = send(path, requests[path]);
     await delay(1000);
-    t.match(await shoal('node drain two --service shop --wait'), /shop has \d open request.* is drained/);
+    t.match(await shoal('node drain two --service shop --wait'), /Waiting: shop has .* is drained/);
     await lab.host('two').exec('systemctl restart shoal-app-shop');
     t.equal(await errors, '');
     await shoal('node undrain two --wait');

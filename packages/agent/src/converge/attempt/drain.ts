@@ -84,7 +84,7 @@ async function waitForLastRequest(
   attempt: Draining,
   port: number,
 ): Promise<{ readonly state: DrainProgress; readonly doubts: string[] }> {
-  const { host, signals, progress, traffic, drains, journal } = attempt;
+  const { host, signals, progress, traffic, journal } = attempt;
   const { clock } = host;
   const begun = clock.elapsed();
   // In a rollback, a load balancer may not yet report that it has just added the node. A guard brings other clients.
@@ -94,7 +94,7 @@ async function waitForLastRequest(
     // A blueprint without time to settle expects no load balancer to follow.
     const answer = drain.settleMs > 0 ? await requests.ask() : undefined;
     const pending = [...(answer?.pending ?? [])];
-    if (drains.surges.has(service) && isPooledHere(service, port, attempt))
+    if (drain.settleMs > 0 && isFollowedHere(service, attempt) && isPooledHere(service, port, attempt))
       pending.push("this node's load balancer still uses it");
     const isConfirmed = trustsPools && answer?.confirmed && (await requests.hasOnlyBalancers());
     confirmedAt = isConfirmed ? (confirmedAt ?? clock.elapsed()) : undefined;
@@ -112,6 +112,22 @@ async function waitForLastRequest(
     if (!isReported) progress.event(service, step, 'output', `waiting, because ${listed(pending, 3, '; ')}`);
     isReported = true;
   }
+}
+
+/** Whether a load balancer on this node will follow the drain while the attempt waits. */
+function isFollowedHere(service: string, { drains, host, journal, facts }: Draining): boolean {
+  if (drains.surges.has(service)) return true;
+  return (
+    journal.begin.purpose !== 'facts' &&
+    journal.failure() === undefined &&
+    elsewhereNow(service, facts) === 'serves' &&
+    host.state.current.services.some(
+      ({ name, asks = {} }) =>
+        Object.hasOwn(asks, service) &&
+        !isStopped(name, host.state.current) &&
+        journal.removing().every((removed) => removed.name !== name),
+    )
+  );
 }
 
 /** A load balancer on this node records its pools in the state, or in the attempt if that has changed it. */
