@@ -90,7 +90,7 @@ const slowParts = {
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
   'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
-  'guards-upgrade': async () => (await lab('cluster/released-packages.js')).releasedPackages(),
+  'guards-upgrade|requests-drain': async () => (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };
 

@@ -420,6 +420,13 @@ export const subjects: readonly Subject[] = [
     ],
     [integration('release-visits.'), agent('local-api/release-answers.')],
   ),
+  subject(
+    [
+      agent('converge/attempt/ converge/drain/ observe/host/idle-connections.'),
+      controller('observe/watch/pool-membership.'),
+    ],
+    [lab('requests/requests-open. requests/requests-drain. containers/containers-drain.')],
+  ),
   subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
