@@ -1,7 +1,13 @@
 import { seededRandom } from '@shoal/gossip/sim';
 import t from 'tap';
 import { actions } from '../lab/subjects/soak/actions.js';
-import { checkBlame, checkRequests, checkStatus, checkWrites } from '../lab/subjects/soak/checks.js';
+import {
+  checkBlame,
+  checkRepeats,
+  checkRequests,
+  checkStatus,
+  checkWrites,
+} from '../lab/subjects/soak/checks.js';
 import type { Finding, History, Request, Span } from '../lab/subjects/soak/history.js';
 import {
   drawRound,
@@ -117,6 +123,11 @@ t.test('only Redis may lose writes, and only around a fault', async (t) => {
     'the database lost 2 confirmed writes: 1, 9',
     'the cache lost 1 confirmed writes: 2',
   ]);
+});
+
+t.test('an order that is stored twice was repeated', async (t) => {
+  t.same(checkRepeats({ database: [10, 1, 2], cache: [] }), []);
+  t.match(checkRepeats({ database: [2, 10, 1, 2], cache: [] }), [{ check: 'repeated-write', text: /: 2$/ }]);
 });
 
 t.test('untried pairs come first, and each round can be read back', async (t) => {

@@ -133,3 +133,10 @@ export function checkWrites(history: History, before: Stored, after: Stored): Fi
     return lost.length === 0 ? [] : [{ check: 'lost-write', text }];
   });
 }
+
+/** No order ran twice, whatever its client got. The database has a row for each run. */
+export function checkRepeats({ database }: Stored): Finding[] {
+  const repeated = database.toSorted().filter((order, at, all) => order === all[at - 1]);
+  const text = `${repeated.length} writes were repeated: ${repeated.slice(0, 10).join(', ')}`;
+  return repeated.length === 0 ? [] : [{ check: 'repeated-write', text }];
+}

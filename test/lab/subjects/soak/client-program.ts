@@ -1,6 +1,9 @@
 // The soak's clients: `node client-program.js ADDRESS`. Prints a line for each request, until its input ends.
+import { execFile } from 'node:child_process';
 import { request } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { type Client, clients } from './clients.js';
 import type { Request } from './history.js';
 
 /** Longer than the local proxy waits for a primary, ms. */
@@ -9,7 +12,13 @@ let orders = 0;
 
 type Answer = Pick<Request, 'error' | 'node' | 'release' | 'primary'>;
 
-function send(method: string, path: string): Promise<Answer> {
+function answerOf(status: number | undefined, body: string): Answer {
+  return status === 200
+    ? JSON.parse(body)
+    : { error: `${status} ${body.replace(/\s+/g, ' ').slice(0, 300)}` };
+}
+
+function sendHttp1(method: string, path: string): Promise<Answer> {
   return new Promise((resolve) => {
     const fail = ({ message }: Error): void => resolve({ error: message });
     const options = {
@@ -20,35 +29,42 @@ function send(method: string, path: string): Promise<Answer> {
       signal: AbortSignal.timeout(timeoutMs),
     };
     const sent = request(options, (response) => {
-      const read = (chunks: Buffer[]): void => {
-        const [status, body] = [response.statusCode, chunks.join('')];
-        resolve(
-          status === 200
-            ? JSON.parse(body)
-            : { error: `${status} ${body.replace(/\s+/g, ' ').slice(0, 300)}` },
-        );
-      };
+      const read = (chunks: Buffer[]): void => resolve(answerOf(response.statusCode, chunks.join('')));
       response.toArray().then(read).catch(fail);
     });
     sent.on('error', fail).end();
   });
 }
 
-/** Each client has one request open at a time. Without a path, it writes. */
-async function repeat(client: string, pauseMs: number, path?: string): Promise<never> {
+/** Like a browser, curl sends a request again if it is told that the first one wasn't processed. */
+async function sendHttp2(method: string, path: string): Promise<Answer> {
+  const options = ['-sSk', '--http2', '--noproxy', '*', '-m', `${timeoutMs / 1000}`, '-X', method];
+  const args = [
+    ...options,
+    '-w',
+    '%{stderr}%{http_version} %{http_code}',
+    `https://${process.argv[2]}${path}`,
+  ];
+  try {
+    const { stdout, stderr } = await promisify(execFile)('curl', args);
+    const [version, status] = stderr.split(' ');
+    return version === '2' ? answerOf(Number(status), stdout) : { error: `answered by HTTP/${version}` };
+  } catch (error) {
+    return { error: /curl: .*/.exec(String(error))?.[0] ?? String(error) };
+  }
+}
+
+/** Each client has one request open at a time. */
+async function repeat({ name, method, path, pauseMs, isHttp2 }: Client): Promise<never> {
+  const send = isHttp2 ? sendHttp2 : sendHttp1;
   for (;;) {
     const sent = Date.now();
-    const order = path === undefined ? ++orders : undefined;
-    const answer = await send(path === undefined ? 'POST' : 'GET', path ?? `/order/${order}`);
-    console.log(JSON.stringify({ client, order, sent, ended: Date.now(), ...answer }));
+    const order = method === 'POST' ? ++orders : undefined;
+    const answer = await send(method, `${path}${order ?? ''}`);
+    console.log(JSON.stringify({ client: name, order, sent, ended: Date.now(), ...answer }));
     await delay(pauseMs);
   }
 }
 
 process.stdin.on('end', () => process.exit()).resume();
-await Promise.all([
-  repeat('GET /', 150, '/'),
-  repeat('GET /sale', 250, '/sale'),
-  repeat('writer 1', 700),
-  repeat('writer 2', 900),
-]);
+await Promise.all(clients.map(repeat));

@@ -1,4 +1,5 @@
 import { isRolloutEnded, type RecoveryView, type StatusView } from '@shoal/common';
+import { clients } from './clients.js';
 import type { Operator } from './operator.js';
 import type { Testbed } from './testbed.js';
 
@@ -67,7 +68,7 @@ export async function assertHealed(testbed: Testbed, operator: Operator): Promis
     status.nodes['converging'] && 'nodes are converging',
     status.notices.find(({ code }) => code === 'maintenance-in-progress')?.text,
     recent.find(({ error }) => error !== undefined)?.error,
-    new Set(recent.map(({ client }) => client)).size < 4 && 'a client gets no answer',
+    new Set(recent.map(({ client }) => client)).size < clients.length && 'a client gets no answer',
     recent.some((request) => request.release !== release.name) && `not all answers come from ${release.name}`,
     instances !== `${hasExtra ? 'extra,' : ''}n1,n2` && `the instances that serve are ${instances}`,
     !isWorking && "the worker doesn't work",

@@ -55,6 +55,7 @@ export type Stored = Readonly<Record<'database' | 'cache', readonly number[]>>;
 export interface Finding {
   readonly check:
     | 'lost-write'
+    | 'repeated-write'
     | 'failed-request'
     | 'not-resumed'
     | 'false-green'

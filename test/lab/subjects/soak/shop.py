@@ -50,6 +50,10 @@ def respond(path):
             primary = sql("insert into orders values (%s) returning host(inet_server_addr())", number)[0]
             cache("SADD", "orders", number)
             return 200, {"primary": primary}
+        case ["slow-order", number]:
+            answer = respond(f"/order/{number}")
+            time.sleep(7)
+            return answer
         case ["stored"]:
             return 200, {
                 "database": sql("select id from orders"),

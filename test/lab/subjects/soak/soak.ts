@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@shoal/common';
 import { waitFor } from '../../machine/wait-for.js';
 import { actions, type Context } from './actions.js';
-import { checkBlame, checkRequests, checkStatus, checkWrites } from './checks.js';
+import { checkBlame, checkRepeats, checkRequests, checkStatus, checkWrites } from './checks.js';
 import { assertHealed, blameOf, decideRecovery, problemsOf, takeDecisions } from './healing.js';
 import type { Finding, History, Span, StatusSample, Stored } from './history.js';
 import { Operator } from './operator.js';
@@ -123,7 +123,7 @@ export class Soak {
     const before = this.#stored;
     try {
       this.#stored = await this.testbed.get<Stored>('/stored');
-      return checkWrites(history, before, this.#stored);
+      return [...checkWrites(history, before, this.#stored), ...checkRepeats(this.#stored)];
     } catch (error) {
       return [{ check: 'not-healed', text: `the stores can't be read: ${messageOf(error)}` }];
     }

@@ -32,6 +32,7 @@ create:
   secrets: [shop, shop-2, cache, api-key]
   certificates:
     db: { hosts: [postgresql.internal] }
+    edge: { hosts: [shop.example] }
     cache: { hosts: [redis.internal] }
     cache-client: { hosts: [redis-client.internal] }
 services:
@@ -65,7 +66,10 @@ services:
     params:
       ${isCurrent ? '' : program}
       command: [./${release.upload ? 'shop' : 'jobs'}, work]
-  edge: { blueprint: haproxy, nodes: [lb1, lb2], params: { service: shop, checkPath: /healthz } }
+  edge:
+    blueprint: haproxy
+    nodes: [lb1, lb2]
+    params: { service: shop, checkPath: /healthz, tlsCertificate: { certificate: edge }, tlsRedirect: false }
   address: { blueprint: keepalived, nodes: [lb1, lb2], needs: [edge], params: { service: edge, addresses: [${address}] } }
 `;
 }

@@ -9,6 +9,7 @@ import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/r
 import { createOperator, trustHosts } from '../../machine/ssh.js';
 import { waitFor } from '../../machine/wait-for.js';
 import { type GitServer, startGitServer } from '../git/git-server.js';
+import { slowWriter } from './clients.js';
 import type { Request } from './history.js';
 
 const packages = [
@@ -95,7 +96,9 @@ export class Testbed {
   /** The data nodes by their roles in PostgreSQL, as the clients last saw them, and the load balancers. */
   roles(): Readonly<Record<string, Host | undefined>> {
     const { lab } = this.cluster;
-    const address = this.requests.findLast(({ primary }) => primary !== undefined)?.primary;
+    const address = this.requests.findLast(
+      ({ primary, client }) => primary && client !== slowWriter,
+    )?.primary;
     const hosts = dataNodes.map((name) => lab.host(name));
     const [replica1, replica2] = hosts.filter((host) => host.address !== address);
     const primary = hosts.find((host) => host.address === address);

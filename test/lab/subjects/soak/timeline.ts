@@ -1,3 +1,4 @@
+import { slowWriter } from './clients.js';
 import { type History, timeOfDay } from './history.js';
 
 /** Something that happened. `at`: ms since the epoch. */
@@ -36,8 +37,8 @@ export function timeline(history: History, entries: readonly Entry[]): string {
     at,
     text: `status: ${problems.join('; ') || 'clean'}`,
   }));
-  const primaries = history.requests.flatMap(({ ended: at, primary }) =>
-    primary ? { at, text: `clients: the primary is ${primary}` } : [],
+  const primaries = history.requests.flatMap(({ ended: at, primary, client }) =>
+    primary && client !== slowWriter ? { at, text: `clients: the primary is ${primary}` } : [],
   );
   return [...entries, ...failures(history), ...changes(statuses), ...changes(primaries)]
     .sort((one, other) => one.at - other.at)
