@@ -53,6 +53,7 @@ const slowParts = {
     (await lab('subjects/systems/security-layers.js')).ensureFirewallLayers(),
   'systems-firewall\\.': async () => (await lab('machine/cloud-layer.js')).ensureCloudLayers(),
   'systems-apparmor': async () => (await lab('subjects/systems/security-layers.js')).ensureAppArmorLayers(),
+  'requests-table': async () => (await lab('machine/base.js')).ensureBase(console.error, 'trixie'),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
   'truth-|manual-operations': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
   'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks|manual-sites':

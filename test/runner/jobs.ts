@@ -28,6 +28,7 @@ const alone = [
   'console/console-recipes.',
   'outage-identity',
   'outage-year-',
+  'requests-table',
   'test/lab/subjects/soak/',
 ];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */

@@ -84,6 +84,10 @@ export const subjects: readonly Subject[] = [
     [agent('observe/export/ observe/sampling/'), ['packages/common/src/logs/export/']],
     [lab('busy/busy-collector. operate/operate-export.')],
   ),
+  subject(
+    [blueprints('haproxy/ nginx-lb/'), agent('converge/drain/ observe/traffic/')],
+    [lab('requests/requests-table.')],
+  ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
     [agent('converge/ supervise/')],

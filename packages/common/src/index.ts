@@ -189,7 +189,6 @@ export { withReferencesAsText } from './model/references/parameters.js';
 export { proxyPort } from './model/references/proxy-port.js';
 export * from './model/references/secret-uses.js';
 export * from './model/references/service-references.js';
-export { serviceReferences } from './model/references/service-references.js';
 export * from './model/references/upload-references.js';
 export * from './model/routing/forwarding.js';
 export * from './model/routing/sites.js';
