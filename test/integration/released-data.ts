@@ -86,10 +86,15 @@ export async function unpacked(t: Test, release: Release, archive = 'controller.
   const directory = await temporaryDirectory(t);
   await promisify(execFile)('tar', ['-xzf', fileOf(release, archive), '-C', directory]);
   const dataDir = join(directory, 'controller');
-  // This data is from lab hosts. Their addresses may be somebody else's here, so the gossip must not rejoin them.
+  // This data is from lab hosts. Their addresses may be somebody else's here, so the gossip gets our own.
   if (release.commit === 'bb5e8e59') {
     const store = open({ path: join(dataDir, 'store'), maxDbs: 4 });
-    store.openDB({ name: 'data', keyEncoding: 'binary' }).removeSync(Buffer.from('cluster/peers'));
+    const data = store.openDB<Buffer>({ name: 'data', encoding: 'binary', keyEncoding: 'binary' });
+    for (const { key, value } of [...data.getRange()]) {
+      const text = value.toString('latin1');
+      const moved = text.replaceAll(/10\.99\.136(?=\.\d+:9896)/g, network);
+      if (moved !== text) data.putSync(key, Buffer.from(moved, 'latin1'));
+    }
     await store.close();
   }
   return dataDir;
