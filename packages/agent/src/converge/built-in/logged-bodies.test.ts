@@ -1,8 +1,8 @@
 import { type EventEmitter, once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import { get } from 'node:https';
 import { connect } from 'node:http2';
+import { get } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { needs } from '@shoal/common/testing/needs';
