@@ -47,6 +47,7 @@ async function apply(releases: Readonly<Record<string, string>>): Promise<string
   const services = balancers.flatMap((balancer, index) => {
     const [service, port] = [`shop${index + 1}`, 8081 + index];
     const shop = {
+      package: 'curl',
       command: ['/usr/lib/shoal/node', `/run/shoal-app/${service}/server.js`],
       files: { 'server.js': server },
       environment: { RELEASE: releases[balancer] ?? 'first' },
