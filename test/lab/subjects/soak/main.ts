@@ -26,7 +26,7 @@ npm run soak -- --replay FILE             Play a schedule.
 npm run soak -- --shrink FILE             Leave out rounds and steps while the same check still fails.
 
 --only A,B,...  Draw only these actions.
---released      Install the packages of 0.2.0 instead of this checkout's.
+--released      Install the packages of 0.3.0 instead of this checkout's.
 --verbose       Print each step as it happens.
 
 A schedule has a round on each line, with times in seconds: release; wait 5, power primary for 60
@@ -62,12 +62,9 @@ function wholeNumber(name: string, value: string): number {
 function* drawRounds(flags: Flags): Generator<Round> {
   const seed = wholeNumber('seed', flags.seed ?? `${randomInt(1e6)}`);
   const end = Date.now() + wholeNumber('minutes', flags.minutes ?? '30') * 60_000;
-  // An upgrade would replace the released packages, and they can't rotate a password or take uploads.
+  // An upgrade would replace the released packages.
   const names =
-    flags.only?.split(',') ??
-    Object.keys(actions).filter(
-      (name) => !flags.released || !['upgrade', 'password', 'deploy'].includes(name),
-    );
+    flags.only?.split(',') ?? Object.keys(actions).filter((name) => !flags.released || name !== 'upgrade');
   const unknown = names.find((name) => !Object.hasOwn(actions, name));
   if (unknown !== undefined) throw new Error(`--only: there is no action "${unknown}". See --help.`);
   const catalog = Object.fromEntries(Object.entries(actions).filter(([name]) => names.includes(name)));
@@ -83,10 +80,7 @@ async function play(rounds: Iterable<Round>, flags: Flags): Promise<Finding[]> {
   let schedule = '';
   for (const round of rounds) {
     if (soak === undefined) console.log('Setting up a cluster ...');
-    soak ??= await Soak.start(
-      !flags.released,
-      (entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`),
-    );
+    soak ??= await Soak.start((entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`));
     const began = Date.now();
     console.log(`Round: ${formatRound(round)}`);
     schedule += `${formatRound(round)}\n`;

@@ -22,14 +22,12 @@ export class Operator {
   readonly findings: Finding[] = [];
   readonly #testbed: Testbed;
   readonly #log: (text: string) => void;
-  readonly #isCurrent: boolean;
   readonly #pushes = new SerialQueue();
   #isFollowing = false;
   #serial = 0;
 
-  constructor(testbed: Testbed, isCurrent: boolean, log: (text: string) => void) {
+  constructor(testbed: Testbed, log: (text: string) => void) {
     this.#testbed = testbed;
-    this.#isCurrent = isCurrent;
     this.#log = log;
   }
 
@@ -127,6 +125,6 @@ export class Operator {
   }
 
   #spec(): string {
-    return specText(this.desired, this.#testbed.address, this.#isCurrent);
+    return specText(this.desired, this.#testbed.address);
   }
 }

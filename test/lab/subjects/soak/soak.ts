@@ -32,15 +32,15 @@ export class Soak {
   /** The number of requests in former rounds. */
   #judged = 0;
 
-  private constructor(testbed: Testbed, isCurrent: boolean, onEntry: (entry: Entry) => void) {
+  private constructor(testbed: Testbed, onEntry: (entry: Entry) => void) {
     this.testbed = testbed;
     this.#onEntry = onEntry;
-    this.#operator = new Operator(testbed, isCurrent, (text) => this.#log(text));
+    this.#operator = new Operator(testbed, (text) => this.#log(text));
   }
 
-  /** Returns once the application serves. `isCurrent`: see `specText`. */
-  static async start(isCurrent = true, onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
-    const soak = new Soak(await Testbed.create(), isCurrent, onEntry);
+  /** Returns once the application serves. */
+  static async start(onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
+    const soak = new Soak(await Testbed.create(), onEntry);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
     await operator.deploy();

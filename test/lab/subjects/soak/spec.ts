@@ -9,17 +9,13 @@ export interface Desired {
   maxConnections: number;
 }
 
-/** The soak's spec. `isCurrent`: false for 0.2.0, which has no local proxy, second password or `extends`. */
-export function specText(
-  { release, hasExtra, login, maxConnections }: Desired,
-  address: string,
-  isCurrent: boolean,
-): string {
+/** The soak's spec. */
+export function specText({ release, hasExtra, login, maxConnections }: Desired, address: string): string {
   const download = `url: http://forge:8000/${release.name}
       sha256: "${release.sha256}"`;
   const program = `${release.upload ? `upload: ${release.upload}` : download}
       environment:
-        DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db${isCurrent ? ', via: proxy' : ''} }, "/shop"] }
+        DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db, via: proxy }, "/shop"] }
         CACHE_PASSWORD: { secret: cache }
         API_KEY: { secret: api-key }`;
   const cacheClient = `cache-client:
@@ -41,7 +37,7 @@ services:
     nodes: [n1, n2, n3]
     params:
       certificate: { certificate: db }
-      databases: { shop: { password: { secret: shop }${isCurrent ? ', secondPassword: { secret: shop-2 }' : ''} } }
+      databases: { shop: { password: { secret: shop }, secondPassword: { secret: shop-2 } } }
       maxConnections: ${maxConnections}
   cache:
     blueprint: redis
@@ -61,10 +57,9 @@ services:
       migrate: { command: [./shop, migrate], beforeRollout: true }
       report: { command: [./shop, report], schedule: "* * * * *", timeout: 30s }
   jobs:
-    ${isCurrent ? 'extends: shop' : 'blueprint: app'}
+    extends: shop
     nodes: [lb1]
     params:
-      ${isCurrent ? '' : program}
       command: [./${release.upload ? 'shop' : 'jobs'}, work]
   edge:
     blueprint: haproxy
