@@ -8,7 +8,9 @@ const member = membersOn(2);
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 test('a message goes to one member, by name or address, over UDP or TCP', async (t) => {
-  const [a, b, c] = await Promise.all([member(t, 'a'), member(t, 'b'), member(t, 'c')]);
+  // The receiver limits the time for the large message too.
+  const patient = { overrides: { ...FAST, streamTimeoutMs: 10_000 } };
+  const [a, b, c] = await Promise.all([member(t, 'a'), member(t, 'b', patient), member(t, 'c')]);
   await Promise.all([b.join([placeOf(a)]), c.join([placeOf(a)])]);
   const heard: Message[] = [];
   b.on('message', (message) => heard.push(message));
