@@ -85,7 +85,10 @@ export const subjects: readonly Subject[] = [
     [lab('busy/busy-collector. operate/operate-export.')],
   ),
   subject(
-    [blueprints('haproxy/ nginx-lb/'), agent('converge/drain/ observe/traffic/')],
+    [
+      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/nginx/ shared/web/'),
+      agent('converge/drain/ observe/traffic/'),
+    ],
     [lab('requests/requests-table.')],
   ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
@@ -281,7 +284,9 @@ export const subjects: readonly Subject[] = [
   subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
   subject(
     [
-      blueprints('oauth2-proxy/ app/ files/ dns-failover/ shared/systemd/ shared/python/ shared/uploads/'),
+      blueprints(
+        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/',
+      ),
       controller('changes/uploads/'),
       docs('guides/http-proxy.md'),
       ['packages/hosts/', 'blueprint-kit/'],
@@ -516,7 +521,9 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ nginx/ shared/uploads/ shared/systemd/ shared/nginx/ shared/web/'),
+      blueprints(
+        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/',
+      ),
       controller('changes/uploads/'),
       cli('tasks/uploads/'),
       docs('guides/deploy.md guides/static-sites.md'),
@@ -534,7 +541,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
       ['packages/agent/src/converge/attempt/', 'packages/agent/src/host/find-data.'],
       ['packages/controller/src/observe/watch/', 'packages/controller/src/fleet/rollout/undo.'],
     ],
@@ -555,7 +562,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/systemd/ shared/uploads/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
