@@ -16,10 +16,11 @@ end
 local retry_seconds, retry_at = 5, nil
 
 -- The headers of the answer that start with "Shoal-".
-local function ask(agent, question, seconds)
+local function ask(txn, agent, question, seconds)
     if retry_at and core.now().sec < retry_at then return {} end
     retry_at = retry_at and core.now().sec + retry_seconds
     local socket, answer, is_complete = core.tcp(), {}, false
+    txn:set_priv(socket)
     local host, port = agent:match("^%[?(.-)%]?:(%d+)$")
     socket:settimeout(seconds)
     if socket:connect(host:find(":") and host .. ":" or host, tonumber(port)) and socket:send(question) then
@@ -42,9 +43,12 @@ core.register_action("shoal_release", { "http-req" }, function(txn, agent, path,
     local known = asset and current_cache() or {}
     -- If the client leaves meanwhile, haproxy skips the rest of this action.
     txn:set_var("txn.instance", "abandoned")
-    local answer = known[question] or ask(agent, question, tonumber(seconds))
+    local answer = known[question] or ask(txn, agent, question, tonumber(seconds))
     txn:unset_var("txn.instance")
     known[question] = { Instance = answer.Instance }
     if answer.Held then txn:set_var("txn.held", answer.Held) end
     if answer.Instance then txn:set_var("txn.instance", (answer.Instance:gsub("[][]", ""))) end
 end, 3)
+
+-- For a client that has left during the action above. An answer that nobody reads makes haproxy 2.6 spin, and then crash.
+core.register_action("shoal_cancel_release", { "http-req" }, function(txn) txn:get_priv():close() end)

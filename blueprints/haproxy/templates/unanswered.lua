@@ -40,7 +40,10 @@ function Stream:new()
 end
 
 function Stream:end_analyze(txn)
-    if not txn:get_var("txn.answered") and not txn.res:may_recv() then respond_for_backend(txn) end
+    if txn:get_var("txn.answered") or txn.res:may_recv() then return end
+    -- From 2.9, a client that cancels closes both sides at once, and this state tells who began.
+    if txn.f.txn_sess_term_state and txn.f:txn_sess_term_state():find("^C") then return end
+    respond_for_backend(txn)
 end
 
 core.register_filter("shoal_stream", Stream, function(stream) return stream end)

@@ -208,6 +208,8 @@ for (const [index, balancer] of balancers.entries()) {
     leaving.write('POST /left/ HTTP/1.1\r\nHost: shop\r\nContent-Length: 0\r\n\r\n');
     await waiting(7 * routeUrls.length + 1);
     leaving.destroy();
+    // HAProxy 2.6 would crash on the answer to a question that it has left open.
+    await waiting(7 * routeUrls.length);
     // Longer than the other timeouts.
     await pause(2500);
     t.equal(seen.length, routeUrls.length, 'nothing else arrives');

@@ -49,6 +49,7 @@ const faults: readonly Fault[] = [
   ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
   ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
   ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
+  ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
 ];
 
 /** A notice for each service whose version of a built-in blueprint has known faults. */

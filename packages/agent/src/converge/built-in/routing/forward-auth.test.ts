@@ -1,6 +1,9 @@
 import { createServer, type IncomingMessage } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect } from 'node:tls';
 import type { Params } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
+import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { callGrpc, grpcBackend } from '../../testing/http2.test.support.js';
 import { balancers, programs, serving } from '../balancers.test.support.js';
@@ -16,6 +19,7 @@ for (const [index, balancer] of balancers.entries()) {
     // Answers with the status and headers that the header Answer has as JSON.
     const checker = createServer((request, response) => {
       questions.push(request);
+      if (request.url === '/silent') return;
       if (request.url?.startsWith('/oauth2/') && !request.url.startsWith('/oauth2/auth'))
         return response.writeHead(302, { location: '/provider' }).end();
       const [status, headers] = JSON.parse(String(request.headers['answer'] ?? '[401]'));
@@ -227,6 +231,21 @@ for (const [index, balancer] of balancers.entries()) {
         ['/chat/%2F', '/rpc/shop.Cart/Get', '/page', '/page'],
       );
     });
+
+    // HAProxy 2.6 crashes on an answer that nobody reads.
+    if (balancer === 'haproxy')
+      await t.test('clients can leave just before the checker answers', async (t) => {
+        await apply({ forwardAuth: { backend: 'checker', path: '/silent' } });
+        const leaving = connect({ host: edge.address, port: 8443, rejectUnauthorized: false });
+        leaving.write('GET / HTTP/1.1\r\nHost: a.example\r\n\r\n');
+        await until('the question', () => questions.at(-1)?.url === '/silent');
+        leaving.destroy();
+        await pause(300);
+        questions.at(-1)?.socket.end('HTTP/1.1 204 No Content\r\n\r\n');
+        // The crash would come after at most two seconds.
+        await pause(3000);
+        t.notMatch(edge.host.output.join(), /spinning/);
+      });
 
     await t.test('requests are checked during reloads', async (t) => {
       const rules = (version: number) => ({ forwardAuth: { backend: 'checker', path: `/${version}` } });
