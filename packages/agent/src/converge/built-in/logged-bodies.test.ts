@@ -1,5 +1,5 @@
 import { type EventEmitter, once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { get } from 'node:https';
@@ -8,13 +8,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
-import { requestOfLine } from '../../observe/traffic/request-of-line.js';
 import { member, startHost } from '../testing/harness.test.support.js';
 import {
   balancers,
   certificate,
   dataDirectory,
   fewer,
+  loggedRequests,
   manifest,
   programs,
   serving,
@@ -62,10 +62,6 @@ for (const [index, balancer] of balancers.entries()) {
         t.teardown(() => session.destroy());
         return session.request({ ':path': path }, { signal }).resume();
       };
-      const lines = () =>
-        balancer === 'haproxy'
-          ? host.output
-          : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
       const requests = Object.entries(cases).flatMap(([path, [, body]]) =>
         ['http1', 'http2'].map((protocol) => ({ path: `${path}?${protocol}`, body })),
       );
@@ -78,10 +74,7 @@ for (const [index, balancer] of balancers.entries()) {
           await pause(600);
           client.abort();
         }
-        const logged = () =>
-          lines()
-            .map((line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0))
-            .find((one) => one?.path === path);
+        const logged = () => loggedRequests(balancer, host).find((one) => one.path === path);
         await until('its log line', () => logged() !== undefined);
         t.strictSame([logged()?.backend, logged()?.body], [`${behind}:18400`, body], path);
       }

@@ -61,6 +61,7 @@ t.test("broken bodies show in both load balancers' logs", (t) => {
     [(_, index) => (index === 0 ? { ended: 'sD' } : {}), 'all routes broke off'],
     [gaveUp, 'gave up'],
     [{ status: 400, duration: 1, ended: 'CH' }, 'gave up'],
+    [{ status: 400, duration: 1, ended: 'CD' }, 'gave up'],
     [{ duration: 1, ended: 'CD' }, 'gave up'],
     [{ status: '-1', duration: 1, ended: 'CD' }, 'gave up'],
     [{ duration: 1, completed: '' }, 'gave up'],
@@ -77,6 +78,7 @@ t.test("broken bodies show in both load balancers' logs", (t) => {
 t.test('clients that leave for their own reasons fail nothing', (t) => {
   const table: Readonly<Record<string, readonly [Lines, Lines]>> = {
     'at once': [{}, { ...gaveUp, duration: 0.05 }],
+    'an upload that is not yet connected': [{}, { status: 502, ended: 'CR' }],
     'while held': [{}, { ...gaveUp, held: 1 }],
     'a download': [{}, { duration: 1, ended: 'CD', bytes: 9_000_000 }],
     'an event stream': [{}, { duration: 1, ended: 'CD', contentType: 'text/event-stream' }],

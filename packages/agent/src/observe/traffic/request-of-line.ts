@@ -185,7 +185,10 @@ function statusOf(status: unknown, ended?: string, completed?: string): number |
   const code = status === '-1' ? -1 : numberOf(status);
   if (code === undefined || code > 599) return undefined;
   // HAProxy logs 400 or 503 for those clients.
-  if (code >= 100) return ended === 'CH' || ended === 'CC' || ended === 'CQ' ? 499 : code;
+  if (ended === 'CH' || ended === 'CC' || ended === 'CQ') return 499;
+  // A canceled HTTP/2 stream in HAProxy 3.0, and an upload that was canceled before its backend was connected.
+  if ((ended === 'CD' && code === 400) || (ended === 'CR' && code === 502)) return 499;
+  if (code >= 100) return code;
   // No status was sent. HAProxy logs -1, as for a canceled HTTP/2 stream. In phase R, it had no whole request yet.
   if (ended !== undefined) return /^[Cc]|^.R/.test(ended) ? 499 : 502;
   // nginx logs 000, or 009 if the backend's answer wasn't HTTP.
