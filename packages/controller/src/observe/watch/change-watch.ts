@@ -180,6 +180,12 @@ export class ChangeWatch {
         : '';
   }
 
+  /** Whether a node is known to have answered without errors just before its turn. */
+  wasServingWell(node: string): boolean {
+    const own = this.#instances().filter((one) => one.node === node && one.before?.requests);
+    return own.length > 0 && own.every((one) => one.goodUntil === one.startedAt && one.before?.errors === 0);
+  }
+
   /** For the decision after the end. */
   watched(): WatchedInstance[] {
     return this.#instances().map(({ node, service, finding, before, after, rules, own }) => ({

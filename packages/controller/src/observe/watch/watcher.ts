@@ -170,9 +170,11 @@ export class Watcher {
   }
 
   /** Remembers since when nodes have run a bad revision. */
-  #noteBad({ nodes }: RolloutState): void {
+  #noteBad({ nodes, revision }: RolloutState): void {
+    const watch = this.#watch?.revision === revision ? this.#watch : undefined;
     for (const { node, startedAt } of nodes)
-      if (startedAt !== null && !this.#goodUntil.has(node)) this.#goodUntil.set(node, startedAt);
+      if (startedAt !== null && (!this.#goodUntil.has(node) || watch?.wasServingWell(node)))
+        this.#goodUntil.set(node, startedAt);
     this.#undoneAt = this.#deps.now();
   }
 
