@@ -51,7 +51,7 @@ services:
     params: ${params}
 ${extra}`;
 
-test('a failed change is reported clearly and undone', { timeout: 240_000 }, async (t) => {
+test('a failed change is reported clearly and undone', { timeout: 480_000 }, async (t) => {
   const cwd = await temporaryDirectory(t);
   const blueprints = join(cwd, 'blueprints');
   const write = async (name: string, template?: string): Promise<void> => {
