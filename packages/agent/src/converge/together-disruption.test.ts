@@ -1,4 +1,5 @@
 import { type DisruptionCase, disruptionCases } from '@shoal/common/testing/disruption-cases';
+import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { StepError } from '../host/step-error.js';
@@ -113,6 +114,7 @@ t.test(
 
 t.test(
   'a restart waits until the load balancers have confirmed the drain, but not beyond its timeout',
+  { skip: needs('iproute2') },
   async (t) => {
     let pending = ['lb on edge still uses it'];
     const s = await scene(t, 18492, [other()], async () => ({ pending, notVerified: [] }));
