@@ -52,6 +52,8 @@ export type { ValueEdit } from './base/config/value-edits.js';
 export { inlineYaml } from './base/config/write-yaml.js';
 export * from './base/config/yaml-document.js';
 export * from './base/config/yaml-leaves.js';
+export * from './base/errors/coded-text.js';
+export * from './base/errors/failure-texts.js';
 export * from './base/errors/message-of.js';
 export * from './base/errors/problems.js';
 export * from './base/errors/reasons.js';

@@ -1,20 +1,27 @@
-import { ShoalError } from '@shoal/common';
+import { type CodedText, coded, type FailurePart, hasCode, isDiskFull, ShoalError } from '@shoal/common';
 import { wholeLines } from './whole-lines.js';
 
 /** How many of a command's last lines an error contains. */
 const keptLines = 20;
 const keptCharacters = 4000;
+/** How the C library names a full or read-only disk. Other programs report it in no other way. */
+const fullDisk = /no space left|quota exceeded|read-only file system/i;
 
-/** A step failed: a sentence for people, and the last lines of the failed command. */
-export class StepError extends ShoalError {
+/** A step failed: its codes, a sentence for people, and the last lines of the failed command. */
+export class StepError extends ShoalError implements CodedText {
+  readonly parts: FailurePart[];
   /** Empty if no command was involved. */
   readonly output: string;
   /** The cause is temporary, so a retry may succeed. */
   readonly transient: boolean = false;
 
-  constructor(message: string, lines: readonly string[] = [], cause?: unknown) {
-    super('host-step-failed', message, cause === undefined ? {} : { cause });
+  /** A plain sentence gets the code `other`. `disk-full` is added if the error or the output shows that. */
+  constructor(what: CodedText | string, lines: readonly string[] = [], cause?: unknown) {
+    const failure = typeof what === 'string' ? coded('other', { detail: what }) : what;
+    super('host-step-failed', failure.message, cause === undefined ? {} : { cause });
     this.output = wholeLines(lines.slice(-keptLines), keptCharacters, 'end').text;
+    const isFull = isDiskFull(cause) || fullDisk.test(`${this.message} ${this.output}`);
+    this.parts = (isFull && !hasCode(failure, 'disk-full') ? coded('disk-full', {}, failure) : failure).parts;
   }
 
   /** Converts any error to a StepError with the same message. */

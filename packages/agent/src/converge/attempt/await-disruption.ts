@@ -1,4 +1,4 @@
-import { disruptionObstacle, type Obstacle } from '@shoal/common';
+import { coded, disruptionObstacle, type Obstacle } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { throwIfStopped } from '../context/signals.js';
 import { disruptionOf } from '../drain/instances.js';
@@ -27,10 +27,10 @@ export async function awaitDisruption(service: string, attempt: Waiting): Promis
   progress.event(service, step, 'started', `waiting, because ${obstacle.text}`);
   for (; obstacle !== undefined; obstacle = await obstacleNow(service, attempt)) {
     if (host.clock.elapsed() >= end) {
-      const drain = `shoal node drain ${attempt.facts().node.name} --service ${service}`;
-      const override = obstacle.guard === 'last-instance' ? `, or accept the downtime: ${drain}` : '';
+      const refused = coded('restart-refused', { detail: obstacle.text });
+      const instance = { node: attempt.facts().node.name, service };
       throw new StepError(
-        `the restart was refused, because ${obstacle.text}. Bring another node back first${override}`,
+        obstacle.guard === 'last-instance' ? coded('can-drain', instance, refused) : refused,
       );
     }
     await host.clock.sleep(lookMs, signals.wakes);

@@ -1,4 +1,4 @@
-import { servicesOfTags } from '@shoal/common';
+import { coded, servicesOfTags } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { proxyProblem } from '../proxy/local-proxy.js';
@@ -26,6 +26,6 @@ export async function awaitProxy(
     .apply(wait, { ...stepContext(service, id, attempt), output: () => {} })
     .catch((thrown: unknown) => {
       if (!(thrown instanceof StepError)) throw thrown;
-      throw new StepError(proxyProblem(proxy, thrown.message));
+      throw new StepError(coded('proxy-not-ready', { detail: proxyProblem(proxy, thrown.message) }));
     });
 }

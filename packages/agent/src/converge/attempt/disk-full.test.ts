@@ -34,6 +34,7 @@ t.test('the disk of a file is full: the step fails clearly, the old file stays',
   t.match(report.failure, {
     step: 'big',
     message: /can't write .*big: no space left on the disk/,
+    parts: [{}, { code: 'disk-full' }],
     undone: true,
   });
   t.equal(report.runningRevision, 1);

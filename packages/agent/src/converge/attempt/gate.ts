@@ -1,4 +1,4 @@
-import { formatDuration, type ListeningPort } from '@shoal/common';
+import { coded, formatDuration, type ListeningPort } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, ProcessStatus } from '../../supervise/supervisor.js';
 import type { HealthResult } from '../context/health.js';
@@ -89,7 +89,10 @@ export async function passGate(
     if (now - begun >= health.deadlineMs) {
       await refuseForeignAnswers(service, host);
       const lines = await supervisor.lastOutput(service.process);
-      throw new StepError(`not healthy within ${formatDuration(health.deadlineMs)}: ${result.detail}`, lines);
+      throw new StepError(
+        coded('not-healthy', { deadline: formatDuration(health.deadlineMs), detail: result.detail }),
+        lines,
+      );
     }
     if (healthySince === undefined) {
       isProved = false;
@@ -136,23 +139,24 @@ export async function requireSameProcess(
   const isOther = now.pid !== null && first.pid !== null && now.pid !== first.pid;
   if (now.state === 'running' && now.restarts <= first.restarts && !isOther) return;
   const lines = await supervisor.lastOutput(service.process);
-  const detail = now.detail === '' ? '' : `: ${now.detail}`;
+  const ended = coded('process-ended', { service: service.name });
+  const explained = now.detail === '' ? ended : coded('detail', { detail: now.detail }, ended);
   const what = isOther
-    ? `was replaced by another one (pid ${first.pid}, now ${now.pid})`
-    : `didn't stay up${detail}`;
-  throw new StepError(`the process of ${service.name} ${what}${lastWords(lines)}`, lines);
+    ? coded('process-replaced', { service: service.name, before: `${first.pid}`, now: `${now.pid}` })
+    : explained;
+  const line = lastWords(lines);
+  throw new StepError(line === undefined ? what : coded('last-output', { line }, what), lines);
 }
 
 /** Longer lines don't fit into a sentence; they are only in the output. */
 const longestQuote = 300;
 
 /** The last line that looks like an error, or else the last line, to end a sentence with. */
-function lastWords(lines: readonly string[]): string {
+function lastWords(lines: readonly string[]): string | undefined {
   const said = lines.map((line) => line.trim()).filter((line) => line !== '' && line.length <= longestQuote);
   const errors = said.filter((text) => /error|fatal|emerg|fail|cannot|can't|refused|in use/i.test(text));
   // systemd adds these after any exit, and they don't name its cause.
   const isSummary = (text: string): boolean =>
     /\.service: (Failed with result 'exit-code'|Main process exited)/.test(text);
-  const quoted = errors.findLast((text) => !isSummary(text)) ?? errors.at(-1) ?? said.at(-1);
-  return quoted === undefined ? '' : `; last output: ${quoted}`;
+  return errors.findLast((text) => !isSummary(text)) ?? errors.at(-1) ?? said.at(-1);
 }

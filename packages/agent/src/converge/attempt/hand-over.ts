@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { guardsOf, inPlace } from '../drain/guards.js';
@@ -37,7 +38,7 @@ export async function handOverRefusal(
   const failure = failureOf(command[0] ?? '', result, timeoutMs);
   if (failure === undefined) return undefined;
   const reason = (result.code === null ? undefined : result.lines.at(-1)) ?? failure;
-  return new StepError(`the ${change} was refused: ${reason}`, result.lines);
+  return new StepError(coded('hand-over-refused', { change, detail: reason }), result.lines);
 }
 
 /**

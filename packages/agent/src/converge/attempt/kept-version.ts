@@ -1,4 +1,4 @@
-import { type Manifest, manifestHash } from '@shoal/common';
+import { coded, type Manifest, manifestHash } from '@shoal/common';
 import type { ConvergeState, Failure, KeptVersions } from '../model/state.js';
 import type { AttemptBegin } from './journal.js';
 
@@ -29,12 +29,9 @@ export function runningMix(manifest: Manifest): Pick<ConvergeState, 'manifest' |
 /** The failure of a node that keeps a version. As it isn't undone, the next rollout gives the node a turn. */
 export function withKept(failure: Failure, { migrated, refused }: KeptVersions): Failure {
   const { untouched: _, ...rest } = failure;
-  const sentences = [
-    failure.message.replace(/\.$/, ''),
-    `${migrated.join(', ')} keeps the new version on this node, because the old one may not work after its task`,
-    ...refused.map((name) => `${name} is drained while other instances serve`),
-  ];
-  return { ...rest, undone: false, message: sentences.join('. ') };
+  const kept = coded('version-kept', { services: migrated.join(', ') }, failure);
+  const drained = refused.reduce((cause, service) => coded('kept-drained', { service }, cause), kept);
+  return { ...rest, undone: false, ...drained };
 }
 
 /** What a node does instead of a rollback that the controller has asked for. */
@@ -70,7 +67,13 @@ export function limitRollback(
   } = gate?.refusal ?? {};
   const isBlamed = migrated.includes(service);
   const next = { ...kept, migrated, refused: union(kept?.refused, isBlamed ? [service] : []) };
-  const failure = { service, step, message, output: '', undone: false };
+  const failure = {
+    service,
+    step,
+    ...coded('refused-by-controller', { detail: message }),
+    output: '',
+    undone: false,
+  };
   return {
     later: all.filter((name) => isBlamed || name !== service),
     kept: next,

@@ -1,5 +1,5 @@
-import type { TrafficWindow } from '@shoal/common';
 import {
+  coded,
   described,
   formatDuration,
   type GateRules,
@@ -7,6 +7,7 @@ import {
   type Judgment,
   judge,
   noRequests,
+  type TrafficWindow,
   withoutMissingFiles,
 } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
@@ -77,7 +78,7 @@ export function refuseWorse(
   // It may still be starting, so its latency has a wide limit.
   const rules = { ...gateRules(attempt.journal.begin.gate, false, name), comparesLatency: false };
   const judgment = judgeSince(since, name, before, attempt, rules);
-  if (judgment.verdict === 'fail') throw new StepFailed(name, gateStep, new StepError(judgment.reason));
+  if (judgment.verdict === 'fail') throw new StepFailed(name, gateStep, new StepError(judgment.failure));
 }
 
 function judgeSince(
@@ -162,9 +163,9 @@ export async function observe(
     throwIfStopped(signals);
     const health = await (backgroundUpdates?.within(name, 'locked', check) ?? check());
     unhealthyChecks = health.healthy ? 0 : unhealthyChecks + 1;
-    if (unhealthyChecks > 1) throw new StepError(`no longer healthy: ${health.detail}`);
+    if (unhealthyChecks > 1) throw new StepError(coded('no-longer-healthy', { detail: health.detail }));
     const judgment = judgeSince(since, name, before, attempt, rules);
-    if (judgment.verdict === 'fail') throw new StepError(judgment.reason);
+    if (judgment.verdict === 'fail') throw new StepError(judgment.failure);
     const passed = (text: string, requests: number): ObservedTraffic => {
       progress.event(name, gateStep, 'done', text);
       const ms = Math.round(clock.elapsed() - since);

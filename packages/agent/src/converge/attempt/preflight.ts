@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 import { lookUpEarly } from '../files/ownership.js';
@@ -66,9 +67,13 @@ async function validate(
       output: (line) => context.refused(step.id, line),
     });
   } catch (thrown) {
-    const { message, output } = StepError.of(thrown);
-    const faults = await pemFaultsIn(output, context.service.follows);
-    throw faults.length === 0 ? thrown : new StepError([message, ...faults].join('. '), output.split('\n'));
+    const error = StepError.of(thrown);
+    const faults = await pemFaultsIn(error.output, context.service.follows);
+    if (faults.length === 0) throw thrown;
+    throw new StepError(
+      coded('certificate-invalid', { detail: faults.join('. ') }, error),
+      error.output.split('\n'),
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-import { acceptWords, gateRules, isIdle, type Rehearsal } from '@shoal/common';
+import { acceptable, type CodedText, coded, gateRules, isIdle, type Rehearsal } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { throwIfStopped } from '../context/signals.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -109,7 +109,7 @@ export async function rehearse(
     (rules.changedAnswers === 'stop' ? closed : undefined);
   if (problem !== undefined) throw new StepFailed(name, step, new StepError(problem));
   progress.event(name, step, 'done', result.found?.replace(`${step}: `, '') ?? result.gap ?? '');
-  return closed === undefined ? result : { warning: closed, ...result };
+  return closed === undefined ? result : { warning: closed.message, ...result };
 }
 
 /**
@@ -128,7 +128,11 @@ export async function rehearseRestored(service: string, attempt: Deps): Promise<
       if (status > 0 && status < 500) return;
       const got = status === 0 ? `got no answer (${error})` : `was answered with ${status}`;
       if (host.clock.elapsed() >= end)
-        throw new StepError(`${nameOf(question)} at ${oldOrigin} ${got}, ${before.status} before`);
+        throw new StepError(
+          coded('rehearsal-worse', {
+            detail: `${nameOf(question)} at ${oldOrigin} ${got}, ${before.status} before`,
+          }),
+        );
       await host.clock.sleep(againMs, signals.wakes);
       throwIfStopped(signals);
     }
@@ -175,7 +179,7 @@ async function checkBackends(
   { metrics }: RenderedService,
   before: Backends,
   { host, signals }: Deps,
-): Promise<string | undefined> {
+): Promise<CodedText | undefined> {
   for (const end = host.clock.elapsed() + 2 * retryForMs.usual; ; ) {
     const after = await readBackends(metrics);
     const lost: string[] = [];
@@ -183,21 +187,21 @@ async function checkBackends(
       if ((await host.probe({ url: `tcp://${address}`, timeoutMs: againMs })).healthy) lost.push(address);
     }
     if (lost.length === 0) return undefined;
-    if (host.clock.elapsed() >= end) return lostWords(lost, after);
+    if (host.clock.elapsed() >= end) return coded('backends-lost', { detail: lostWords(lost, after) });
     await host.clock.sleep(againMs, signals.wakes);
     throwIfStopped(signals);
   }
 }
 
 /** Clients that don't come through a load balancer don't follow a service to another port. */
-async function closedPort(service: RenderedService, attempt: Deps): Promise<string | undefined> {
+async function closedPort(service: RenderedService, attempt: Deps): Promise<CodedText | undefined> {
   const { stages = [], backendPorts = [] } = rehearsalOf(service, attempt) ?? {};
   const rules = gateRules(attempt.journal.begin.gate);
   const before = attempt.journal.trafficBefore(service.name);
   if (backendPorts.length > 0 || isIdle(before, rules) || rules.accepted.includes('/')) return undefined;
   for (const { before: origin, after } of stages) {
     if (origin === after || (await send({ origin, host: '', path: '/' })).status !== 0) continue;
-    return `${origin} no longer answers, and the service had ${before?.requests} requests in the last minute. ${acceptWords([])}`;
+    return acceptable(coded('port-closed', { origin, requests: before?.requests ?? 0 }), []);
   }
   return undefined;
 }

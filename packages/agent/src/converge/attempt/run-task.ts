@@ -1,4 +1,4 @@
-import { messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
+import { coded, messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { Interrupted, throwIfStopped } from '../context/signals.js';
 import type { RenderedTask } from '../model/rendered.js';
@@ -56,7 +56,8 @@ async function claim(run: RunName, version: string, change: ServiceChange): Prom
       isOutdated: false,
       output: '',
     }));
-    if (answer.verdict === 'refused') throw new StepError(answer.text, linesOf(answer.output));
+    if (answer.verdict === 'refused')
+      throw new StepError(coded('task-refused', { detail: answer.text }), linesOf(answer.output));
     if (answer.verdict !== 'wait') return answer;
     if (answer.text !== shown)
       progress.event(run.service, taskStep(run.task), 'started', `waiting: ${answer.text}`);
@@ -78,15 +79,21 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
     await host.clock.sleep(lookEveryMs, signals.stopping);
     run = await tasks.look(name);
   }
-  if (run === undefined) throw new StepError(`the record of the task ${name.task} was deleted`);
+  if (run === undefined) throw new StepError(coded('task-record-deleted', { task: name.task }));
   // The rollout depends on it, so it must arrive before this node's result.
   await tasks.report(run);
   const lines = linesOf(await tasks.output(name));
   if (run.result === 'unknown')
     throw new StepError(
-      `the result of the task ${name.task} is unknown: ${run.detail}. See: shoal task show ${name.service} ${name.id}`,
+      coded('task-result-unknown', {
+        task: name.task,
+        detail: run.detail,
+        service: name.service,
+        run: name.id,
+      }),
     );
-  if (run.result !== 'succeeded') throw new StepError(`the task ${name.task} failed: ${run.detail}`, lines);
+  if (run.result !== 'succeeded')
+    throw new StepError(coded('task-failed', { task: name.task, detail: run.detail }), lines);
   if (!(await stream()))
     for (const line of lines.slice(-20)) progress.event(name.service, step, 'output', line);
   return `the task ${name.task} succeeded in ${((run.durationMs ?? 0) / 1000).toFixed(1)} s`;

@@ -1,4 +1,4 @@
-import type { SurgePorts } from '@shoal/common';
+import { coded, type SurgePorts } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
@@ -65,8 +65,8 @@ async function startCopy(
     await passGate(copy, { ...attempt, watcher: { gateSaw: () => {} } });
   } catch (thrown) {
     if (!(thrown instanceof StepError)) throw thrown;
-    const message = `the second copy, which must listen on port ${surge.port}, failed: ${thrown.message}`;
-    throw new StepError(message, thrown.output.split('\n').filter(Boolean));
+    const failure = coded('copy-failed', { port: surge.port }, thrown);
+    throw new StepError(failure, thrown.output.split('\n').filter(Boolean));
   }
 }
 

@@ -1,5 +1,6 @@
 import type {
   ActionDefinition,
+  FailurePart,
   LogSource,
   Manifest,
   MetricSource,
@@ -81,6 +82,8 @@ export interface Failure {
   readonly service: string;
   readonly step: string;
   readonly message: string;
+  /** The message as codes; set both with `coded`. Absent in what agents before 0.4 stored. */
+  readonly parts?: FailurePart[];
   readonly output: string;
   readonly undone: boolean;
   /** It failed before anything was changed. */

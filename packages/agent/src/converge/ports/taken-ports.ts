@@ -1,4 +1,4 @@
-import { type ListeningPort, portsClash } from '@shoal/common';
+import { coded, type ListeningPort, portsClash } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { ProcessSpec, Supervisor } from '../../supervise/supervisor.js';
@@ -44,16 +44,21 @@ export async function refuseTakenPorts(
     const rival = earlier.find(({ ports = [] }) => ports.some((other) => portsClash(port, other)));
     if (rival !== undefined) {
       throw new StepError(
-        `${portName(port)} is needed by two services, "${rival.name}" and "${service.name}". Give one of them another port.`,
+        coded('port-needed-twice', { port: portName(port), other: rival.name, service: service.name }),
       );
     }
     const holder = await foreignHolder(service, port, context);
     if (holder === undefined) continue;
     const owner = await serviceOf(holder, state, context);
-    if (owner === undefined) throw new StepError(inUse(port, holder));
+    if (owner === undefined) throw new StepError(coded('port-in-use', { detail: inUse(port, holder) }));
     if (isFreedBefore(owner, service, earlier, services, state)) continue;
     throw new StepError(
-      `${portName(port)} is still in use by the service "${owner}" (${processWords(holder)}) when "${service.name}" needs it. Choose another port, or change "${owner}" first.`,
+      coded('port-still-in-use', {
+        port: portName(port),
+        other: owner,
+        process: processWords(holder),
+        service: service.name,
+      }),
     );
   }
 }
@@ -65,7 +70,7 @@ export async function refuseTakenPorts(
 export async function refuseForeignAnswers(service: PortUser, context: PortContext): Promise<void> {
   for (const port of service.ports ?? []) {
     const holder = await foreignHolder(service, port, context);
-    if (holder !== undefined) throw new StepError(inUse(port, holder));
+    if (holder !== undefined) throw new StepError(coded('port-in-use', { detail: inUse(port, holder) }));
   }
 }
 

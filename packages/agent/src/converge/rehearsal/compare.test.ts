@@ -42,18 +42,21 @@ t.test('replies are compared with those of the old version', (t) => {
       `${before}, then ${after}`,
     );
   const slow = compared(200, 200, { after: { status: 200, ms: 900 } });
-  t.equal(judgeRehearsal([slow], rules).problem, 'GET /a at http://10.0.0.1:80 took 900 ms, 2 ms before');
+  t.equal(
+    judgeRehearsal([slow], rules).problem?.message,
+    'GET /a at http://10.0.0.1:80 took 900 ms, 2 ms before',
+  );
   t.end();
 });
 
 t.test('other answers can be accepted, errors can not', (t) => {
   t.match(
-    judgeRehearsal([compared(200, 401)], rules).problem,
+    judgeRehearsal([compared(200, 401)], rules).problem?.message,
     /with 401, 200 before\. .*--accept \/a, .*gate\.accept/,
   );
   const accepting = { ...rules, accepted: ['/a'] };
   t.strictSame(judgeRehearsal([compared(200, 401)], accepting), { found: 'rehearsal: GET /a 401' });
-  t.match(judgeRehearsal([compared(200, 500)], accepting).problem, /with 500, 200 before$/);
+  t.match(judgeRehearsal([compared(200, 500)], accepting).problem?.message, /with 500, 200 before$/);
   t.end();
 });
 

@@ -1,6 +1,8 @@
 import {
-  acceptWords,
+  acceptable,
   brokenAnswersHint,
+  type CodedText,
+  coded,
   farSlower,
   type GateRules,
   isBelowAny,
@@ -30,7 +32,7 @@ export interface Compared extends Rehearsed {
 /** What a rehearsal has shown, as sentences. */
 export interface RehearsalResult {
   /** It fails the change. */
-  readonly problem?: string;
+  readonly problem?: CodedText;
   readonly warning?: string;
   /** The evidence that the change is good; absent: there is none. */
   readonly found?: string;
@@ -100,7 +102,7 @@ export function judgeRehearsal(compared: readonly Compared[], rules: GateRules):
   const worse = all.filter((one) => (differenceOf(one) ?? defectOf(one, rules)) && !isAccepted(one));
   const couldStop = worse.some((one) => isRefused(one, { ...rules, brokenAnswers: 'stop' }));
   const hint = couldStop ? `. ${brokenAnswersHint}` : '';
-  const warning = worse.length === 0 ? {} : { warning: differences(worse, rules) + hint };
+  const warning = worse.length === 0 ? {} : { warning: differences(worse, rules).message + hint };
   const good = all.filter((one) => isAccepted(one) || (!worse.includes(one) && isAnswered(one.after)));
   if (good.length === 0)
     return { gap: `no rehearsed request was served (${listed(replies(all), 3)})`, ...warning };
@@ -141,7 +143,7 @@ export function nameOf({ host, path }: RehearsalRequest): string {
   return `GET ${host}${path}`;
 }
 
-function differences(worse: readonly Compared[], rules: GateRules): string {
+function differences(worse: readonly Compared[], rules: GateRules): CodedText {
   const defect = (one: Compared) => (differenceOf(one) === undefined ? defectOf(one, rules) : undefined);
   const texts = worse.map((one) => {
     const { question, before, after } = one;
@@ -153,9 +155,8 @@ function differences(worse: readonly Compared[], rules: GateRules): string {
     return `${name} was answered with ${after.status}, ${before.status} before${cause}`;
   });
   const canAccept = worse.every((one) => differenceOf(one) !== 'broken' && !defect(one)?.isError);
-  const hint = canAccept
-    ? `. ${acceptWords(worse.map((one) => defect(one)?.asset ?? one.question.path))}`
-    : '';
   const more = texts.length > 1 ? ` (${texts.length} rehearsed requests got worse)` : '';
-  return `${texts[0]}${more}${hint}`;
+  const failure = coded('rehearsal-worse', { detail: `${texts[0]}${more}` });
+  const paths = worse.map((one) => defect(one)?.asset ?? one.question.path);
+  return canAccept ? acceptable(failure, paths) : failure;
 }

@@ -61,7 +61,12 @@ async function rehearse(
   }
   server.close();
   const result = judgeRehearsal(all, gateRules({ changedAnswers: 'stop', brokenAnswers: 'stop', ...policy }));
-  return { text: Object.entries(result).join('\n'), asked: [...asked].sort() };
+  return {
+    text: Object.entries({ ...result, ...(result.problem && { problem: result.problem.message }) }).join(
+      '\n',
+    ),
+    asked: [...asked].sort(),
+  };
 }
 
 t.test('a 200 that a visitor can not use is refused, unless that is accepted or not turned on', async (t) => {

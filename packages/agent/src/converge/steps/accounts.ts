@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 
@@ -58,6 +59,6 @@ async function entries(
   const onLine = (line: string) => lines.push(line);
   const result = await ask(['getent', database, ...keys], { timeoutMs: askTimeoutMs, onLine });
   if (result.code === noEntry) return [];
-  if (result.code !== 0) throw new StepError(`getent can't read the ${database} database`, result.lines);
+  if (result.code !== 0) throw new StepError(coded('accounts-unreadable', { database }), result.lines);
   return lines.map((line) => line.split(':'));
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, rename, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { listed, syncDirectory } from '@shoal/common';
+import { coded, listed, syncDirectory } from '@shoal/common';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import { ConfigFiles } from '../adopt/config-files.js';
@@ -78,13 +78,15 @@ export const adoptedHandler: StepHandler<RenderedAdopted, AdoptedUndo> = {
 
 /** Checks the step before anything is changed. Throws a StepError. */
 export async function preflightAdopted(step: RenderedAdopted, context: StepContext): Promise<void> {
-  if (context.supervisor.kind !== 'systemd')
-    throw new StepError('adopted services need the supervisor systemd');
+  if (context.supervisor.kind !== 'systemd') throw new StepError(coded('adopted-needs-systemd', {}));
   const changes = await fileChanges(step, context.applied);
   const running = await unitOf(step, context);
   if (running === undefined && context.applied === undefined) {
     throw new StepError(
-      `${context.service.process.unit} doesn't run ${step.program} on this host. Install and start it first`,
+      coded('adopted-not-running', {
+        unit: context.service.process.unit ?? context.service.name,
+        program: step.program,
+      }),
     );
   }
   await refuseForeignPaths(step, carriedPaths(context.applied), running);
@@ -137,7 +139,7 @@ async function refuseForeignPaths(
   if (running !== undefined) await programs[program].read(running, read);
   const foreign = foreignTo([...carried, ...read.all.map(({ path }) => path)]);
   if (foreign !== undefined)
-    throw new StepError(`${foreign.path} is outside the configuration directories of ${program}`);
+    throw new StepError(coded('adopted-file-outside', { path: foreign.path, program }));
 }
 
 const mountAndRun =

@@ -1,4 +1,5 @@
 import { readdir, readFile, readlink, stat } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 
@@ -42,7 +43,7 @@ export async function waitForLock(
     const holder = await findHolder();
     if (holder === undefined) return;
     if (clock.elapsed() >= deadline || signal.aborted) {
-      throw new TransientError(`${manager} is in use by ${holder}`);
+      throw new TransientError(coded('package-manager-busy', { manager, holder }));
     }
     if (holder !== reported)
       output(`${manager} is in use by ${holder}; waiting up to ${mostWaitMs / 1000} s`);

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import type { RenderedPackage } from '../model/rendered.js';
@@ -72,14 +73,17 @@ export function needsUpdate(result: AptResult): boolean {
  * before.
  */
 export function mustSucceed(result: AptResult, wanted: Wanted, update?: AptResult): void {
-  if (result.missing) throw new StepError("package steps need apt, which this host doesn't have");
+  if (result.missing) throw new StepError(coded('apt-missing', {}));
   const failure = failureOf('apt-get', result, timeoutMs);
   if (failure === undefined) return;
   const [output, updating] = [result.lines.join('\n'), update?.lines.join('\n') ?? ''];
   const reason = reasonOf(output, wanted, updating) ?? `package ${wanted.name}: ${failure}`;
   // With outdated lists, a missing package may only be a temporary problem.
   const passes = isTransient({ text: output, timedOut: result.timedOut }) || isTransient({ text: updating });
-  throw passes ? new TransientError(reason, result.lines) : new StepError(reason, result.lines);
+  throw new (passes ? TransientError : StepError)(
+    coded('package-manager-failed', { detail: reason }),
+    result.lines,
+  );
 }
 
 const noSpace = /No space left on device|don't have enough free space/;

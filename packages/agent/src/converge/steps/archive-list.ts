@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedArchive } from '../model/rendered.js';
@@ -50,13 +51,17 @@ export async function listArchive(step: RenderedArchive, ask: RunCommand): Promi
   const command = listCommand(step);
   const result = await ask(command, { timeoutMs: listTimeoutMs, signal: refused.signal, onLine });
   problem ??= links.fault();
-  if (problem !== undefined) throw new StepError(`${source} was rejected: ${problem}`);
+  if (problem !== undefined) throw new StepError(coded('archive-rejected', { source, detail: problem }));
   needProgram(step, result.missing);
   const failure = failureOf(command[0] ?? '', result, listTimeoutMs);
-  if (failure !== undefined) throw new StepError(`${source} can't be read: ${failure}`, unread);
+  if (failure !== undefined)
+    throw new StepError(coded('archive-unreadable', { source, detail: failure }), unread);
   if (format === 'zip') needAll(contents.entries, unread, source);
   else if (unread.some((line) => !line.startsWith('tar: '))) {
-    throw new StepError(`${source} can't be read: unexpected output from tar`, unread);
+    throw new StepError(
+      coded('archive-unreadable', { source, detail: 'unexpected output from tar' }),
+      unread,
+    );
   }
   return contents;
 }
@@ -65,7 +70,10 @@ function needProgram({ source, format }: RenderedArchive, missing: boolean): voi
   if (!missing) return;
   const hint = format === 'zip' ? '. Install it with a package step before this one' : '';
   throw new StepError(
-    `${source} can't be unpacked: ${format === 'zip' ? 'unzip' : 'tar'} isn't installed${hint}`,
+    coded('archive-not-unpacked', {
+      source,
+      detail: `${format === 'zip' ? 'unzip' : 'tar'} isn't installed${hint}`,
+    }),
   );
 }
 
@@ -104,5 +112,5 @@ function faultOf({ kind, name, original = '' }: ArchiveEntry): string | undefine
 function needAll(entries: number, lines: readonly string[], source: string): void {
   const said = /number of entries: (\d+)/.exec(lines.join('\n'))?.[1];
   if (Number(said) === entries) return;
-  throw new StepError(`${source} can't be read: unexpected output from unzip`, lines);
+  throw new StepError(coded('archive-unreadable', { source, detail: 'unexpected output from unzip' }), lines);
 }

@@ -1,6 +1,6 @@
 import { chmod, mkdir, readdir, readFile, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { syncDirectory } from '@shoal/common';
+import { coded, syncDirectory } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
@@ -42,7 +42,7 @@ export const archiveHandler: StepHandler<RenderedArchive, ArchiveUndo> = {
     const stat = await statOf(path);
     if (stat === undefined)
       return { holds: false, difference: `new directory ${path}, unpacked from ${source}` };
-    if (!stat.isDirectory()) throw new StepError(`${path} exists and isn't a directory`);
+    if (!stat.isDirectory()) throw new StepError(coded('not-a-directory', { path }));
     const marker = await readMarker(path);
     if (marker === undefined) {
       await needEmpty(path);
@@ -134,16 +134,14 @@ async function isFrom(marker: Marker, step: RenderedArchive, { signal }: StepCon
 
 async function needEmpty(path: string): Promise<void> {
   if ((await readdir(path)).length === 0) return;
-  throw new StepError(
-    `${path} isn't empty and wasn't created by an archive step. Choose a directory that nothing else uses`,
-  );
+  throw new StepError(coded('archive-target-in-use', { path }));
 }
 
 async function sourceChecksum({ source, sha256 }: RenderedArchive, { signal }: StepContext): Promise<string> {
-  if (!(await statOf(source))?.isFile()) throw new StepError(`archive ${source} doesn't exist`);
+  if (!(await statOf(source))?.isFile()) throw new StepError(coded('archive-missing', { source }));
   const found = await checksumOf(source, signal);
   if (sha256 !== null && found !== sha256)
-    throw new StepError(`${source} has the SHA-256 ${found}, expected ${sha256}`);
+    throw new StepError(coded('archive-checksum', { source, found, expected: sha256 }));
   return found;
 }
 
@@ -151,7 +149,7 @@ async function needSpace({ path, source }: RenderedArchive, { bytes }: ArchiveCo
   const { bavail, bsize } = await statfs(dirname(path));
   if (bytes <= bavail * bsize) return;
   throw new StepError(
-    `no space left on the disk: ${source} unpacks to ${bytes} bytes, ${dirname(path)} has ${bavail * bsize} free`,
+    coded('archive-no-space', { source, bytes, directory: dirname(path), free: bavail * bsize }),
   );
 }
 
@@ -183,14 +181,14 @@ async function unpack(step: RenderedArchive, staged: string, context: StepContex
   if (failure === undefined) return;
   const full = result.lines.some((line) => line.includes('No space left on device'));
   throw new StepError(
-    `${source} can't be unpacked: ${full ? 'no space left on the disk' : failure}`,
+    coded('archive-not-unpacked', { source, detail: full ? 'no space left on the disk' : failure }),
     result.lines,
   );
 }
 
 async function needCreated({ source, creates }: RenderedArchive, staged: string): Promise<void> {
   if (creates === undefined || (await statOf(join(staged, creates))) !== undefined) return;
-  throw new StepError(`${source} doesn't contain ${creates}, which the step names under "creates"`);
+  throw new StepError(coded('archive-incomplete', { source, path: creates }));
 }
 
 /** Moves the old directory aside, unless an earlier agent already did, and the new one into place. */

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { coded } from '@shoal/common';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
@@ -22,7 +23,7 @@ export const directoryHandler: StepHandler<RenderedDirectory, DirectoryUndo> = {
     if (stat === undefined) {
       return { holds: false, difference: `new directory ${step.path}, mode ${octal(step.mode)}` };
     }
-    if (!stat.isDirectory()) throw new StepError(`${step.path} exists and isn't a directory`);
+    if (!stat.isDirectory()) throw new StepError(coded('not-a-directory', { path: step.path }));
     const difference = ownershipDifference(stat, step.mode, await lookUpEarly(step, context));
     return difference === '' ? holds : { holds: false, difference: `${step.path}: ${difference}` };
   },

@@ -1,4 +1,4 @@
-import { listed } from '@shoal/common';
+import { coded, listed } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
@@ -39,14 +39,10 @@ export const dnfPackageHandler: StepHandler<RenderedPackage, DnfUndo> = {
       ask,
     );
     if (removed.length > 0)
-      throw new StepError(
-        `installing package "${name}" would remove ${listed(removed, 3)}, which can't be undone`,
-      );
+      throw new StepError(coded('package-removes-others', { name, others: listed(removed, 3) }));
     const replaced = changed.includes(name) ? await restorable(changed, ask) : [];
     if (changed.includes(name) && !replaced.some((old) => old.name === name)) {
-      throw new StepError(
-        `this host's dnf repositories no longer have the installed version of package "${name}", so the change couldn't be undone. Add a repository that has it, or run on the host: dnf install ${word}`,
-      );
+      throw new StepError(coded('package-version-gone', { name, wanted: word }));
     }
     return { manager: 'dnf', name, added, replaced };
   },

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import { lockHolder, type Waiter, waitForLock } from './apt-lock.js';
@@ -92,5 +93,8 @@ function errorOf(program: string, subject: string, result: CommandResult): StepE
   const problem = dnfProblem(result.lines);
   const reason =
     problem?.reason ?? failureOf(program, result, options.timeoutMs) ?? `unexpected output of ${program}`;
-  return new (problem?.passes ? TransientError : StepError)(`${subject}: ${reason}`, result.lines);
+  return new (problem?.passes ? TransientError : StepError)(
+    coded('package-manager-failed', { detail: `${subject}: ${reason}` }),
+    result.lines,
+  );
 }

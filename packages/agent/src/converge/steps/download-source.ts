@@ -1,4 +1,4 @@
-import { bypassesProxy, shortUpload } from '@shoal/common';
+import { bypassesProxy, coded, shortUpload } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { ControllerPackages } from '../context/controller-packages.js';
 import type { RenderedDownload } from '../model/rendered.js';
@@ -90,8 +90,7 @@ function controllerSource(
   return {
     name,
     async open(from, signal) {
-      if (controller === undefined)
-        throw new StepError(`${name} needs a controller. On a standalone host, use a URL`);
+      if (controller === undefined) throw new StepError(coded('download-needs-controller', { source: name }));
       const read = (offset: number) => controller.readUpload({ name, sha256, offset }, signal);
       const first = await read(from);
       async function* chunks(): AsyncGenerator<Buffer> {

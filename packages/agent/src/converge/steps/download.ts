@@ -1,6 +1,6 @@
 import { copyFile, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { diskError, syncDirectory } from '@shoal/common';
+import { coded, diskError, syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
 import { checksumOf } from '../files/checksum.js';
@@ -33,7 +33,7 @@ export const downloadHandler: StepHandler<RenderedDownload, DownloadUndo> = {
     if (stat.isSymbolicLink()) {
       return { holds: false, difference: `${path} is a symbolic link, expected a file` };
     }
-    if (!stat.isFile()) throw new StepError(`${path} exists and isn't a file`);
+    if (!stat.isFile()) throw new StepError(coded('not-a-file', { path }));
     const found = await checksumOf(path, context.signal);
     const content =
       found === step.sha256 ? '' : `content differs (SHA-256 ${short(found)} -> ${short(step.sha256)})`;
@@ -113,7 +113,7 @@ async function gather(step: RenderedDownload, partial: string, context: StepCont
   if (found.sha256 === sha256) return found.size;
   await rm(partial, { force: true });
   throw new StepError(
-    `${options.source.name} has the SHA-256 ${found.sha256}, expected ${sha256}. It was not installed`,
+    coded('download-checksum', { source: options.source.name, found: found.sha256, expected: sha256 }),
   );
 }
 

@@ -1,6 +1,6 @@
 import { readFile, realpath, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { SerialQueue, syncDirectory } from '@shoal/common';
+import { coded, SerialQueue, syncDirectory } from '@shoal/common';
 import { runCommand } from '../../host/command.js';
 import { restoreLabels } from '../../host/selinux.js';
 import { StepError } from '../../host/step-error.js';
@@ -20,7 +20,7 @@ export function editHosts(edit: (text: string) => string, file: string = hostsPa
     const text = (await readHosts(file)) ?? '';
     const next = edit(text);
     if (next === text) return;
-    if (text.includes('\0')) throw new StepError(`${file} is binary or UTF-16, expected plain text`);
+    if (text.includes('\0')) throw new StepError(coded('hosts-not-text', { path: file }));
     await writeHosts(file, Buffer.from(next, 'latin1'));
   });
 }
@@ -29,7 +29,7 @@ export function editHosts(edit: (text: string) => string, file: string = hostsPa
 export async function readHosts(file: string = hostsPath): Promise<string | undefined> {
   const stat = await statOf(file);
   if (stat === undefined) return undefined;
-  if (stat.size > mostBytes) throw new StepError(`${file} is larger than ${mostBytes} bytes`);
+  if (stat.size > mostBytes) throw new StepError(coded('hosts-too-large', { path: file, limit: mostBytes }));
   return readFile(file, 'latin1');
 }
 

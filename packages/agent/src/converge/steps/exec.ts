@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, mustRun, type StepContext, type StepHandler } from '../context/step-handler.js';
 import type { RenderedExec } from '../model/rendered.js';
@@ -19,7 +20,7 @@ export const execHandler: StepHandler<RenderedExec, ExecUndo> = {
     const result = await context.ask(step.check, optionsOf(step));
     if (result.timedOut) {
       throw new StepError(
-        `the check of ${step.id} took longer than ${step.timeoutMs / 1000} s`,
+        coded('check-timeout', { step: step.id, seconds: step.timeoutMs / 1000 }),
         result.lines,
       );
     }

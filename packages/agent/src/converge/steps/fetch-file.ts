@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { type FileHandle, open, rm, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { diskError } from '@shoal/common';
+import { coded, diskError } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import type { Body, DownloadSource } from './download-source.js';
@@ -53,7 +53,9 @@ export async function fetchFile(options: FetchOptions): Promise<Fetched> {
           throw diskError(thrown, options.partial);
         failures = gathered.size > before ? 1 : failures + 1;
         if (failures >= mostFailures) {
-          throw thrown.transient ? new TransientError(thrown.message) : new StepError(thrown.message);
+          throw new (thrown.transient ? TransientError : StepError)(
+            coded('download-failed', { detail: thrown.message }),
+          );
         }
         options.output(`${thrown.message}; retrying`);
         await options.clock.sleep(retryMs * failures, options.signal);
@@ -133,20 +135,27 @@ class Gathered {
   async #refuseLarge(total: number): Promise<void> {
     const { source, maxBytes, partial } = this.#options;
     if (total > maxBytes) {
-      throw new StepError(`${source.name} has ${total} bytes, the limit is ${maxBytes} (maxBytes)`);
+      throw new StepError(
+        coded('download-too-large', { source: source.name, bytes: total, limit: maxBytes }),
+      );
     }
     const { bavail, bsize } = await statfs(dirname(partial));
     const [needed, free] = [total - this.size, bavail * bsize];
     if (needed <= free) return;
     throw new StepError(
-      `no space left on the disk: ${source.name} needs ${megabytes(needed)} MB, ${dirname(partial)} has ${megabytes(free)} MB free`,
+      coded('download-no-space', {
+        source: source.name,
+        needed: megabytes(needed),
+        directory: dirname(partial),
+        free: megabytes(free),
+      }),
     );
   }
 
   async #append(chunk: Buffer, total: number | undefined): Promise<void> {
     const { source, maxBytes, clock, output } = this.#options;
     if (this.size + chunk.length > maxBytes) {
-      throw new StepError(`${source.name} has more than ${maxBytes} bytes (maxBytes)`);
+      throw new StepError(coded('download-exceeds-limit', { source: source.name, limit: maxBytes }));
     }
     for (let written = 0; written < chunk.length; ) {
       const { bytesWritten } = await this.#file.write(

@@ -1,6 +1,6 @@
 import { rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncDirectory } from '@shoal/common';
+import { coded, syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { reloadUnits } from '../../supervise/systemd-supervisor.js';
 import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
@@ -44,7 +44,7 @@ export const fileHandler: StepHandler<RenderedFile, FileUndo> = {
     const staged = await stage(step, 'staged', context.directory, () => lookUp(step, context.ask));
     try {
       const validated = context.isJudged === true || (await validateWithLater(step, staged, context));
-      if (!validated) throw new StepError(`the program that validates ${step.path} isn't installed`);
+      if (!validated) throw new StepError(coded('validator-missing', { path: step.path }));
       await rename(staged, step.path);
     } finally {
       await unstage([staged]);

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, mustRun, type StepHandler } from '../context/step-handler.js';
 import type { RenderedGroup } from '../model/rendered.js';
@@ -18,13 +19,11 @@ export const groupHandler: StepHandler<RenderedGroup, GroupUndo> = {
     const found = await findGroup(name, context.ask);
     if (found !== undefined) {
       if (gid === undefined || gid === found.gid) return holds;
-      throw new StepError(
-        `group ${name} has the id ${found.gid}, expected ${gid}. Changing it would leave files with the old id`,
-      );
+      throw new StepError(coded('group-id-differs', { name, found: found.gid, expected: gid }));
     }
     const holder = gid === undefined ? undefined : await findGroup(gid, context.ask);
     if (holder !== undefined)
-      throw new StepError(`group ${name} can't have the id ${gid}: group ${holder.name} has it`);
+      throw new StepError(coded('group-id-taken', { name, id: holder.gid, holder: holder.name }));
     return { holds: false, difference: `new group ${name}${gid === undefined ? '' : `, id ${gid}`}` };
   },
 

@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
 import { stagedPath } from '../files/replace.js';
@@ -22,8 +23,7 @@ export const hostsHandler: StepHandler<RenderedHosts, HostsUndo> = {
   async check(step) {
     const text = await readHosts();
     const found = contradiction(text ?? '', step, step.marker);
-    if (found !== undefined)
-      throw new StepError(`${hostsPath} has a conflicting entry: ${found}. Remove it, or change the step`);
+    if (found !== undefined) throw new StepError(coded('hosts-conflict', { path: hostsPath, entry: found }));
     const wanted = formatLine(step, step.marker);
     const line = markedLine(text ?? '', step.marker);
     if (line === wanted) return holds;

@@ -1,6 +1,6 @@
 import { get as getHttp, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { get as getHttps } from 'node:https';
-import { egressOptions } from '@shoal/common';
+import { coded, egressOptions } from '@shoal/common';
 import { proxyFor } from '../../host/node-proxy.js';
 import { StepError } from '../../host/step-error.js';
 import { type FailureCause, isTransient } from './transient.js';
@@ -57,15 +57,15 @@ export async function httpGet(
       if (at.origin !== new URL(url).origin) sent = {};
     } else if (status === 416 || status === 206) {
       // The part on disk isn't the beginning of the present file.
-      if (from === 0) throw new StepError(`${shownUrl(url)} answered ${status}`);
+      if (from === 0) throw new StepError(coded('download-refused', { url: shownUrl(url), status }));
       return httpGet(url, 0, signal, headers);
     } else if (status === 429 || status >= 500) {
       throw new RetryableHttpError(`${shownUrl(url)} answered ${status}`, { status });
     } else {
-      throw new StepError(`${shownUrl(url)} answered ${status}`);
+      throw new StepError(coded('download-refused', { url: shownUrl(url), status }));
     }
   }
-  throw new StepError(`${shownUrl(url)} redirects more than ${mostRedirects} times`);
+  throw new StepError(coded('redirect-loop', { url: shownUrl(url), limit: mostRedirects }));
 }
 
 /** The URL without parts that may be secret: user, password and query. */
@@ -109,10 +109,8 @@ function startsAt(response: IncomingMessage, from: number): boolean {
 
 function redirected(at: URL, location: string): URL {
   const next = URL.parse(location, at.href) ?? undefined;
-  if (next === undefined) throw new StepError(`${shownUrl(at)} redirects to an invalid URL`);
+  if (next === undefined) throw new StepError(coded('redirect-invalid', { url: shownUrl(at) }));
   const same = next.protocol === at.protocol;
   if (same || (at.protocol === 'http:' && next.protocol === 'https:')) return next;
-  throw new StepError(
-    `${shownUrl(at)} redirects from ${at.protocol} to ${next.protocol}, which isn't allowed`,
-  );
+  throw new StepError(coded('redirect-refused', { url: shownUrl(at), from: at.protocol, to: next.protocol }));
 }

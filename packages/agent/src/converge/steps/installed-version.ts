@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { isReal, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { aptEnvironment as environment } from './apt.js';
@@ -42,7 +43,7 @@ async function askDpkg(name: string, ask: RunCommand): Promise<string | null> {
   const query = ['dpkg-query', '--show', '--showformat', `\${db:Status-Status} \${Version}\\n`, name];
   const result = await ask(query, { timeoutMs: askTimeoutMs, environment });
   if (result.missing) {
-    throw new StepError("package steps need Debian packages (apt), which this host doesn't have");
+    throw new StepError(coded('dpkg-missing', {}));
   }
   const [status, version] = (result.lines.at(-1) ?? '').split(' ');
   return result.code === 0 && status === 'installed' && version !== undefined ? version : null;

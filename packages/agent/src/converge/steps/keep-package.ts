@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 
@@ -61,5 +62,5 @@ export async function keepPackage(
   const failure = failureOf('the backup script', result, packTimeoutMs);
   if (failure === undefined) return target;
   const why = `the host's package sources no longer have version ${version} of package "${name}", and the installed one couldn't be backed up: ${failure}`;
-  throw new StepError(`${why}. Without a backup this change can't be undone`, result.lines);
+  throw new StepError(coded('package-backup-failed', { detail: why }), result.lines);
 }

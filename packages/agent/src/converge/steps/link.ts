@@ -1,6 +1,6 @@
 import { readlink, rename, rm, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncDirectory } from '@shoal/common';
+import { coded, syncDirectory } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
 import { statOf } from '../files/disk.js';
@@ -23,7 +23,7 @@ export const linkHandler: StepHandler<RenderedLink, Replacement> = {
       const found = await readlink(path);
       return found === target ? holds : { holds: false, difference: `link ${path}: ${found} -> ${target}` };
     }
-    if (!stat.isFile()) throw new StepError(`${path} exists and is not a link or file`);
+    if (!stat.isFile()) throw new StepError(coded('not-a-link', { path }));
     return { holds: false, difference: `${path} is a file, expected a link to ${target}` };
   },
 

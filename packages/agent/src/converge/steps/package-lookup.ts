@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError, TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
@@ -106,8 +107,10 @@ export async function requirePackage(step: RenderedPackage, context: LookupConte
   const verdict = requirement && (await lookUp([requirement], context, false)).get(step);
   if (verdict === undefined) return step.name;
   if (verdict.kind === 'installable') return verdict.name;
-  if (verdict.kind === 'refused') throw new StepError(verdict.message);
+  if (verdict.kind === 'refused') throw new StepError(coded('package-refused', { detail: verdict.message }));
   // The installation waits longer for locks and servers.
   if (!verdict.isOutdated && step.alternatives === undefined) return step.name;
-  throw new (verdict.transient ? TransientError : StepError)(verdict.message);
+  throw new (verdict.transient ? TransientError : StepError)(
+    coded('package-lookup-failed', { detail: verdict.message }),
+  );
 }

@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { privateAptOption, setUpPrivateApt } from '@shoal/common';
+import { coded, privateAptOption, setUpPrivateApt } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
@@ -102,7 +102,8 @@ async function outputOf(command: readonly string[], { ask, signal }: Context): P
   const text = `${lines.join('\n')}\n`;
   const failure = failureOf(command.slice(0, 2).join(' '), result, timeoutMs);
   if (failure === undefined) return text;
-  if (result.missing) throw new StepError(`${command[0]} isn't installed`);
+  if (result.missing) throw new StepError(coded('program-missing', { program: command[0] ?? '' }));
   const passes = isTransient({ text, timedOut: result.timedOut }) || dnfProblem(lines)?.passes;
-  throw new (passes ? TransientError : StepError)(/^(?:E|Error): (.+)/m.exec(text)?.[1] ?? failure);
+  const detail = /^(?:E|Error): (.+)/m.exec(text)?.[1] ?? failure;
+  throw new (passes ? TransientError : StepError)(coded('package-lookup-failed', { detail }));
 }

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError, TransientError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
@@ -97,16 +98,12 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
   },
 };
 
-function withRemedy(
-  { message, output, transient }: StepError,
-  step: RenderedPackage,
-  source: PackageSource,
-): StepError {
-  const lines = output.split('\n');
+function withRemedy(error: StepError, step: RenderedPackage, source: PackageSource): StepError {
+  const lines = error.output.split('\n');
   if (source.kind === 'host-for-now')
-    return new TransientError(`${message}. The controller's packages are unavailable, too`, lines);
-  const text = `${message}. To serve it from the controller, run there: shoal package fetch ${wordOf(step)}`;
-  return transient ? new TransientError(text, lines) : new StepError(text, lines);
+    return new TransientError(coded('controller-packages-unavailable', {}, error), lines);
+  const text = coded('can-fetch-package', { name: wordOf(step) }, error);
+  return error.transient ? new TransientError(text, lines) : new StepError(text, lines);
 }
 
 /** Lines such as `Inst nginx [1.18] (1.22 Debian [amd64])`. */

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedSelinux } from '../model/rendered.js';
 
@@ -25,14 +26,14 @@ export function selinuxChanges(step: RenderedSelinux, settings: SelinuxSettings)
     const line = settings.booleans.find((text) => text.startsWith(`${name} `)) ?? '';
     const [, now, saved] = /\((on|off) *, *(on|off)\)/.exec(line) ?? [];
     if (now === undefined || saved === undefined)
-      throw new StepError(`this host's SELinux policy has no boolean "${name}"`);
+      throw new StepError(coded('selinux-boolean-unknown', { name }));
     return now === 'on' && saved === 'on' ? [] : [{ name, now, saved }];
   });
   const ports = step.ports.flatMap((port) => {
     const [local] = typesOf(port, settings.localPorts);
     if (local !== undefined && !step.portTypes.includes(local)) {
       throw new StepError(
-        `port ${port} has the SELinux type ${local} on this host, expected ${step.portTypes[0]}. Choose another port, or run: semanage port -d -p tcp ${port}`,
+        coded('selinux-port-taken', { port, found: local, expected: step.portTypes[0] ?? '' }),
       );
     }
     const types = typesOf(port, settings.ports);

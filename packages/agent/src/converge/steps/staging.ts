@@ -1,5 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { nameOriginals } from '../context/step-handler.js';
@@ -52,7 +53,10 @@ export async function validateFile(
   const failure = failureOf(command[0] ?? '', result, validateTimeoutMs);
   if (failure === undefined) return true;
   for (const line of lines) options.output(line);
-  throw new StepError(`the new ${step.path} is invalid: ${failure}${firstReason(lines)}`, lines);
+  throw new StepError(
+    coded('config-invalid', { path: step.path, detail: failure + firstReason(lines) }),
+    lines,
+  );
 }
 
 /**

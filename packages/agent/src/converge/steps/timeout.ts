@@ -1,4 +1,4 @@
-import { formatDuration, LongTimer } from '@shoal/common';
+import { coded, formatDuration, LongTimer } from '@shoal/common';
 import { type RunCommand, wrapping } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 
@@ -34,12 +34,13 @@ export async function withTimeout<C extends Limited, T>(
   };
   let grace: NodeJS.Timeout | undefined;
   let timer: LongTimer | undefined;
-  const tooLong = ({ output = '', transient = false, message = '' }: Partial<StepError> = {}) => {
-    const text = `the step took longer than its timeout of ${formatDuration(timeoutMs)}`;
+  const tooLong = (cause?: StepError) => {
+    const timeout = formatDuration(timeoutMs);
+    const lines = cause?.output.split('\n');
     // A temporary cause is what the step was waiting for, so name it.
-    return transient
-      ? new TransientError(`${text}: ${message}`, output.split('\n'))
-      : new StepError(text, output.split('\n'));
+    return cause?.transient
+      ? new TransientError(coded('step-timeout-waiting', { timeout }, cause), lines)
+      : new StepError(coded('step-timeout', { timeout }), lines);
   };
   const leftBehind = new Promise<never>((_, reject) => {
     timer = new LongTimer(() => {

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { changeUnit, showUnit, type UnitState } from '../../supervise/systemctl.js';
 import { reloadUnits } from '../../supervise/systemd-supervisor.js';
@@ -33,8 +34,7 @@ export const unitHandler: StepHandler<RenderedUnit, UnitUndo> = {
   async apply(step, context) {
     const state = await showUnit(context.ask, step.unit);
     if (state.needsDaemonReload || !state.found) await reloadUnits(context.ask);
-    if (state.file === 'masked')
-      throw new StepError(`${step.unit} is masked. To unmask it: systemctl unmask ${step.unit}`);
+    if (state.file === 'masked') throw new StepError(coded('unit-masked', { unit: step.unit }));
     const changes = changesTo(wantedState(step, context), state);
     for (const verb of changes) await changeUnit(context.run, verb, step.unit);
     return `${step.unit}: ${changes.join(', ')}`;

@@ -1,5 +1,6 @@
 import { chmod, chown, lstat, readdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { Ownership } from '../files/ownership.js';
 
@@ -24,7 +25,7 @@ export async function settleUnpacked(root: string, limits: UnpackedLimits, owner
     if (stat.isSymbolicLink()) return;
     if (stat.isFile()) files.add(shown, stat);
     else if (!stat.isDirectory()) {
-      throw new StepError(`the archive was rejected: ${shown} is not a file, directory or link`);
+      throw new StepError(coded('archive-special-file', { path: shown }));
     }
     if (owner.uid !== -1 || owner.gid !== -1) await chown(path, owner.uid, owner.gid);
     await chmod(path, (stat.mode & 0o755) | (stat.isDirectory() ? 0o700 : 0o600));
@@ -52,17 +53,15 @@ class Files {
     const { maxEntries, maxBytes } = this.#limits;
     this.#count += 1;
     if (this.#count > maxEntries)
-      throw new StepError(`the archive was rejected: it has more than ${maxEntries} entries (maxEntries)`);
+      throw new StepError(coded('archive-too-many-entries', { limit: maxEntries }));
     const known = this.#names.get(ino);
     if (known === undefined) this.#bytes += size;
-    if (this.#bytes > maxBytes)
-      throw new StepError(`the archive was rejected: it unpacks to more than ${maxBytes} bytes (maxBytes)`);
+    if (this.#bytes > maxBytes) throw new StepError(coded('archive-too-large', { limit: maxBytes }));
     this.#names.set(ino, { shown, missing: (known?.missing ?? nlink) - 1 });
   }
 
   refuseOutside(): void {
     const outside = [...this.#names.values()].find(({ missing }) => missing !== 0);
-    if (outside !== undefined)
-      throw new StepError(`the archive was rejected: ${outside.shown} is a hard link to a file outside`);
+    if (outside !== undefined) throw new StepError(coded('archive-hard-link', { path: outside.shown }));
   }
 }

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, mustRun, type StepHandler, type UndoContext } from '../context/step-handler.js';
@@ -34,7 +35,7 @@ export const userHandler: StepHandler<RenderedUser, UserUndo> = {
     }
     if (step.uid !== undefined && step.uid !== found.uid) {
       throw new StepError(
-        `user ${step.name} has the id ${found.uid}, expected ${step.uid}. Changing it would leave files with the old id`,
+        coded('user-id-differs', { name: step.name, found: found.uid, expected: step.uid }),
       );
     }
     const { differences } = await changesTo(step, found, context.ask);

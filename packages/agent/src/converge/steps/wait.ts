@@ -1,4 +1,4 @@
-import { formatDuration } from '@shoal/common';
+import { coded, formatDuration } from '@shoal/common';
 import { connectionProblem } from '../../host/connection-problem.js';
 import { StepError } from '../../host/step-error.js';
 import { neverSuperseded, Superseded } from '../context/signals.js';
@@ -32,7 +32,9 @@ export const waitHandler: StepHandler<RenderedWait, Record<string, never>> = {
       if (reason !== reported) context.output(reason);
       reported = reason;
       if (waited >= step.timeoutMs || signal.aborted) {
-        throw new StepError(`timed out after ${formatDuration(step.timeoutMs)}: ${reason}`);
+        throw new StepError(
+          coded('wait-timeout', { timeout: formatDuration(step.timeoutMs), detail: reason }),
+        );
       }
       await clock.sleep(Math.min(step.intervalMs, step.timeoutMs - waited), wakes);
     }

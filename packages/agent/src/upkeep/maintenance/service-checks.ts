@@ -1,4 +1,4 @@
-import { type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow } from '@shoal/common';
+import { type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow, wordParts } from '@shoal/common';
 import { handOverRefusal } from '../../converge/attempt/hand-over.js';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
@@ -140,7 +140,8 @@ export class ServiceChecks {
         const after = traffic.window(name, now - ms, now);
         if (after === undefined || rules.observeMs === 0 || isLeftOut(name)) return [];
         const judgment = judge(usual, { ...after, ms }, rules);
-        if (judgment.verdict === 'fail') throw new StepError(`${name}: ${judgment.reason}`);
+        if (judgment.verdict === 'fail')
+          throw new StepError(`${name}: ${wordParts(judgment.failure.parts, 'maintenance')}`);
         const figures =
           after.requests === 0 ? 'no requests' : `${after.errors} of ${after.requests} requests failed`;
         return [judgment.verdict === 'pass' ? `${name}: ${figures}` : undefined];

@@ -1,4 +1,5 @@
-import { acceptWords, isBelowAny } from './accept.js';
+import { type CodedText, coded } from '../../base/errors/coded-text.js';
+import { acceptable, isBelowAny } from './accept.js';
 import type { GateRules } from './judge.js';
 import { leastBad, leastCertainty, type Pair, pairsOf, pathOf, together } from './judge-routes.js';
 import { total } from './latency-buckets.js';
@@ -28,7 +29,7 @@ export function brokenBodies(
   before: TrafficWindow | undefined,
   after: TrafficWindow,
   { accepted, maxErrorRateIncrease }: GateRules,
-): string | undefined {
+): CodedText | undefined {
   const pairs = pairsOf(before, after).filter((pair) => pair.before.bodies !== undefined);
   const breaksOff = (pair: Pair, share: number): boolean =>
     hasRisen(pair, 'truncated', Math.max(share, maxErrorRateIncrease));
@@ -36,13 +37,14 @@ export function brokenBodies(
   const truncated =
     pairs.find((pair) => breaksOff(pair, truncatedShare.route)) ??
     (breaksOff(all, truncatedShare.service) ? all : undefined);
-  if (truncated !== undefined) return riseWords(truncated, 'truncated', 'broke off');
+  if (truncated !== undefined)
+    return coded('answers-broken', { detail: riseWords(truncated, 'truncated', 'broke off') });
   for (const pair of pairs.filter((one) => !isBelowAny(accepted, pathOf(one)))) {
     const kind = (['empty', ...typeKinds] as const).find((one) => hasRisen(pair, one, changedShare));
     // An answer that used to be empty or broken may have any type now.
     if (kind === undefined || !typeKinds.some((one) => shareOf(pair.before, one) > 0.5)) continue;
     const what = kind === 'empty' ? 'were empty' : `had ${typeWords[kind]}`;
-    return `${riseWords(pair, kind, what)}. ${acceptWords([pathOf(pair)])}`;
+    return acceptable(coded('answers-broken', { detail: riseWords(pair, kind, what) }), [pathOf(pair)]);
   }
   return undefined;
 }
@@ -52,7 +54,7 @@ export function abandonedRoute(
   before: TrafficWindow | undefined,
   after: TrafficWindow,
   { accepted, observeMs, maxErrorRateIncrease }: GateRules,
-): string | undefined {
+): CodedText | undefined {
   const share = Math.max(abandonedShare[observeMs > 0 ? 'starting' : 'later'], maxErrorRateIncrease);
   const byTime = after.ms / Math.max(1, before?.ms ?? 0);
   const pair = pairsOf(before, after).find(
@@ -63,9 +65,9 @@ export function abandonedRoute(
       // Long requests are logged when they end. At first only the abandoned ones have, so their share proves nothing.
       sample(one.after, 'abandoned').bad >= leastBad + 3 * byTime * sample(one.before, 'abandoned').bad,
   );
-  return (
-    pair && `${riseWords(pair, 'abandoned', 'took until the client gave up')}. ${acceptWords([pathOf(pair)])}`
-  );
+  if (pair === undefined) return undefined;
+  const detail = riseWords(pair, 'abandoned', 'took until the client gave up');
+  return acceptable(coded('requests-hung', { detail }), [pathOf(pair)]);
 }
 
 /** Whether clients that leave this soon would have left the old version about as often. False if that is unknown. */

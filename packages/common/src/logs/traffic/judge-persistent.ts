@@ -1,4 +1,5 @@
-import { acceptWords, isBelowAny } from './accept.js';
+import { type CodedText, coded } from '../../base/errors/coded-text.js';
+import { acceptable, isBelowAny } from './accept.js';
 import type { GateRules } from './judge.js';
 import { count, leastBad, leastCertainty, leastRise, type Pair, pairsOf, pathOf } from './judge-routes.js';
 import { total } from './latency-buckets.js';
@@ -20,13 +21,15 @@ interface Symptom {
   readonly leastRise: number;
   /** See `riseOf`. */
   readonly leastCertainty: number;
-  readonly text: string;
+  readonly failure: CodedText;
 }
 
 /** What `persistentFaults` finds. Texts are sentences with the figures. */
 export interface PersistentFaults {
   /** It fails the change. */
   readonly problem: string | undefined;
+  /** The problem with its codes. */
+  readonly failure?: CodedText;
   /** Requests hang, but the rules only warn about broken answers. */
   readonly warning: string | undefined;
   /** There are first signs, so more requests are worth waiting for. */
@@ -62,9 +65,11 @@ export function persistentFaults(
   ].filter((one) => hasRisen(one, { bad: total(one.bySecond), all: one.all }));
   const stops = ({ kind }: Symptom): boolean => kind === 'failed' || rules.brokenAnswers === 'stop';
   const found = symptoms.filter((one) => isPersistent(one, after.ms / 1000));
+  const failure = found.find(stops)?.failure;
   return {
-    problem: found.find(stops)?.text,
-    warning: found.find((one) => !stops(one))?.text,
+    problem: failure?.message,
+    ...(failure && { failure }),
+    warning: found.find((one) => !stops(one))?.failure.message,
     isSuspected: symptoms.some((one) => isSuspected(one, after.ms / 1000)),
   };
 }
@@ -89,7 +94,9 @@ function routeErrors({ before, after }: Pair): Symptom[] {
       all: count(after),
       leastRise,
       leastCertainty: routeCertainty.failed,
-      text: `${after.failed} of ${count(after)} requests failed for ${after.name} after the change, ${before.failed} of ${count(before)} before`,
+      failure: coded('requests-failed', {
+        detail: `${after.failed} of ${count(after)} requests failed for ${after.name} after the change, ${before.failed} of ${count(before)} before`,
+      }),
     },
   ];
 }
@@ -105,7 +112,9 @@ function serviceErrors(before: TrafficWindow, after: TrafficWindow, rules: GateR
       all: after.requests,
       leastRise: rules.maxErrorRateIncrease,
       leastCertainty,
-      text: `${after.errors} of ${after.requests} requests failed after the change, ${before.errors} of ${before.requests} before`,
+      failure: coded('requests-failed', {
+        detail: `${after.errors} of ${after.requests} requests failed after the change, ${before.errors} of ${before.requests} before`,
+      }),
     },
   ];
 }
@@ -129,10 +138,14 @@ function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): 
       leastRise: Math.max(hungShare, maxErrorRateIncrease),
       // Where long waits are usual, a minute may have had few of them by chance.
       leastCertainty: before.bad === 0 ? routeCertainty.hung : leastCertainty,
-      text:
-        `${total(bySecond)} of ${total(waits)} requests for ${name} hung after the change: each took until the client gave up ` +
-        `or it timed out. Before, ${before.bad} of ${before.all} took over ${stepSeconds(limit - 1).toFixed(1)}s. ` +
-        acceptWords([pathOf(pair)]),
+      failure: acceptable(
+        coded('requests-hung', {
+          detail:
+            `${total(bySecond)} of ${total(waits)} requests for ${name} hung after the change: each took until the client gave up ` +
+            `or it timed out. Before, ${before.bad} of ${before.all} took over ${stepSeconds(limit - 1).toFixed(1)}s`,
+        }),
+        [pathOf(pair)],
+      ),
     },
   ];
 }

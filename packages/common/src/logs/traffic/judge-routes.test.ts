@@ -1,5 +1,6 @@
 import t from 'tap';
-import { acceptWords, isBelowAny } from './accept.js';
+import { coded } from '../../base/errors/coded-text.js';
+import { acceptable, isBelowAny } from './accept.js';
 import { gateRules, judge } from './judge.js';
 import { bucketOf, noLatencies } from './latency-buckets.js';
 import { outcomeOf, type TrafficWindow } from './window.js';
@@ -56,7 +57,15 @@ t.test('a refusal names flag and key, either of which accepts it; older clusters
   const text =
     '100 of 100 requests for GET /orders/{id} were answered with 404 after the change, 12 of 612 before. ' +
     'If that is intended, apply it with --accept /orders, or add "/orders" to rollout.gate.accept in the spec';
-  t.strictSame(judge(shop, after, rules), { verdict: 'fail', reason: text });
+  const parts = [
+    { code: 'answers-changed', args: { detail: text.split('. ')[0] } },
+    { code: 'can-accept', args: { path: '/orders' } },
+  ];
+  t.strictSame(judge(shop, after, rules), {
+    verdict: 'fail',
+    reason: text,
+    failure: { message: text, parts },
+  });
   t.match(judge(shop, after, gateRules({ observeMs: 10_000 })), { verdict: 'pass', warning: text });
   const accepting = (path: string) => judge(shop, after, gateRules({ ...policy, accepted: [path] }));
   t.same(
@@ -68,6 +77,7 @@ t.test('a refusal names flag and key, either of which accepts it; older clusters
 });
 
 t.test("text from a log doesn't become part of the command", (t) => {
+  const acceptWords = (paths: string[]) => acceptable(coded('abandoned', {}), paths).message;
   t.match(acceptWords(['/a/$(reboot)/b']), '--accept /a,');
   t.match(acceptWords(['/a/b', '/a/c']), '--accept /a,');
   t.match(acceptWords(['/a b']), '--accept /,');

@@ -1,5 +1,6 @@
+import { type CodedText, coded } from '../../base/errors/coded-text.js';
 import type { IntendedAnswers } from '../../wire/proto/index.js';
-import { acceptWords, isBelowAny } from './accept.js';
+import { acceptable, isBelowAny } from './accept.js';
 import { isIntended } from './intended.js';
 import { riseOf } from './statistics.js';
 import { type RouteAnswers, sumOfRoutes, type TrafficWindow } from './window.js';
@@ -37,7 +38,7 @@ export function changedAnswers(
     accepted,
     intended,
   }: { readonly accepted: readonly string[]; readonly intended: readonly IntendedAnswers[] },
-): string | undefined {
+): CodedText | undefined {
   const pairs = pairsOf(before, after).filter(
     (pair) => !isBelowAny(accepted, pathOf(pair)) && !isIntended(intended, hostOf(pair), pathOf(pair)),
   );
@@ -62,10 +63,10 @@ export function changedAnswers(
     .filter((pair) => pair.before.served > 0 && pair.after.refused > 0 && pair.after.served === 0)
     .concat(moved);
   const more = moved.length > 1 ? `; ${moved.length - 1} more of its routes changed too` : '';
-  return (
+  const detail =
     `${share(worst.after, 'refused')} requests for ${name} were answered with ${status} after the change, ` +
-    `${share(worst.before, 'refused')} before${more}. ${acceptWords(paths.map(pathOf))}`
-  );
+    `${share(worst.before, 'refused')} before${more}`;
+  return acceptable(coded('answers-changed', { detail }), paths.map(pathOf));
 }
 
 /** `scale`: requests that are expected now for each one before. */

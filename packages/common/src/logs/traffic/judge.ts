@@ -1,4 +1,5 @@
 import { formatDuration } from '../../base/config/duration.js';
+import { type CodedText, coded } from '../../base/errors/coded-text.js';
 import { counted } from '../../base/text/listed.js';
 import { gateDefaults } from '../../model/spec/gate-defaults.js';
 import type { GatePolicy, IntendedAnswers } from '../../wire/proto/index.js';
@@ -64,7 +65,8 @@ export function gateRules(
 /** `watch`: not decided yet. The reason is a sentence with the figures. */
 export type Judgment = (
   | { readonly verdict: 'watch' }
-  | { readonly verdict: 'pass' | 'fail'; readonly reason: string }
+  | { readonly verdict: 'pass'; readonly reason: string }
+  | { readonly verdict: 'fail'; readonly reason: string; readonly failure: CodedText }
 ) & { readonly warning?: string };
 
 /** Seconds added to the allowed latency, for the noise of services that answer in less than a millisecond. */
@@ -94,25 +96,30 @@ const suspectedMs = 28_000;
 export function judge(before: TrafficWindow | undefined, after: TrafficWindow, rules: GateRules): Judgment {
   const mayWarmUp = rules.observeMs > 0 && after.ms < warmUpMs;
   const slow = latencyProblem(before, after, rules);
-  const problem =
-    errorProblem(before, after, rules) ??
-    (mayWarmUp && rules.adapts && !rules.comparesLatency ? undefined : slow) ??
-    // An operator who allows that many errors doesn't expect single routes to be held to less.
-    (rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined);
-  if (problem !== undefined) return { verdict: 'fail', reason: problem };
+  const errors = errorProblem(before, after, rules);
+  if (errors !== undefined) return fail(coded('requests-failed', { detail: errors }));
+  if (slow !== undefined && !(mayWarmUp && rules.adapts && !rules.comparesLatency))
+    return fail(coded('requests-slower', { detail: slow }));
+  // An operator who allows that many errors doesn't expect single routes to be held to less.
+  const route = rules.maxErrorRateIncrease < 0.2 ? failedRoute(before, after) : undefined;
+  if (route !== undefined) return fail(coded('requests-failed', { detail: route }));
   const changed = changedAnswers(before, after, rules);
-  if (changed !== undefined && rules.changedAnswers === 'stop') return { verdict: 'fail', reason: changed };
+  if (changed !== undefined && rules.changedAnswers === 'stop') return fail(changed);
   const abandoned = abandonedRoute(before, after, rules);
   const broken = brokenBodies(before, after, rules) ?? (mayWarmUp ? undefined : abandoned);
-  if (broken !== undefined && rules.brokenAnswers === 'stop') return { verdict: 'fail', reason: broken };
+  if (broken !== undefined && rules.brokenAnswers === 'stop') return fail(broken);
   const persistent = persistentFaults(before, after, rules);
-  if (persistent.problem !== undefined) return { verdict: 'fail', reason: persistent.problem };
-  const tolerated = broken ?? persistent.warning;
-  const warning = changed ?? (tolerated && `${tolerated}. ${brokenAnswersHint}`);
+  if (persistent.failure !== undefined) return fail(persistent.failure);
+  const tolerated = broken?.message ?? persistent.warning;
+  const warning = changed?.message ?? (tolerated && `${tolerated}. ${brokenAnswersHint}`);
   const isSuspected = persistent.isSuspected && rules.adapts && rules.observeMs > 0 && after.ms < suspectedMs;
   if (isSuspected || (mayWarmUp && (slow ?? abandoned)) || after.ms < timeFor(before, after, rules))
     return { verdict: 'watch', ...(warning && { warning }) };
   return { verdict: 'pass', reason: described(before, after, rules), ...(warning && { warning }) };
+}
+
+function fail(failure: CodedText): Judgment {
+  return { verdict: 'fail', reason: failure.message, failure };
 }
 
 /** Ends a warning about answers that a visitor can't use. */

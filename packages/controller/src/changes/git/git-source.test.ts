@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { acceptWords } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
@@ -268,7 +267,14 @@ t.test('answers, streams and errors advise a push, except during a pause', { ski
       failedRevision: 3,
       convergingHash: '',
     },
-    failure: { service: 'web', step: 'conf', message: acceptWords(['/old']), undone: true, untouched: true },
+    failure: {
+      service: 'web',
+      step: 'conf',
+      message:
+        'It is gone. If that is intended, apply it with --accept /old, or add "/old" to rollout.gate.accept in the spec',
+      undone: true,
+      untouched: true,
+    },
   });
   agent.behavior = 'converge';
   t.match((await settled(controller)).waiting?.text, 'shoal git retry --accept /old');

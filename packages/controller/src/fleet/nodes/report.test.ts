@@ -136,7 +136,7 @@ t.test('a full report replaces everything, a partial one only its parts', async 
     state: 'FAILED',
     failedHash: 'h2',
     failedRevision: 2,
-    failure: { ...failure, lastingSteps: [] },
+    failure: { ...failure, lastingSteps: [], parts: [] },
   });
   t.match(third, {
     runningHash: 'h1',

@@ -220,7 +220,7 @@ t.test('requests end with an answer, a timeout or the connection', async (t) => 
   t.same(await repair({ repaired: steps }), steps);
   await t.rejects(repair({ error: 'no service "x"' }), { code: 'failed_precondition', message: /"x"/ });
   const failed = { service: 'web', step: 'conf', message: 'no', output: 'emerg', undone: true };
-  const failure = { ...failed, untouched: false, lastingSteps: [] };
+  const failure = { ...failed, untouched: false, lastingSteps: [], parts: [] };
   await t.rejects(repair({ failure }), {
     code: 'step_failed',
     message: /^a: web\/conf: no; .* undone\nemerg$/,

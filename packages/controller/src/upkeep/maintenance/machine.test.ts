@@ -1,4 +1,4 @@
-import { acceptWords, type NodeView } from '@shoal/common';
+import type { NodeView } from '@shoal/common';
 import { t } from 'tap';
 import { unhealthyService } from './conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
@@ -206,8 +206,12 @@ t.test("a failed gate doesn't advise the flag of a rollout", async (t) => {
   const { run } = new Scene('ab')
     .answer('a')
     .answer('a')
-    .answer('a', 'failed', acceptWords(['/sale']));
-  t.equal(run.cause, 'a: If that is intended, add "/sale" to rollout.gate.accept in the spec');
+    .answer(
+      'a',
+      'failed',
+      'It is gone. If that is intended, apply it with --accept /sale, or add "/sale" to rollout.gate.accept in the spec',
+    );
+  t.equal(run.cause, 'a: It is gone. If that is intended, add "/sale" to rollout.gate.accept in the spec');
 });
 
 t.test('a restart begins with the unhealthy nodes', async (t) => {

@@ -31,6 +31,7 @@ import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
 import type { EnrollmentClient as _shoal_v1_EnrollmentClient, EnrollmentDefinition as _shoal_v1_EnrollmentDefinition } from './shoal/v1/Enrollment.js';
+import type { FailurePart as _shoal_v1_FailurePart, FailurePart__Output as _shoal_v1_FailurePart__Output } from './shoal/v1/FailurePart.js';
 import type { FindDataRequest as _shoal_v1_FindDataRequest, FindDataRequest__Output as _shoal_v1_FindDataRequest__Output } from './shoal/v1/FindDataRequest.js';
 import type { FindDataResult as _shoal_v1_FindDataResult, FindDataResult__Output as _shoal_v1_FindDataResult__Output } from './shoal/v1/FindDataResult.js';
 import type { FullOfferRequest as _shoal_v1_FullOfferRequest, FullOfferRequest__Output as _shoal_v1_FullOfferRequest__Output } from './shoal/v1/FullOfferRequest.js';
@@ -167,6 +168,7 @@ export interface ProtoGrpcType {
        * sees a secret from a caller that was talked into trusting another CA.
        */
       Enrollment: SubtypeConstructor<typeof grpc.Client, _shoal_v1_EnrollmentClient> & { service: _shoal_v1_EnrollmentDefinition }
+      FailurePart: MessageTypeDefinition<_shoal_v1_FailurePart, _shoal_v1_FailurePart__Output>
       FindDataRequest: MessageTypeDefinition<_shoal_v1_FindDataRequest, _shoal_v1_FindDataRequest__Output>
       FindDataResult: MessageTypeDefinition<_shoal_v1_FindDataResult, _shoal_v1_FindDataResult__Output>
       FullOfferRequest: MessageTypeDefinition<_shoal_v1_FullOfferRequest, _shoal_v1_FullOfferRequest__Output>

@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { RollbackFailure as _shoal_v1_RollbackFailure, RollbackFailure__Output as _shoal_v1_RollbackFailure__Output } from '../../shoal/v1/RollbackFailure.js';
+import type { FailurePart as _shoal_v1_FailurePart, FailurePart__Output as _shoal_v1_FailurePart__Output } from '../../shoal/v1/FailurePart.js';
 
 export interface StepFailure {
   'service'?: (string);
@@ -33,6 +34,10 @@ export interface StepFailure {
    * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
    */
   'rollbackFailure'?: (_shoal_v1_RollbackFailure | null);
+  /**
+   * The message as codes: the root cause first, then what followed from it, and advice. Agents before 0.4 send none.
+   */
+  'parts'?: (_shoal_v1_FailurePart)[];
   '_rollbackFailure'?: "rollbackFailure";
 }
 
@@ -67,5 +72,9 @@ export interface StepFailure__Output {
    * A service that didn't work after the rollback. It doesn't make `undone` false. Agents before 0.4 don't check that.
    */
   'rollbackFailure'?: (_shoal_v1_RollbackFailure__Output | null);
+  /**
+   * The message as codes: the root cause first, then what followed from it, and advice. Agents before 0.4 send none.
+   */
+  'parts': (_shoal_v1_FailurePart__Output)[];
   '_rollbackFailure'?: "rollbackFailure";
 }

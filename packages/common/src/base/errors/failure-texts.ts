@@ -1,0 +1,129 @@
+/**
+ * The wording of each failure of a change, by its code. `{name}` is an argument, and `{cause}` is the text of the parts
+ * before this one. Codes and the names of their arguments are stored and sent, so they never change.
+ */
+export const failureTexts = {
+  // Health, rehearsal and traffic
+  'not-healthy': 'not healthy within {deadline}: {detail}',
+  'no-longer-healthy': 'no longer healthy: {detail}',
+  'process-ended-at-start': 'the process ended right after its start',
+  'process-ended': "the process of {service} didn't stay up",
+  'process-replaced': 'the process of {service} was replaced by another one (pid {before}, now {now})',
+  'copy-failed': 'the second copy, which must listen on port {port}, failed: {cause}',
+  'proxy-not-ready': '{detail}',
+  'rehearsal-worse': '{detail}',
+  'backends-lost': '{detail}',
+  'port-closed': '{origin} no longer answers, and the service had {requests} requests in the last minute',
+  'requests-failed': '{detail}',
+  'requests-slower': '{detail}',
+  'requests-hung': '{detail}',
+  'answers-changed': '{detail}',
+  'answers-broken': '{detail}',
+
+  // Guards and tasks
+  'restart-refused': 'the restart was refused, because {detail}. Bring another node back first',
+  'task-refused': '{detail}',
+  'hand-over-refused': 'the {change} was refused: {detail}',
+  'task-record-deleted': 'the record of the task {task} was deleted',
+  'task-result-unknown':
+    'the result of the task {task} is unknown: {detail}. See: shoal task show {service} {run}',
+  'task-failed': 'the task {task} failed: {detail}',
+
+  // The change as a whole
+  abandoned: 'another revision was requested, so this one was abandoned',
+  'interrupted-too-often': 'the agent was interrupted {times} times during this attempt',
+  'refused-by-controller': '{detail}',
+  'rollback-failed': '{cause}. Rollback failed: {service}/{step}: {detail}',
+  'rollback-also-failed': '{cause}; {service}/{step}: {detail}',
+  'rollback-not-working': '{cause}; {service}: {detail}',
+  'version-kept':
+    '{cause}. {services} keeps the new version on this node, because the old one may not work after its task',
+  'kept-drained': '{cause}. {service} is drained while other instances serve',
+
+  // Steps
+  'still-differs': 'the step was applied, but its check still finds a difference: {detail}',
+  'config-invalid': 'the new {path} is invalid: {detail}',
+  'certificate-invalid': '{cause}. {detail}',
+  'step-timeout': 'the step took longer than its timeout of {timeout}',
+  'step-timeout-waiting': 'the step took longer than its timeout of {timeout}: {cause}',
+  'port-in-use': '{detail}',
+  'package-refused': '{detail}',
+  'package-lookup-failed': '{detail}',
+  'package-manager-failed': '{detail}',
+  'download-failed': '{detail}',
+  'controller-packages-unavailable': "{cause}. The controller's packages are unavailable, too",
+  'port-needed-twice':
+    '{port} is needed by two services, "{other}" and "{service}". Give one of them another port.',
+  'port-still-in-use':
+    '{port} is still in use by the service "{other}" ({process}) when "{service}" needs it. Choose another port, or change "{other}" first.',
+  'accounts-unreadable': "getent can't read the {database} database",
+  'adopted-needs-systemd': 'adopted services need the supervisor systemd',
+  'adopted-not-running': "{unit} doesn't run {program} on this host. Install and start it first",
+  'adopted-file-outside': '{path} is outside the configuration directories of {program}',
+  'package-manager-busy': '{manager} is in use by {holder}',
+  'apt-missing': "package steps need apt, which this host doesn't have",
+  'archive-rejected': '{source} was rejected: {detail}',
+  'archive-unreadable': "{source} can't be read: {detail}",
+  'not-a-directory': "{path} exists and isn't a directory",
+  'archive-target-in-use':
+    "{path} isn't empty and wasn't created by an archive step. Choose a directory that nothing else uses",
+  'archive-missing': "archive {source} doesn't exist",
+  'archive-checksum': '{source} has the SHA-256 {found}, expected {expected}',
+  'archive-no-space':
+    'no space left on the disk: {source} unpacks to {bytes} bytes, {directory} has {free} free',
+  'archive-not-unpacked': "{source} can't be unpacked: {detail}",
+  'archive-incomplete': '{source} doesn\'t contain {path}, which the step names under "creates"',
+  'package-removes-others': 'installing package "{name}" would remove {others}, which can\'t be undone',
+  'package-version-gone':
+    'this host\'s dnf repositories no longer have the installed version of package "{name}", so the change couldn\'t be undone. Add a repository that has it, or run on the host: dnf install {wanted}',
+  'download-needs-controller': '{source} needs a controller. On a standalone host, use a URL',
+  'not-a-file': "{path} exists and isn't a file",
+  'download-checksum': '{source} has the SHA-256 {found}, expected {expected}. It was not installed',
+  'hosts-not-text': '{path} is binary or UTF-16, expected plain text',
+  'hosts-too-large': '{path} is larger than {limit} bytes',
+  'check-timeout': 'the check of {step} took longer than {seconds} s',
+  'download-too-large': '{source} has {bytes} bytes, the limit is {limit} (maxBytes)',
+  'download-no-space':
+    'no space left on the disk: {source} needs {needed} MB, {directory} has {free} MB free',
+  'download-exceeds-limit': '{source} has more than {limit} bytes (maxBytes)',
+  'validator-missing': "the program that validates {path} isn't installed",
+  'group-id-differs':
+    'group {name} has the id {found}, expected {expected}. Changing it would leave files with the old id',
+  'group-id-taken': "group {name} can't have the id {id}: group {holder} has it",
+  'hosts-conflict': '{path} has a conflicting entry: {entry}. Remove it, or change the step',
+  'download-refused': '{url} answered {status}',
+  'redirect-loop': '{url} redirects more than {limit} times',
+  'redirect-invalid': '{url} redirects to an invalid URL',
+  'redirect-refused': "{url} redirects from {from} to {to}, which isn't allowed",
+  'dpkg-missing': "package steps need Debian packages (apt), which this host doesn't have",
+  'package-backup-failed': "{detail}. Without a backup this change can't be undone",
+  'not-a-link': '{path} exists and is not a link or file',
+  'program-missing': "{program} isn't installed",
+  'selinux-boolean-unknown': 'this host\'s SELinux policy has no boolean "{name}"',
+  'selinux-port-taken':
+    'port {port} has the SELinux type {found} on this host, expected {expected}. Choose another port, or run: semanage port -d -p tcp {port}',
+  'unit-masked': '{unit} is masked. To unmask it: systemctl unmask {unit}',
+  'archive-special-file': 'the archive was rejected: {path} is not a file, directory or link',
+  'archive-too-many-entries': 'the archive was rejected: it has more than {limit} entries (maxEntries)',
+  'archive-too-large': 'the archive was rejected: it unpacks to more than {limit} bytes (maxBytes)',
+  'archive-hard-link': 'the archive was rejected: {path} is a hard link to a file outside',
+  'user-id-differs':
+    'user {name} has the id {found}, expected {expected}. Changing it would leave files with the old id',
+  'wait-timeout': 'timed out after {timeout}: {detail}',
+  'command-failed': '{detail}',
+  other: '{detail}',
+
+  // Additions to any cause
+  detail: '{cause}: {detail}',
+  'last-output': '{cause}; last output: {line}',
+  'disk-full': '{cause}',
+  'can-drain': '{cause}, or accept the downtime: shoal node drain {node} --service {service}',
+  'can-fetch-package': '{cause}. To serve it from the controller, run there: shoal package fetch {name}',
+  'can-accept': {
+    // Controllers of 0.3 look for these words.
+    apply:
+      '{cause}. If that is intended, apply it with --accept {path}, or add "{path}" to rollout.gate.accept in the spec',
+    git: '{cause}. If that is intended, run shoal git retry --accept {path}, or add "{path}" to rollout.gate.accept in the spec',
+    maintenance: '{cause}. If that is intended, add "{path}" to rollout.gate.accept in the spec',
+  },
+} as const;
