@@ -1,4 +1,4 @@
-import type { ServiceEvidence__Output } from '@shoal/common';
+import { coded, type ServiceEvidence__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
@@ -339,11 +339,8 @@ async function verify(step: RenderedStep, service: RenderedService, attempt: Ste
     !isStopped(service.name, attempt.host.state.current) &&
     (await supervisor.status(service.process)).state !== 'running'
   )
-    throw new StepError(
-      'the process ended right after its start',
-      await supervisor.lastOutput(service.process),
-    );
-  throw new StepError(`the step was applied, but its check still finds a difference: ${after.difference}`);
+    throw new StepError(coded('process-ended-at-start', {}), await supervisor.lastOutput(service.process));
+  throw new StepError(coded('still-differs', { detail: after.difference }));
 }
 
 async function gate(change: ServiceChange): Promise<void> {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { type Logger, redactTexts } from '@shoal/common';
+import { coded, type Logger, redactTexts } from '@shoal/common';
 import type { TrafficReader } from '../../observe/traffic/window.js';
 import type { SecretStore } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
@@ -292,7 +292,7 @@ const supersededStep = 'superseded';
 const abandoned: Failure = {
   service: '',
   step: supersededStep,
-  message: 'another revision was requested, so this one was abandoned',
+  ...coded('abandoned', {}),
   output: '',
   undone: false,
   superseded: true,
@@ -305,6 +305,6 @@ async function interrupted(journal: Journal): Promise<Outcome> {
 
 function interruptedTooOften(journal: Journal): Failure {
   const last = journal.begun().at(-1);
-  const message = `the agent was interrupted ${journal.timesResumed() + 1} times during this attempt`;
-  return { service: last?.service ?? '', step: last?.step ?? 'begin', message, output: '', undone: false };
+  const text = coded('interrupted-too-often', { times: journal.timesResumed() + 1 });
+  return { service: last?.service ?? '', step: last?.step ?? 'begin', ...text, output: '', undone: false };
 }

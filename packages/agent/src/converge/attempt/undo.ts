@@ -5,6 +5,7 @@ import type { HostAccess } from '../context/host-access.js';
 import { Interrupted } from '../context/signals.js';
 import type { Applied, Failure, ServiceInForce } from '../model/state.js';
 import { isStopped, setApplied } from '../model/state.js';
+import { StepFailed, withFailedRollback } from '../model/step-failed.js';
 import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
@@ -34,15 +35,16 @@ export async function undoAttempt(
 ): Promise<Failure> {
   const { journal, host, progress, backgroundUpdates } = attempt;
   if (backgroundUpdates) progress.enter('undoing');
-  const problems: string[] = [];
+  const problems: StepFailed['failure'][] = [];
   /** Reports the text that `act` resolves with, or its error. */
   const tried = async (service: string, step: string, act: () => Promise<unknown>) => {
     try {
       const text = await act();
       if (typeof text === 'string') progress.event(service, step, 'undone', text);
     } catch (thrown) {
-      const { message, output } = StepError.of(thrown);
-      problems.push(`${service}/${step}: ${message}`);
+      const problem = new StepFailed(service, step, thrown).failure;
+      const { message, output } = problem;
+      problems.push(problem);
       const text = `rollback failed: ${message}${output === '' ? '' : `\n${output}`}`;
       progress.event(service, step, 'failed', text);
     }
@@ -116,9 +118,7 @@ export async function undoAttempt(
       ...(rollbackFailure && { rollbackFailure }),
       ...(lastingSteps.length > 0 && { lastingSteps }),
     };
-  if (rollbackFailure) problems.push(`${rollbackFailure.service}: ${rollbackFailure.message}`);
-  const message = `${failure.message.replace(/\.$/, '')}. Rollback failed: ${problems.join('; ')}`;
-  return { ...failure, undone: false, message };
+  return withFailedRollback(failure, problems, rollbackFailure);
 }
 
 function stopsSlowly({ process }: { readonly process: ProcessSpec }): boolean {
