@@ -58,6 +58,7 @@ export * from './base/errors/message-of.js';
 export * from './base/errors/problems.js';
 export * from './base/errors/reasons.js';
 export * from './base/errors/shoal-error.js';
+export * from './base/errors/spec-words.js';
 export * from './base/errors/status.js';
 export * from './base/files/disk-space.js';
 export * from './base/files/file-parts.js';

@@ -159,7 +159,7 @@ Services:
       Remove the comments, check the plan, and apply the spec again. A JSON file that you load with `!include` can keep
       its comments, if you apply it with a newer `shoal` command.
   blueprint-faulty:
-    shows: ["… uses …, in which … to get the corrected version"]
+    shows: ["… uses …, in which …"]
     means: The service runs an old version of a built-in blueprint, which has the known fault that the message describes.
     remedy: If the spec pins the version, as in `nginx@1.1.0`, remove the `@` and the number. Then apply the spec again.
 

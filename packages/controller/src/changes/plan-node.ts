@@ -12,11 +12,12 @@ function servicesOf(manifest: CompiledManifest | undefined): Map<string, string>
 export function knownRefusal(
   known: readonly { readonly hash: string; readonly failure: FailureView }[],
   hash: string,
-): string {
+): Pick<PlanNode, 'refused' | 'refusedServices'> {
   const failure = known.find((one) => one.hash === hash)?.failure;
-  if (failure === undefined) return '';
-  const { service, step, message } = failure;
-  return `${service === '' ? step : `${service}/${step}`}: ${message}`;
+  if (failure === undefined) return { refused: '' };
+  const { service, step, message, parts = [] } = failure;
+  const refusedServices = [...new Set([service, ...parts.flatMap(({ args }) => args['service'] ?? [])])];
+  return { refusedServices, refused: `${service === '' ? step : `${service}/${step}`}: ${message}` };
 }
 
 /** What a manifest would change on a node, compared to its current target and to what it runs. */

@@ -53,7 +53,8 @@ export async function editSpec(
       3,
     );
     throw new ShoalError('spec-edit-blocked', `YAML anchors or merge keys prevent changing only ${paths}`, {
-      hint: 'Other parts of the spec share these values. Make the change in the text of the spec, and apply it.',
+      hint: ({ apply }) =>
+        `Other parts of the spec share these values. Make the change in the text of the spec, and ${apply} it.`,
       actions: [
         {
           code: 'edit-spec',

@@ -247,14 +247,10 @@ export class SpecPlanner {
     const present = manifests.at(place, targets.get(place.name)?.revision ?? 0);
     const known = present === undefined || ShoalError.is(present) ? undefined : present;
     const measured = nodes.measured(place.name);
-    const planned = {
-      ...planNode(place.name, known, next, measured?.runningHash ?? ''),
-      refused: knownRefusal(
-        [...(measured?.failed ? [measured.failed] : []), ...this.#failedNow(place)],
-        next.hash,
-      ),
-    };
-    if (planned.action === 'same') return { ...planned, refused: '' };
+    const change = planNode(place.name, known, next, measured?.runningHash ?? '');
+    if (change.action === 'same') return change;
+    const failures = [...(measured?.failed ? [measured.failed] : []), ...this.#failedNow(place)];
+    const planned = { ...change, ...knownRefusal(failures, next.hash) };
     nodes.offers.check(nodes.connection(place.name), next);
     if (!onNodes) return planned;
     return this.#dryRun(planned, next, creation, spec);

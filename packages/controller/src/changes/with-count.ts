@@ -1,4 +1,4 @@
-import { meantOrKnown, parseSpecAsync, ShoalError, setInYamlAsync } from '@shoal/common';
+import { meantOrKnown, parseSpecAsync, ShoalError, type SpecWords, setInYamlAsync } from '@shoal/common';
 import type { SpecText } from './spec-checker.js';
 
 /**
@@ -16,7 +16,8 @@ export async function withCount(
     const meant = meantOrKnown(name, Object.keys(spec.services));
     throw new ShoalError('service-unknown', `There is no service "${name}"${meant}`);
   }
-  const hint = `Write "count: ${count}" into services.${name} of your spec, and apply it.`;
+  const hint = ({ apply }: SpecWords) =>
+    `Write "count: ${count}" into services.${name} of your spec, and ${apply} it.`;
   if (service.count === undefined)
     throw new ShoalError('service-not-scalable', `Service ${name} has no count: it runs on all its nodes`, {
       hint,

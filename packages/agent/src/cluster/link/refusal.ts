@@ -1,4 +1,4 @@
-import type { NodeReport, StepEvent } from '@shoal/common';
+import { coded, type NodeReport, type StepEvent } from '@shoal/common';
 
 /**
  * An offer that was rejected before it started, because its manifest isn't trusted or the node has no lease.
@@ -24,7 +24,7 @@ export function withRefusal(report: NodeReport, refusal: Refusal | undefined): N
     failure: {
       service: '',
       step: refusal.step,
-      message: refusal.message,
+      ...coded('offer-refused', { detail: refusal.message }),
       output: '',
       undone: true,
       untouched: true,

@@ -1,7 +1,7 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { parseEnv } from 'node:util';
-import type { AdoptableProgram } from '@shoal/common';
+import { type AdoptableProgram, coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { haproxy } from './haproxy.js';
@@ -70,10 +70,8 @@ export async function runningUnit(
     const failure = failureOf(program, result, timeoutMs);
     if (failure === undefined) return;
     const output = result.lines.map(maskSecrets);
-    throw new StepError(
-      `${what} is invalid: ${output.find((line) => /emerg|alert|error/i.test(line)) ?? failure}`,
-      output,
-    );
+    const detail = output.find((line) => /emerg|alert|error/i.test(line)) ?? failure;
+    throw new StepError(coded('adopted-config-invalid', { what, detail }), output);
   };
   return { ...invocation, pid, canReload: program !== 'krakend' && one('CanReload') === 'yes', validate };
 }

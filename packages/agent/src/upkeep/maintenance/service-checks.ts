@@ -1,4 +1,4 @@
-import { type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow, wordParts } from '@shoal/common';
+import { failureText, type GatePolicy, gateRules, judge, quorumOf, type TrafficWindow } from '@shoal/common';
 import { handOverRefusal } from '../../converge/attempt/hand-over.js';
 import type { Converger } from '../../converge/converger.js';
 import { drainProgress } from '../../converge/drain/progress.js';
@@ -141,7 +141,7 @@ export class ServiceChecks {
         if (after === undefined || rules.observeMs === 0 || isLeftOut(name)) return [];
         const judgment = judge(usual, { ...after, ms }, rules);
         if (judgment.verdict === 'fail')
-          throw new StepError(`${name}: ${wordParts(judgment.failure.parts, 'maintenance')}`);
+          throw new StepError(`${name}: ${failureText(judgment.failure, 'maintenance')}`);
         const figures =
           after.requests === 0 ? 'no requests' : `${after.errors} of ${after.requests} requests failed`;
         return [judgment.verdict === 'pass' ? `${name}: ${figures}` : undefined];

@@ -1,3 +1,4 @@
+import type { FailurePart } from '../../base/errors/coded-text.js';
 import type { Integer, Timestamp } from '../../base/numbers.js';
 import type { DriftPolicy } from '../../model/spec/spec.js';
 import type { MemberState } from '../../model/template/member-view.js';
@@ -13,6 +14,8 @@ export interface FailureView {
   /** Id of the step, or `health`, `rehearsal`, `gate`, `deadline`. */
   readonly step: string;
   readonly message: string;
+  /** The message as codes, the root cause first. Absent: there is only the text. */
+  readonly parts?: readonly FailurePart[];
   /** The last lines that the failed command printed. */
   readonly output: string;
   /** The node was rolled back. */

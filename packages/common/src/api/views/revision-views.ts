@@ -148,6 +148,8 @@ export interface PlanNode {
   readonly note: string;
   /** The error of the last attempt if exactly this change failed there before; otherwise empty. */
   readonly refused: string;
+  /** The services that `refused` quotes; an empty name stands for the node itself. Absent: it is empty. */
+  readonly refusedServices?: readonly string[];
 }
 
 /** Where a service with a count would run, and why. */

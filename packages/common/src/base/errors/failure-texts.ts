@@ -32,6 +32,13 @@ export const failureTexts = {
   // The change as a whole
   abandoned: 'another revision was requested, so this one was abandoned',
   'interrupted-too-often': 'the agent was interrupted {times} times during this attempt',
+  'offer-refused': '{detail}',
+  'compile-failed': '{detail}',
+  'deadline-offline': "It lost its connection and didn't reconnect within {limit} of the offer",
+  'deadline-retrying': 'It still failed after {attempts} attempts: {detail}',
+  'deadline-passed': "It didn't finish within {limit} (rollout.nodeDeadline). {detail}",
+  'deadline-extended-passed':
+    "It didn't finish within {limit} (rollout.nodeDeadline) and {extra} for the timeouts of its services. {detail}",
   'refused-by-controller': '{detail}',
   'rollback-failed': '{cause}. Rollback failed: {service}/{step}: {detail}',
   'rollback-also-failed': '{cause}; {service}/{step}: {detail}',
@@ -57,6 +64,7 @@ export const failureTexts = {
   'port-still-in-use':
     '{port} is still in use by the service "{other}" ({process}) when "{service}" needs it. Choose another port, or change "{other}" first.',
   'accounts-unreadable': "getent can't read the {database} database",
+  'adopted-config-invalid': '{what} is invalid: {detail}',
   'adopted-needs-systemd': 'adopted services need the supervisor systemd',
   'adopted-not-running': "{unit} doesn't run {program} on this host. Install and start it first",
   'adopted-file-outside': '{path} is outside the configuration directories of {program}',
@@ -120,7 +128,7 @@ export const failureTexts = {
   'can-drain': '{cause}, or accept the downtime: shoal node drain {node} --service {service}',
   'can-fetch-package': '{cause}. To serve it from the controller, run there: shoal package fetch {name}',
   'can-accept': {
-    // Controllers of 0.3 look for these words.
+    // Controllers of 0.3 and `rewordReleased` look for these words.
     apply:
       '{cause}. If that is intended, apply it with --accept {path}, or add "{path}" to rollout.gate.accept in the spec',
     git: '{cause}. If that is intended, run shoal git retry --accept {path}, or add "{path}" to rollout.gate.accept in the spec',

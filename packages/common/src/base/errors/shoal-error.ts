@@ -1,6 +1,7 @@
 import { messageOf } from './message-of.js';
 import type { NoticeAction } from './notice.js';
 import { type ErrorReason, errorReasons } from './reasons.js';
+import { type SpecWords, specWords } from './spec-words.js';
 
 /**
  * The kinds of failure. Each maps to a gRPC status, an HTTP status and an exit code (`errors/status.ts`).
@@ -49,8 +50,8 @@ export interface Problem {
 }
 
 export interface ShoalErrorOptions {
-  /** What to do next: a sentence or a command. */
-  readonly hint?: string;
+  /** What to do next: a sentence or a command. A function, if it asks for a change of the spec. */
+  readonly hint?: string | ((words: SpecWords) => string);
   /** All problems, if there can be several (validation). */
   readonly problems?: readonly Problem[];
   /** The hint as data: the console links to these actions. */
@@ -79,6 +80,8 @@ export class ShoalError extends Error {
   /** The exact cause, by its stable name (docs/reference/errors.md), or the code if the cause has no name. */
   readonly reason: string;
   readonly hint: string | undefined;
+  /** Replaces the hint in a cluster that follows Git. It isn't part of the JSON. */
+  declare readonly gitHint?: string;
   readonly problems: readonly Problem[];
   readonly actions: readonly NoticeAction[];
 
@@ -91,7 +94,9 @@ export class ShoalError extends Error {
     this.name = 'ShoalError';
     this.code = codeOf(cause);
     this.reason = options.reason ?? cause;
-    this.hint = options.hint;
+    const { hint } = options;
+    this.hint = typeof hint === 'function' ? hint(specWords.apply) : hint;
+    if (typeof hint === 'function') this.gitHint = hint(specWords.git);
     this.problems = options.problems ?? [];
     this.actions = options.actions ?? [];
     Object.defineProperty(this, brand, { value: true });

@@ -27,7 +27,7 @@ export function swallowedKeyWarnings({ services }: Spec): { service: string; tex
     );
     if (places.length === 0) return [];
     const more = places.length > 3 ? `, and ${places.length - 3} more` : '';
-    const text = `${service} has settings that may have no effect, because a // or /* comment was read as part of them: ${places.slice(0, 3).join(', ')}${more}. Remove the comments, and apply the spec again`;
+    const text = `${service} has settings that may have no effect, because a // or /* comment was read as part of them: ${places.slice(0, 3).join(', ')}${more}. Remove the comments from the spec`;
     return { service, text };
   });
 }

@@ -83,7 +83,7 @@ function* referencesIn(text: string, names: ReadonlyMap<string, string>): Corout
   if (shared === undefined) return found;
   const message = `An anchor in the spec uses "${shared.name}" both as a node and as another value`;
   throw new ShoalError('node-rename-blocked', message, {
-    hint: 'Replace its aliases by their values, apply the spec, and try again.',
+    hint: ({ apply }) => `Replace its aliases by their values, ${apply} the spec, and try again.`,
   });
 }
 

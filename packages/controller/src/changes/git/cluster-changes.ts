@@ -1,4 +1,4 @@
-import { isRolloutEnded, notWorking, partly, plainText } from '@shoal/common';
+import { failureText, isRolloutEnded, notWorking, partly, plainText } from '@shoal/common';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
@@ -54,7 +54,7 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
     const { nodes = [] } = (await readRollout(store, revision))?.value ?? {};
     const { node, failure } = nodes.find((one) => one.failure !== null) ?? {};
     const why = failure
-      ? `${failure.service ? `${failure.service} on ` : ''}${node}: ${failure.message}`
+      ? `${failure.service ? `${failure.service} on ` : ''}${node}: ${failureText(failure, 'git')}`
       : cause;
     return failed(
       `${status === 'aborted' ? 'was aborted' : 'failed'}${undone ? ` and was ${partly({ nodes })}undone${notWorking({ nodes })}` : ''}`,

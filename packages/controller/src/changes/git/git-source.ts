@@ -10,7 +10,6 @@ import {
   parseSpecAsync,
   SerialQueue,
   ShoalError,
-  type ShoalErrorJson,
   type ValueEdit,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
@@ -77,12 +76,11 @@ export class GitSource {
   async advise<T>(operation: string, result: T): Promise<T> {
     const isError = ShoalError.is(result);
     if (!this.#follower.isActive || !(isError || givesAdvice(operation))) return result;
-    const plain = isError ? result.toJSON() : result;
-    const advised = withGitAdvice(plain);
-    if (advised === plain) return result;
+    const advised = withGitAdvice(result);
+    if (advised === result) return result;
     // During a pause, people work by hand.
     if ((await this.#current().catch(() => undefined))?.progress.paused !== null) return result;
-    return (isError ? ShoalError.fromJson(advised as ShoalErrorJson) : advised) as T;
+    return advised;
   }
 
   /** Creates or changes the source. @throws ShoalError like `changedSetup`, `scanHostKeys` and `confirmedKey` */

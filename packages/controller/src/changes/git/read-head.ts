@@ -26,8 +26,9 @@ export interface Head extends Candidate {
 const mostProblems = 20;
 
 /** An error with its hint, as one plain text. */
-export function errorText({ message, hint }: Pick<ShoalError, 'message' | 'hint'>): string {
-  const text = plainText(message, 500);
+export function errorText(error: Pick<ShoalError, 'message' | 'hint' | 'gitHint'>): string {
+  const text = plainText(error.message, 500);
+  const hint = error.gitHint ?? error.hint;
   return hint ? `${text}${text.endsWith('?') ? '' : '.'} ${plainText(hint, 500)}` : text;
 }
 

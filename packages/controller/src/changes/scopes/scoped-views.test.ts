@@ -1,6 +1,14 @@
-import type { MaintenanceRunView, NodeView, Plan, RolloutView } from '@shoal/common';
+import {
+  type CodedText,
+  coded,
+  type MaintenanceRunView,
+  type NodeView,
+  type Plan,
+  type RolloutView,
+} from '@shoal/common';
 import t from 'tap';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import { knownRefusal } from '../plan-node.js';
 import { scopedNode, scopedPlan, scopedRollout, scopedRun } from './scoped-views.js';
 
 const layout = { siteOf: (node: string) => (node === 'b1' ? 'berlin' : 'paris'), runs: () => true };
@@ -62,4 +70,26 @@ t.test('a system update shows the output of hosts in the scope only', async (t) 
   const run = scopedRun({ cause: 'p1: theirs', nodes } as unknown as MaintenanceRunView, berlin);
   t.notMatch(JSON.stringify(run), 'theirs');
   t.same(run.nodes[0], nodes[0]);
+});
+
+t.test("neither codes nor a failed rollback reveal another service's errors", async (t) => {
+  const own = coded('no-longer-healthy', { detail: 'mine' });
+  const seen = (service: string, text: CodedText) => {
+    const failure = { service, step: 'health', output: '', undone: false, ...text };
+    const rollout = { nodes: [{ node: 'b1', failure }], notice: null } as unknown as RolloutView;
+    const planned = { node: 'b1', differences: [], ...knownRefusal([{ hash: 'h', failure }], 'h') };
+    const plan = scopedPlan({ nodes: [planned], rollout: {} } as unknown as Plan, web);
+    return { failure: scopedRollout(rollout, web, true).nodes[0]?.failure, refused: plan.nodes[0]?.refused };
+  };
+  t.match(seen('web', own), { failure: own, refused: 'web/health: no longer healthy: mine' });
+  t.notMatch(JSON.stringify(seen('db', coded('no-longer-healthy', { detail: 'theirs' }))), 'theirs');
+  const both = seen('web', coded('rollback-failed', { service: 'db', step: 'conf', detail: 'theirs' }, own));
+  t.notMatch(JSON.stringify(both), 'theirs');
+  t.match(both.failure?.message, 'mine. Rollback failed: db/conf: The details are outside your scope');
+});
+
+t.test("a run's cause is hidden by its node, whatever its words are", async (t) => {
+  const causeAt = (failedNode: string) =>
+    scopedRun({ cause: 'it broke', failedNode, nodes: [] } as unknown as MaintenanceRunView, berlin).cause;
+  t.strictSame(['b1', 'p1'].map(causeAt), ['it broke', 'The details are outside your scope']);
 });

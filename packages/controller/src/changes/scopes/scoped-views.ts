@@ -1,11 +1,14 @@
 import {
+  type FailurePart,
   type FailureView,
+  isReleasedCauseOf,
   type MaintenanceRunView,
   type NodeView,
   noticeText,
   type Plan,
   type RolloutNodeView,
   type RolloutView,
+  wordParts,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 
@@ -38,10 +41,24 @@ export function scopedDrains(node: string, services: readonly string[], scope: R
 }
 
 function scopedFailure(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
+  const { parts: _, ...uncoded } = failure;
   const { service, rollbackFailure } = failure;
-  const shown = scope.has(node, service) ? failure : { ...failure, message: hidden, output: '' };
+  const shown = scope.has(node, service)
+    ? withoutOthers(node, failure, scope)
+    : { ...uncoded, message: hidden, output: '' };
   if (rollbackFailure === undefined || scope.has(node, rollbackFailure.service)) return shown;
   return { ...shown, rollbackFailure: { ...rollbackFailure, message: hidden } };
+}
+
+/** A failed rollback adds the errors of all services that it concerned. */
+function withoutOthers(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
+  const isOutside = ({ args: { service, detail } }: FailurePart): boolean =>
+    service !== undefined && detail !== undefined && !scope.has(node, service);
+  if (!failure.parts?.some(isOutside)) return failure;
+  const parts = failure.parts.map((part) =>
+    isOutside(part) ? { ...part, args: { ...part.args, detail: hidden } } : part,
+  );
+  return { ...failure, parts, message: wordParts(parts) ?? hidden };
 }
 
 /** A rollout with the progress of all nodes, but only the messages in the scope. */
@@ -79,10 +96,10 @@ export function scopedRollout(rollout: RolloutView, scope: ResolvedScope, mayAct
 /** A maintenance run with the progress of all hosts, but only the messages in the scope. */
 export function scopedRun(run: MaintenanceRunView, scope: ResolvedScope): MaintenanceRunView {
   const has = (node: string) => scope.has(node, run.kind === 'service' ? run.params['service'] : undefined);
-  const failedOutside = run.nodes.some(({ node }) => !has(node) && run.cause.startsWith(`${node}:`));
+  const { cause, failedNode = run.nodes.find(({ node }) => isReleasedCauseOf(node, cause))?.node } = run;
   return {
     ...run,
-    cause: failedOutside ? hidden : run.cause,
+    cause: failedNode === undefined || has(failedNode) ? cause : hidden,
     nodes: run.nodes.map((node) => (has(node.node) ? node : { ...node, message: '', output: '' })),
   };
 }
@@ -90,7 +107,7 @@ export function scopedRun(run: MaintenanceRunView, scope: ResolvedScope): Mainte
 /** A plan without what nodes report about services outside the scope, such as their drift. */
 export function scopedPlan(plan: Plan, scope: ResolvedScope): Plan {
   const nodes = plan.nodes.map((planned) => {
-    const { node, refused, differences } = planned;
+    const { node, refused, refusedServices, differences } = planned;
     return {
       ...planned,
       differences: differences.flatMap((found) => {
@@ -98,7 +115,8 @@ export function scopedPlan(plan: Plan, scope: ResolvedScope): Plan {
         // The node would refuse the whole change, so that must be shown.
         return found.problem === '' ? [] : [{ ...found, difference: '', problem: hidden }];
       }),
-      refused: refused === '' || scope.has(node, refused.split('/')[0]) ? refused : hidden,
+      refused:
+        refused === '' || refusedServices?.every((service) => scope.has(node, service)) ? refused : hidden,
     };
   });
   const rehearsed = plan.rollout.rehearsed?.filter(({ service }) =>

@@ -131,7 +131,8 @@ export class Certificates {
           'certificate-in-use',
           `Certificate "${name}" is used by ${listed(services, 5)}`,
           {
-            hint: "Apply a spec without it first. With --force, nodes that have it keep working, but others can't get it.",
+            hint: ({ Apply }) =>
+              `${Apply} a spec without it first. With --force, nodes that have it keep working, but others can't get it.`,
           },
         );
       }

@@ -56,7 +56,7 @@ export class Revocations {
             actions: [
               {
                 code: 'spec-edit',
-                text: `Take it out of the nodes of ${peerOf}, and apply the spec`,
+                text: `Take it out of the nodes of ${peerOf} in the spec`,
                 command: 'shoal apply cluster.yaml',
                 link: `/services/${peerOf}`,
               },

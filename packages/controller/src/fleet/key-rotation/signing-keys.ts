@@ -121,7 +121,7 @@ export class SigningKeys {
       if (nodes.length > 0 || (await this.#declared(name)) !== undefined) {
         const why = nodes.length > 0 ? `is used on ${listed(nodes, 5)}` : 'is declared in the spec';
         throw new ShoalError('signing-key-in-use', `Signing key "${name}" ${why}`, {
-          hint: 'Apply a spec without it first, and wait until all nodes run that.',
+          hint: ({ Apply }) => `${Apply} a spec without it first, and wait until all nodes run that.`,
         });
       }
       await keySetStore.remove(name);

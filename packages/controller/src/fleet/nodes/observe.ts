@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
+import { coded, extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Mutable } from './mutable.js';
 import {
@@ -67,7 +67,13 @@ function hasPeers({ peers }: ManifestService): boolean {
 
 function failedOf({ next, measured, revision }: KnownForRollout): ObservedNode['failed'] {
   if (ShoalError.is(next)) {
-    const failure = { service: '', step: 'compile', message: next.message, output: '', undone: true };
+    const failure = {
+      service: '',
+      step: 'compile',
+      ...coded('compile-failed', { detail: next.message }),
+      output: '',
+      undone: true,
+    };
     return { hash: notCompiled, revision, attempt: 0, failure };
   }
   if (measured?.failed == null) return null;

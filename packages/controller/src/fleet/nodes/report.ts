@@ -82,11 +82,13 @@ export function failureView(failure: StepFailure__Output | null): FailureView {
   const { service = '', step = '', message = '', output = '', undone = false, untouched } = failure ?? {};
   const lastingSteps = failure?.lastingSteps?.slice(0, 100) ?? [];
   const lasting = lastingSteps.length === 0 ? {} : { lastingSteps };
+  const parts = failure?.parts ?? [];
   const rollbackFailure = failure?.rollbackFailure;
   const view = {
     service,
     step,
     message,
+    ...(parts.length > 0 && { parts }),
     output: output.slice(-longestOutput),
     undone,
     ...lasting,

@@ -236,7 +236,7 @@ export class Rollouts {
 export function noRollout(revision: number | undefined): ShoalError {
   if (revision === undefined)
     return new ShoalError('rollout-none', 'There is no rollout yet', {
-      hint: 'Start the first one: shoal apply cluster.yaml',
+      hint: ({ command }) => `Start the first one: ${command}`,
     });
   return new ShoalError('rollout-unknown', `There is no rollout of revision ${revision}`, {
     hint: 'List the revisions: shoal revision ls',

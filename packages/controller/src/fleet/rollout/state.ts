@@ -1,11 +1,13 @@
-import type {
-  EvidenceView,
-  FailureView,
-  RetryView,
-  RolloutNodeStatus,
-  RolloutRequestView,
-  RolloutStatus,
-  WatchView,
+import {
+  type CodedText,
+  coded,
+  type EvidenceView,
+  type FailureView,
+  type RetryView,
+  type RolloutNodeStatus,
+  type RolloutRequestView,
+  type RolloutStatus,
+  type WatchView,
 } from '@shoal/common';
 import { isRunning, type LastEvent, type ObservedNode } from '../nodes/observed-node.js';
 import type { TargetChange } from '../nodes/targets.js';
@@ -206,22 +208,24 @@ export function deadlineFailure(
   { retry }: Pick<RolloutNode, 'retry'>,
 ): FailureView {
   const limit = `${Math.round(nodeDeadlineMs / 1000)} s`;
-  const failure = (service: string, message: string) => ({
+  const failure = (service: string, text: CodedText) => ({
     service,
     step: 'deadline',
-    message,
+    ...text,
     output: '',
     undone: false,
   });
-  if (presence !== 'connected')
-    return failure('', `It lost its connection and didn't reconnect within ${limit} of the offer`);
+  if (presence !== 'connected') return failure('', coded('deadline-offline', { limit }));
   if (retry !== undefined)
-    return failure(retry.service, `It still failed after ${retry.attempt - 1} attempts: ${retry.message}`);
-  const extra = extraTimeMs
-    ? ` and ${Math.round(extraTimeMs / 1000)} s for the timeouts of its services`
-    : '';
-  const late = `It didn't finish within ${limit} (rollout.nodeDeadline)${extra}`;
-  return failure(lastEvent?.service ?? '', `${late}. ${whereItWas(lastEvent)}`);
+    return failure(
+      retry.service,
+      coded('deadline-retrying', { attempts: retry.attempt - 1, detail: retry.message }),
+    );
+  const detail = whereItWas(lastEvent);
+  const late = extraTimeMs
+    ? coded('deadline-extended-passed', { limit, extra: `${Math.round(extraTimeMs / 1000)} s`, detail })
+    : coded('deadline-passed', { limit, detail });
+  return failure(lastEvent?.service ?? '', late);
 }
 
 function whereItWas(event: LastEvent | undefined): string {

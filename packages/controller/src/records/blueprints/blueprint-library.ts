@@ -213,7 +213,7 @@ export class BlueprintLibrary {
       if (view.usedBy.length > 0) {
         const services = view.usedBy.join(', ');
         throw new ShoalError('blueprint-in-use', `${key} is used by the newest revision: ${services}`, {
-          hint: 'Apply a spec that uses another version first.',
+          hint: ({ Apply }) => `${Apply} a spec that uses another version first.`,
         });
       }
       // The content is kept, because earlier revisions may be restored.

@@ -1,4 +1,4 @@
-import { compareVersions, createNotice, type Notice } from '@shoal/common';
+import { compareVersions, createNotice, type Notice, type NoticeAction, specWords } from '@shoal/common';
 import type { RevisionContent } from '../manifests/manifests.js';
 
 /** `since` is the first version with the fault. With `key`, it only affects services that have this key anywhere. */
@@ -52,6 +52,13 @@ const faults: readonly Fault[] = [
   ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
 ];
 
+const reapply: NoticeAction = {
+  code: 'spec-reapply',
+  text: 'Apply the spec again to get the corrected version',
+  command: specWords.apply.command,
+  link: '/apply',
+};
+
 /** A notice for each service whose version of a built-in blueprint has known faults. */
 export function faultNotices({ spec, blueprints }: Pick<RevisionContent, 'spec' | 'blueprints'>): Notice[] {
   return Object.entries(spec.services).flatMap(([service, definition]) => {
@@ -65,11 +72,13 @@ export function faultNotices({ spec, blueprints }: Pick<RevisionContent, 'spec' 
       .filter(([, , , , key]) => key === undefined || JSON.stringify(definition).includes(`"${key}":`))
       .map(([, , , text]) => text);
     if (texts.length === 0) return [];
-    const remedy = written === name ? 'Apply the spec again' : `Remove @${version} from the spec`;
+    const isPinned = written !== name;
+    const remedy = isPinned ? `. Remove @${version} from the spec to get the corrected version` : '';
     return createNotice({
       code: 'blueprint-faulty',
       subject: { kind: 'service', name: service },
-      text: `${service} uses ${name}@${version}, in which ${texts.join(', and ')}. ${remedy} to get the corrected version`,
+      text: `${service} uses ${name}@${version}, in which ${texts.join(', and ')}${remedy}`,
+      actions: isPinned ? [] : [reapply],
     });
   });
 }

@@ -1,16 +1,19 @@
-import type {
-  DormantServices,
-  Placement,
-  RevisionCommit,
-  RevisionDetail,
-  RevisionDiff,
-  RevisionImages,
-  RevisionStatus,
-  RevisionSummary,
-  RevisionView,
-  RolloutStatus,
+import {
+  type DormantServices,
+  isRolloutEnded,
+  type Placement,
+  parseSpecAsync,
+  type RevisionCommit,
+  type RevisionDetail,
+  type RevisionDiff,
+  type RevisionImages,
+  type RevisionStatus,
+  type RevisionSummary,
+  type RevisionView,
+  type RolloutStatus,
+  ShoalError,
+  type SpecWords,
 } from '@shoal/common';
-import { isRolloutEnded, parseSpecAsync, ShoalError } from '@shoal/common';
 import { type Actor, byController } from '../../base/callers/actor.js';
 import { decodeJson, getJson, pagesUnder, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -129,7 +132,7 @@ export class Revisions {
     const { latest } = (await this.head()).value;
     const hint =
       latest === 0
-        ? 'Create the first one: shoal apply cluster.yaml'
+        ? ({ command }: SpecWords) => `Create the first one: ${command}`
         : `The newest is ${latest}: shoal revision ls`;
     const removal = await this.removal(number);
     throw removal ?? new ShoalError('revision-unknown', `There is no revision ${number}`, { hint });
@@ -184,7 +187,7 @@ export class Revisions {
     const wanted = number ?? (await this.head()).value.latest;
     if (number === undefined && wanted === 0) {
       throw new ShoalError('revision-none', 'There is no revision yet', {
-        hint: 'Create the first one: shoal apply cluster.yaml',
+        hint: ({ command }) => `Create the first one: ${command}`,
       });
     }
     const record = await this.record(wanted);

@@ -60,7 +60,8 @@ export class KeySetStore {
     const set = this.get(name);
     if (set !== undefined) return set;
     throw new ShoalError('signing-key-unknown', `There is no signing key "${name}"`, {
-      hint: 'List them: shoal key ls. To create one, declare it under signingKeys in the spec, and apply that.',
+      hint: ({ apply }) =>
+        `List them: shoal key ls. To create one, declare it under signingKeys in the spec, and ${apply} that.`,
     });
   }
 

@@ -68,7 +68,10 @@ export function checkKept(
   throw new ShoalError(
     'secret-value-removed',
     `Revision ${revision} can't be restored: its value of secret ${names} was removed`,
-    { hint: `Set it, then apply that spec again: shoal revision show ${revision} | shoal apply -` },
+    {
+      hint: ({ pipe, apply }) =>
+        `Set it, then ${apply} that spec again: shoal revision show ${revision}${pipe}`,
+    },
   );
 }
 
@@ -150,7 +153,8 @@ export class Secrets {
         'secret-in-use',
         `Secret "${name}" is used by the newest revision, ${latest}${services === '' ? '' : ` (${services})`}`,
         {
-          hint: "Apply a spec without it first. With --force, nodes that have it keep working, but others can't get this revision.",
+          hint: ({ Apply }) =>
+            `${Apply} a spec without it first. With --force, nodes that have it keep working, but others can't get this revision.`,
         },
       );
     }

@@ -1,4 +1,4 @@
-import { type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/common';
+import { failureText, type GatePolicy, gateRules, judge, type TrafficWindow } from '@shoal/common';
 import type { Period, Reading } from '../../observe/watch/ask-nodes.js';
 import { type Run, type RunNode, taskId } from './run.js';
 
@@ -66,7 +66,9 @@ export class BalancerGate {
       ([before, after]) => {
         const problems = [...after].flatMap(([service, window]) => {
           const judgment = window && judge(before.get(service), window, gateRules(gate, true));
-          return judgment?.verdict === 'fail' ? `${service}: its load balancers saw: ${judgment.reason}` : [];
+          return judgment?.verdict === 'fail'
+            ? `${service}: its load balancers saw: ${failureText(judgment.failure, 'maintenance')}`
+            : [];
         });
         watched.problem = problems.join('; ');
       },

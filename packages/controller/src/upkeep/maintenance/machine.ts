@@ -70,7 +70,7 @@ export function advance(before: Run, snapshot: MaintenanceSnapshot): Run {
     if (next === node) continue;
     run = { ...run, nodes: run.nodes.with(index, next) };
     if (next.status === 'failed' && run.status === 'running') {
-      run = { ...run, status: 'stopping', cause: `${next.node}: ${next.message}` };
+      run = { ...run, status: 'stopping', cause: `${next.node}: ${next.message}`, failedNode: next.node };
     }
     mayStart = hasRoom(run);
   }

@@ -92,5 +92,18 @@ export function runView(run: Run, tasksOf: (node: string) => TaskReport | undefi
     const { status, agentVersion, startedAt, endedAt } = node;
     return { node: node.node, status, agentVersion, message, output, startedAt, endedAt };
   });
-  return { id, kind, title, params, status, cause, by, batch, startedAt, endedAt, nodes };
+  return {
+    id,
+    kind,
+    title,
+    params,
+    status,
+    cause,
+    by,
+    batch,
+    startedAt,
+    endedAt,
+    nodes,
+    ...(run.failedNode && { failedNode: run.failedNode }),
+  };
 }

@@ -44,7 +44,7 @@ export async function storeRename(
   if (latest !== active) {
     const restore = active === 0 ? '' : `, or restore the running one: shoal revision restore ${active}`;
     throw new ShoalError('node-rename-blocked', `The newest revision, ${latest}, didn't succeed`, {
-      hint: `The rename would roll it out again. First apply a spec that works${restore}`,
+      hint: ({ apply }) => `The rename would roll it out again. First ${apply} a spec that works${restore}`,
     });
   }
   const { spec: text, file, placement: chosen } = await revisions.record(latest);

@@ -837,6 +837,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       service: { type: 'string' },
       step: { type: 'string', description: 'Id of the step, or `health`, `rehearsal`, `gate`, `deadline`.' },
       message: { type: 'string' },
+      parts: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/FailurePart' },
+        description: 'The message as codes, the root cause first. Absent: there is only the text.',
+      },
       output: { type: 'string', description: 'The last lines that the failed command printed.' },
       undone: { type: 'boolean', description: 'The node was rolled back.' },
       untouched: {
@@ -856,6 +861,15 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'step', 'message', 'output', 'undone'],
+    additionalProperties: false,
+  },
+  FailurePart: {
+    type: 'object',
+    properties: {
+      code: { type: 'string' },
+      args: { type: 'object', additionalProperties: { type: 'string' } },
+    },
+    required: ['code', 'args'],
     additionalProperties: false,
   },
   RollbackFailure: {
@@ -1896,6 +1910,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           '`stopping`: after a failure or an abort, the nodes in progress finish; `undoing`: changed nodes are rolled back; `succeeded`: no node failed, but some may have been skipped.',
       },
       cause: { type: 'string', description: 'Why it failed or was aborted; empty otherwise.' },
+      failedNode: {
+        type: 'string',
+        description: 'The node that `cause` quotes. Absent: none, or the run is from before 0.4.',
+      },
       by: { type: 'string' },
       batch: { type: 'integer', description: 'How many nodes are changed at once, after the first one.' },
       startedAt: {
@@ -2727,6 +2745,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'string',
         description:
           'The error of the last attempt if exactly this change failed there before; otherwise empty.',
+      },
+      refusedServices: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'The services that `refused` quotes; an empty name stands for the node itself. Absent: it is empty.',
       },
     },
     required: ['node', 'action', 'services', 'differences', 'note', 'refused'],

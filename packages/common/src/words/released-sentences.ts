@@ -1,0 +1,26 @@
+// Agents of 0.3, and the records that a controller keeps as plain text, have sentences without codes. This is the only
+// place that recognizes them. The patterns are those of released programs, so they never change.
+
+import { type Workflow, wordParts } from '../base/errors/coded-text.js';
+
+// Stored texts may be cut short after the flag.
+const accept =
+  /\. If that is intended, apply it with --accept (\S+),(?: or add "\1" to rollout\.gate\.accept in the spec|.*$)/g;
+
+/** A text without codes, with its advice worded for this workflow. */
+export function rewordReleased(text: string, workflow: Workflow): string {
+  return text.replace(
+    accept,
+    (all, path: string) => wordParts([{ code: 'can-accept', args: { path } }], workflow) ?? all,
+  );
+}
+
+/** Whether a failure without codes is a `config-invalid`. */
+export function isReleasedInvalidConfig(message: string): boolean {
+  return /^the new .+ is invalid: /.test(message);
+}
+
+/** Whether the cause of a maintenance run without `failedNode` quotes this node. */
+export function isReleasedCauseOf(node: string, cause: string): boolean {
+  return cause.startsWith(`${node}:`);
+}
