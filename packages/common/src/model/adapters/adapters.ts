@@ -3,20 +3,26 @@ import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { BalancerParams } from '../routing/sites.js';
 import type { Params } from '../spec/spec.js';
 import { balancerMistakes } from './check-balancer.js';
-import { haproxyModel } from './haproxy.js';
-import { nginxLbModel } from './nginx-lb.js';
-import { parseSnippet } from './nginx-snippet.js';
+import { type HaproxyModel, haproxyModel } from './haproxy.js';
+import { type NginxLbModel, nginxLbModel } from './nginx-lb.js';
+import { parseSnippet, type Snippet } from './nginx-snippet.js';
 
 /**
  * Compiles a blueprint's parameters to a model that its templates print. Stored revisions and copies of blueprints
  * have their own templates, so the fields of a released model keep their meaning.
  */
-interface Adapter {
+interface Adapter<Model> {
   /** The parameters whose texts can get into the model. */
   readonly inputs: readonly string[];
-  readonly compile: (params: BalancerParams) => object;
+  readonly compile: (params: BalancerParams) => Model;
   /** In the format of a blueprint's `checks`. */
   readonly mistakes?: (params: BalancerParams, services: readonly string[]) => Iterable<string>;
+}
+
+interface Models {
+  readonly haproxy: HaproxyModel;
+  readonly 'nginx-lb': NginxLbModel;
+  readonly nginx: { readonly extraConfig: Snippet };
 }
 
 /** The values of a blueprint's `adapter`. */
@@ -25,7 +31,7 @@ export type AdapterName = 'haproxy' | 'nginx-lb' | 'nginx';
 const routing = ['sites', 'backends', 'tcp', 'service', 'paths'];
 
 /** By their names. */
-export const adapters: Readonly<Record<AdapterName, Adapter>> = {
+export const adapters: { readonly [Name in AdapterName]: Adapter<Models[Name]> } = {
   haproxy: {
     inputs: [...routing, 'maxBodySize'],
     compile: haproxyModel,

@@ -96,6 +96,16 @@ export interface BalancerModel {
   readonly private: readonly { id: string; site: number; position: number; headers: readonly string[] }[];
 }
 
+/** Like `Pick`, but an optional field is present and may be undefined. */
+export type Copied<T, Keys extends keyof T> = { readonly [Key in Keys & string]: T[Key] };
+
+/** What both load balancers print of a route. */
+export interface PrintedRoute
+  extends Pick<NamedRoute, 'id' | 'rewrite'>,
+    Copied<CompiledRoute, 'position' | 'path' | 'splitBy' | 'redirect' | 'redirectStatus' | 'keepPath'> {
+  readonly hasHeaders: boolean;
+}
+
 /** `named`: the result of `nameSites`. */
 export function balancerModel(params: BalancerParams, named: readonly NamedSite[]): BalancerModel {
   const { sites = [], backends = {}, service, backendPort: port = 0 } = params;

@@ -1,9 +1,19 @@
 // HAProxy tests its lines one by one, so whatever a map can decide is left to the map.
+
 import { isDuration, parseDuration } from '../../base/config/duration.js';
 import { firstOfEach, groupBy } from '../../base/maps.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
 import { type BalancerParams, bytesOf, levelsOf, withSlash } from '../routing/sites.js';
-import { balancerModel, type NamedRoute, type NamedSite, nameSites } from './balancer.js';
+import {
+  type BalancerModel,
+  balancerModel,
+  type Copied,
+  type NamedRoute,
+  type NamedSite,
+  nameSites,
+  type PrintedRoute,
+} from './balancer.js';
+import type { Rewrite } from './patterns.js';
 import type { Policy } from './policy.js';
 
 /** A line has at most 64 words. */
@@ -12,7 +22,56 @@ const networksPerLine = 50;
 const spellingsPerLine = 10;
 
 /** What the templates of the blueprint `haproxy` print. */
-export function haproxyModel(params: BalancerParams): object {
+export interface HaproxyModel extends BalancerModel, PoolsModel {
+  readonly maxBodyBytes: number;
+  readonly keepaliveProbes: number;
+  readonly wildcardLabels: readonly number[];
+  readonly redirectsToHttps: boolean;
+  readonly sites: readonly SiteModel[];
+  readonly headerRoutes: readonly RouteModel[];
+  readonly actions: readonly RouteModel[];
+  readonly policies: readonly PolicyModel[];
+  readonly hasRules: boolean;
+  readonly forwardsAuth: boolean;
+  readonly redirectsBack: readonly NonNullable<Rewrite['back']>[];
+}
+
+interface SiteModel extends Pick<NamedSite, 'number' | 'uses'> {
+  readonly key: string;
+  readonly checks: readonly { index: number; tag: string; maxBodyBytes: number; forwardsAuth: boolean }[];
+  readonly map: readonly string[];
+  readonly spellings: readonly (readonly string[])[];
+}
+
+interface RouteModel extends PrintedRoute, Copied<CompiledRoute, 'exact' | 'backend'> {
+  readonly site: number;
+  readonly index: number;
+  readonly split: readonly { pool: string; upTo: number }[] | undefined;
+}
+
+interface PolicyModel extends Omit<Policy, 'networks' | 'readTimeout'> {
+  readonly tag: string;
+  readonly acls: readonly { list: string; networks: readonly string[] }[];
+  readonly lists: readonly string[];
+  readonly timeoutMs: number | '' | undefined;
+}
+
+interface PoolsModel {
+  readonly pools: readonly {
+    name: string;
+    backend: string;
+    host?: string | undefined;
+    scheme?: string;
+    tcp?: number;
+  }[];
+  readonly checkers: readonly string[];
+  readonly checkedSites: readonly string[];
+  readonly hasStandbys: boolean;
+  readonly tcp: readonly { pool: string | undefined; hosts: readonly ReturnType<typeof hostRule>[] }[];
+}
+
+/** Compiles valid parameters. */
+export function haproxyModel(params: BalancerParams): HaproxyModel {
   const named = nameSites(params);
   const shared = balancerModel(params, named);
   const routes = named.flatMap((site) => ruledRoutes(site).map((route) => routeModel(site, route)));
@@ -78,7 +137,7 @@ function ruledRoutes({ routes, uses }: NamedSite): readonly NamedRoute[] {
   return routes.filter(({ route, tag }) => route.backend === undefined || tag !== '');
 }
 
-function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): object {
+function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): SiteModel {
   const { site, number, uses, spellings, routes } = named;
   const checks = routes.flatMap(({ route, index, tag, policy }) => {
     const isSized = uses.includes('maxBodySize') && !route.headers;
@@ -106,7 +165,7 @@ function* routeEntries(site: NamedSite): Generator<string> {
   }
 }
 
-function routeModel({ number }: NamedSite, { route, index, id, rewrite, split }: NamedRoute) {
+function routeModel({ number }: NamedSite, { route, index, id, rewrite, split }: NamedRoute): RouteModel {
   const { position, path, exact, backend, splitBy, redirect, redirectStatus, keepPath } = route;
   return {
     ...{ site: number, index, id, position, path, exact, hasHeaders: route.headers !== undefined },
@@ -119,7 +178,7 @@ function needsLines(policy: Policy): boolean {
   return Object.values(policy).some((rule) => Object.keys(rule ?? {}).length > 0);
 }
 
-function policyModel({ networks, readTimeout, ...policy }: Policy, tag: string) {
+function policyModel({ networks, readTimeout, ...policy }: Policy, tag: string): PolicyModel {
   const acls = Object.entries(networks).flatMap(([list, all]) =>
     chunks(all, networksPerLine).map((some) => ({ list, networks: some })),
   );
@@ -133,7 +192,7 @@ function policyModel({ networks, readTimeout, ...policy }: Policy, tag: string) 
 }
 
 /** The pools made of `backends`. The prefix "primary." tells the agent that a server that fails its check isn't down. */
-function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: BalancerParams): object {
+function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: BalancerParams): PoolsModel {
   const used = sites.flatMap((site) => {
     const host = site.hosts.find((name) => !isWildcard(name)) ?? site.hosts[0]?.replace('*', 'www');
     const scheme = site.tls || tlsCertificate ? 'https' : 'http';

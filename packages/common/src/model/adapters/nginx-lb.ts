@@ -1,6 +1,16 @@
+import type { CompiledRoute } from '../routing/routes.js';
 import type { BalancerParams } from '../routing/sites.js';
-import { type BalancerModel, balancerModel, type NamedRoute, type NamedSite, nameSites } from './balancer.js';
+import {
+  type BalancerModel,
+  balancerModel,
+  type Copied,
+  type NamedRoute,
+  type NamedSite,
+  nameSites,
+  type PrintedRoute,
+} from './balancer.js';
 import { parseSnippet, type Snippet } from './nginx-snippet.js';
+import type { Rewrite } from './patterns.js';
 import type { Policy } from './policy.js';
 
 /** A header's name, and its value in nginx's syntax. A third entry replaces the value if there are trusted proxies. */
@@ -14,7 +24,56 @@ const question: readonly HeaderRow[] = [
 ];
 
 /** What the templates of the blueprint `nginx-lb` print. */
-export function nginxLbModel(params: BalancerParams): object {
+export interface NginxLbModel extends BalancerModel, HeadersModel {
+  readonly extraConfig: Snippet;
+  readonly question: HeaderSet;
+  readonly sites: readonly SiteModel[];
+  readonly rewrites: boolean;
+  readonly rewritesPaths: boolean;
+  readonly redirectsBack: readonly NonNullable<Rewrite['back']>[];
+  readonly correctsRedirects: boolean;
+  readonly mirrors: boolean;
+}
+
+type HeaderSet = Readonly<Record<'lines' | 'names', readonly string[]>>;
+type HeaderLines = Readonly<Record<'direct' | 'behindProxy', string>>;
+
+interface HeadersModel {
+  readonly headers: readonly (HeaderLines & { key: string })[];
+  readonly serverHeaders: Record<
+    'proxy' | 'grpc',
+    readonly (HeaderLines & { name: string | undefined })[] | undefined
+  >;
+}
+
+interface SiteModel extends Omit<NamedSite, 'site' | 'routes'> {
+  readonly routes: readonly RouteModel[];
+  /** By tag. */
+  readonly policies: Readonly<Record<string, PolicyModel>>;
+  readonly rewrites: boolean;
+  readonly hasRules: boolean;
+}
+
+interface RouteModel
+  extends PrintedRoute,
+    Pick<NamedRoute, 'tag' | 'split'>,
+    Copied<CompiledRoute, 'origin' | 'maxBodySize' | 'stream' | 'compress'> {
+  readonly pathEnd: string;
+  readonly suffix: string;
+  readonly startsPolicy: boolean;
+  readonly backends: readonly string[];
+  readonly pool: string | undefined;
+}
+
+interface PolicyModel extends Omit<Policy, 'requestHeaders' | 'responseHeaders'> {
+  readonly lists: readonly string[];
+  readonly sets: HeaderSet | undefined;
+  readonly added: readonly string[];
+  readonly hidden: readonly string[];
+}
+
+/** Compiles valid parameters. */
+export function nginxLbModel(params: BalancerParams): NginxLbModel {
   const named = nameSites(params);
   const shared = balancerModel(params, named);
   const rewrites = [...shared.paths, ...named.flatMap(({ routes }) => routes)].flatMap(
@@ -43,12 +102,16 @@ function removed(name: string): HeaderRow {
 }
 
 /** What a location sets, and the `names` of the server block's headers that it therefore doesn't repeat. */
-function headerSet(rows: readonly HeaderRow[]): { lines: string[]; names: string[] } {
+function headerSet(rows: readonly HeaderRow[]): HeaderSet {
   return { lines: rows.map((row) => row.join(' ')), names: rows.map(([name]) => name.toLowerCase()) };
 }
 
 /** `headers`: for the http block. `serverHeaders`: those in force in a server block, by protocol. */
-function headersModel({ uses, copiedHeaders }: BalancerModel, rewrites: boolean, snippet: Snippet): object {
+function headersModel(
+  { uses, copiedHeaders }: BalancerModel,
+  rewrites: boolean,
+  snippet: Snippet,
+): HeadersModel {
   const prefix = rewrites ? '$shoal_prefix' : '';
   const rows: HeaderRow[] = [
     ['X-Real-IP', '$remote_addr'],
@@ -92,9 +155,9 @@ function headersModel({ uses, copiedHeaders }: BalancerModel, rewrites: boolean,
   return { headers, serverHeaders: { proxy, grpc } };
 }
 
-function siteModel({ number, uses, redirectsToHttps, spellings, routes }: NamedSite): object {
+function siteModel({ number, uses, redirectsToHttps, spellings, routes }: NamedSite): SiteModel {
   const located = new Set<string>();
-  const routeModel = ({ route, id, tag, policy, rewrite, split }: NamedRoute): object => {
+  const routeModel = ({ route, id, tag, policy, rewrite, split }: NamedRoute): RouteModel => {
     const { position, path, exact, origin, backend, splitBy, redirect, redirectStatus, keepPath } = route;
     const { maxBodySize, stream, compress } = route.inForce;
     // Routes with the same tag share the named locations of a backend.
@@ -132,7 +195,7 @@ function policyModel(
   { requestHeaders, responseHeaders, networks, ...policy }: Policy,
   tag: string,
   isLoginPage: boolean,
-): object {
+): PolicyModel {
   const { checker, hsts, cors } = policy;
   const sets = requestHeaders.map(
     ({ name, value }): HeaderRow => [name, value ? `$shoal_value_${value}` : '""'],
