@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: app
 version: 1.2.0
+kind: application
 description: Runs your own program from a binary, an archive or a package, as a hardened systemd unit
 checks: checks.liquid
 

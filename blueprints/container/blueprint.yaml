@@ -1,5 +1,6 @@
 name: container
 version: 1.3.0
+kind: container-application
 description: Runs any image with podman
 
 parameters:

@@ -43,6 +43,7 @@ parameters.*.propertyNames: Schema that the names of a mapping's keys must match
 parameters.*.minProperties: Minimum number of keys.
 parameters.*.maxProperties: Maximum number of keys.
 parameters.*.dependentRequired: For a key of a mapping, the other keys that it needs.
+kind: What the blueprint is to other services, such as `load-balancer`. Keep this key when you copy a built-in blueprint that has it.
 adapter: Names the code in Shoal that checks the parameters and compiles them to `params.compiled`. Keep this key when you copy a built-in blueprint that has it.
 checks:
   description: "A file in templates/ that finds mistakes in a spec's parameters. Each line of its output is an error: `PATH: MESSAGE`."

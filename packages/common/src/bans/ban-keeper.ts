@@ -3,10 +3,11 @@ import type { Ban } from '../api/views/ban-views.js';
 import { parseDuration } from '../base/config/duration.js';
 import { ShoalError } from '../base/errors/shoal-error.js';
 import { type Network, overlaps } from '../base/network.js';
+import { kindOfService } from '../model/blueprint/kind.js';
 import { banOf } from './ban-list.js';
 import { banLimits, checkBan, checkOwnAddress, needNetwork } from './ban-rules.js';
 import type { BanStore } from './ban-store.js';
-import { type BanContext, enforcesBans, ProtectedNetworks } from './protected-networks.js';
+import { type BanContext, ProtectedNetworks } from './protected-networks.js';
 
 /** Who adds or removes a ban, and from which IP address. */
 export interface BanAuthor {
@@ -147,5 +148,7 @@ export class BanKeeper {
 }
 
 function enforcers({ services }: BanContext): string[] {
-  return [...new Set(services.filter(({ blueprint }) => enforcesBans(blueprint)).map(({ name }) => name))];
+  return [
+    ...new Set(services.filter((one) => kindOfService(one) === 'ban-enforcer').map(({ name }) => name)),
+  ];
 }

@@ -1,6 +1,7 @@
 import { isMapping } from '../base/config/is-mapping.js';
 import { type Network, overlaps, readNetwork } from '../base/network.js';
-import type { Params } from '../model/spec/spec.js';
+import { kindOfService } from '../model/blueprint/kind.js';
+import type { ManifestService } from '../model/manifest/manifest.js';
 import type { MemberView } from '../model/template/member-view.js';
 import { parseAddress } from '../wire/rpc/address.js';
 
@@ -13,16 +14,7 @@ export interface ProtectedNetwork {
 /** What protection from bans depends on. A service can be listed once for each set of its parameters. */
 export interface BanContext {
   readonly members: readonly Pick<MemberView, 'name' | 'address'>[];
-  readonly services: readonly {
-    readonly name: string;
-    readonly blueprint: string;
-    readonly params: Params;
-  }[];
-}
-
-/** Whether services of this blueprint (`name` or `name@version`) block banned clients. */
-export function enforcesBans(blueprint: string): boolean {
-  return blueprint.split('@')[0] === 'blocklist';
+  readonly services: readonly Pick<ManifestService, 'name' | 'blueprint' | 'kind' | 'params'>[];
 }
 
 function listOf({ members, services }: BanContext): ProtectedNetwork[] {
@@ -31,14 +23,16 @@ function listOf({ members, services }: BanContext): ProtectedNetwork[] {
       const network = typeof text === 'string' ? readNetwork(text) : undefined;
       return network === undefined ? [] : [{ network, why }];
     });
-  const ofService = ({ name, blueprint, params }: BanContext['services'][number]): ProtectedNetwork[] => {
+  const ofService = (service: BanContext['services'][number]): ProtectedNetwork[] => {
+    const { name, params } = service;
+    const kind = kindOfService(service);
     const { trustedProxies, protection, allow, addresses } = params;
     // The prefix of a floating address is that of its interface, and protects no neighbors.
-    const floating = blueprint.split('@')[0] === 'keepalived' && Array.isArray(addresses) ? addresses : [];
+    const floating = kind === 'floating-address' && Array.isArray(addresses) ? addresses : [];
     return [
       ...listed(trustedProxies, `a trusted proxy of ${name}`),
       ...listed(isMapping(protection) && protection['allow'], `the allow list of ${name}`),
-      ...listed(enforcesBans(blueprint) && allow, `the allow list of ${name}`),
+      ...listed(kind === 'ban-enforcer' && allow, `the allow list of ${name}`),
       ...listed(
         floating.map((text) => String(text).split('/')[0]),
         `a floating address of ${name}`,

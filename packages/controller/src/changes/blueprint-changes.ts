@@ -4,6 +4,7 @@ import {
   blueprintHash,
   type LoadedBlueprint,
   type Spec,
+  withKind,
 } from '@shoal/common';
 import type { Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
@@ -35,19 +36,18 @@ function nameAtVersion({ name, version }: LoadedBlueprint): string {
   return `${name}@${version}`;
 }
 
-/** The hash of the blueprint of each service in the newest revision. */
+/** The hash of the blueprint of each service in the newest revision, as the library has it. */
 export async function usedBlueprints(
   revisions: Revisions,
   manifests: Pick<Manifests, 'content'>,
 ): Promise<Readonly<Record<string, string>>> {
   const { latest } = (await revisions.head()).value;
   if (latest === 0) return {};
-  const record = await revisions.record(latest);
-  const services = Object.entries((await manifests.content(latest)).spec.services);
+  const { spec, blueprints } = await manifests.content(latest);
   return Object.fromEntries(
-    services.flatMap(([service, { blueprint }]) => {
-      const hash = record.blueprints[blueprint];
-      return hash === undefined ? [] : [[service, hash]];
+    Object.entries(spec.services).flatMap(([service, { blueprint }]) => {
+      const used = blueprints.get(blueprint);
+      return used === undefined ? [] : [[service, blueprintHash(withKind(used))]];
     }),
   );
 }

@@ -1,5 +1,6 @@
 import {
   type BlueprintSet,
+  kindOf,
   type PlanSecret,
   type Spec,
   secretReferences,
@@ -35,17 +36,22 @@ export async function planSecrets(
     services: users.get(name) ?? [],
     ...(before[name] === undefined && { isNew: true }),
   }));
-  const inUse = secrets.flatMap((secret) => passwordWarning(secret, spec) ?? []);
+  const inUse = secrets.flatMap((secret) => passwordWarning(secret, spec, blueprints) ?? []);
   return { secrets, warnings: [...(await secretWarnings(spec, blueprints)), ...inUse] };
 }
 
 /** PostgreSQL can't accept a user's old and new password at once. */
-function passwordWarning({ name, services, isNew }: PlanSecret, spec: Spec): string | undefined {
+function passwordWarning(
+  { name, services, isNew }: PlanSecret,
+  spec: Spec,
+  blueprints: BlueprintSet,
+): string | undefined {
   const database = services.find((service) => {
     const { blueprint = '', params } = spec.services[service] ?? {};
-    const passwords = /^postgresql(@|$)/.test(blueprint)
-      ? [...secretReferences([params?.['databases']])]
-      : [];
+    const passwords =
+      kindOf(blueprints.get(blueprint)) === 'sql-database'
+        ? [...secretReferences([params?.['databases']])]
+        : [];
     return passwords.some((one) => one.name === name);
   });
   const users = services.filter((service) => service !== database);

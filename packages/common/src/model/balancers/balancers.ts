@@ -1,7 +1,7 @@
 import { getOrAdd } from '../../base/maps.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { schemaAt } from '../blueprint/schema-places.js';
+import { isBalancer } from '../blueprint/kind.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
 import {
   type NodePlace,
@@ -18,7 +18,7 @@ import { readBalancerParams } from './read-params.js';
 /** A load balancer on those of its nodes that have the same parameters. */
 export interface Balancer {
   readonly service: string;
-  readonly blueprint: Pick<Blueprint, 'name' | 'version'>;
+  readonly blueprint: Pick<Blueprint, 'name' | 'version' | 'parameters' | 'adapter'>;
   readonly nodes: readonly string[];
   readonly params: BalancerParams;
 }
@@ -29,7 +29,7 @@ export interface SpecContent {
   readonly blueprints: BlueprintSet;
 }
 
-/** The services that run `haproxy`, `nginx-lb` or a copy of them on these nodes. */
+/** The load balancers on these nodes. */
 export function balancersOf({ spec, blueprints }: SpecContent, nodes: readonly NodePlace[]): Balancer[] {
   return Object.entries(spec.services).flatMap(([service, written]) => {
     const blueprint = blueprints.get(written.blueprint);
@@ -55,11 +55,4 @@ export function balancerParamsOf({ spec, blueprints }: SpecContent): BalancerPar
     if (blueprint === undefined || !isBalancer(blueprint)) return [];
     return resolveEachLayer(blueprint, service).flatMap(({ params }) => readBalancerParams(params) ?? []);
   });
-}
-
-/** A copy is known by its schemas. The names `sites` and `backends` alone can mean anything. */
-function isBalancer({ name, parameters: { sites, backends } }: Blueprint): boolean {
-  if (name === 'haproxy' || name === 'nginx-lb') return true;
-  const hasRoutes = schemaAt(sites, [0, 'routes', 0, 'backend']) !== undefined;
-  return hasRoutes && schemaAt(backends, ['any', 'service'])?.['refersTo'] === 'service';
 }

@@ -1,5 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import { getOrAdd } from '../../base/maps.js';
+import { kindOf } from '../blueprint/kind.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { NodePlace } from '../manifest/resolve-params.js';
@@ -34,12 +35,16 @@ export function listRoutes(content: SpecContent, service: string, nodes: readonl
   }
   if (tables.size === 0) return noRoutes;
   const sites = blueprints.get(spec.services[service]?.blueprint ?? '')?.parameters['sites'];
+  const loginServices = Object.entries(spec.services).flatMap(([name, { blueprint }]) =>
+    kindOf(blueprints.get(blueprint)) === 'login-proxy' ? name : [],
+  );
   const ports = Object.keys(spec.services).map((name) => [name, mainPort(spec, name, blueprints)]);
   return {
     tables: [...tables.values()],
     supportsHosts: sites !== undefined,
     supportsRules: schemaAt(sites, [0, 'passwords']) !== undefined,
     servicePorts: Object.fromEntries(ports.filter(([, port]) => port !== undefined)),
+    ...(loginServices.length > 0 && { loginServices }),
   };
 }
 

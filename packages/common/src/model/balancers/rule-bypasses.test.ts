@@ -15,7 +15,7 @@ const admin: SiteRoute = { path: '/admin', backend: 'app', passwords };
 const shop: VirtualHost = { hosts: ['shop.example'], backend: 'app', routes: [admin] };
 const balancer = (params: BalancerParams, service = 'edge', node = 'a'): Balancer => ({
   service,
-  blueprint: { name: 'haproxy', version: '1.6.0' },
+  blueprint: { name: 'haproxy', version: '1.6.0', parameters: {} },
   nodes: [node],
   params: { backends, ...params },
 });

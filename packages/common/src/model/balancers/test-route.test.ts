@@ -1,4 +1,6 @@
 import t from 'tap';
+import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
+import { loadBlueprint } from '../blueprint-loader/load-blueprints.js';
 import type { BalancerParams, SiteRoute } from '../routing/sites.js';
 import type { Balancer } from './balancers.js';
 import { type RouteQuery, testRoute } from './test-route.js';
@@ -36,9 +38,11 @@ const params: BalancerParams = {
     },
   ],
 };
+const released = (folder: string) => loadBlueprint(`${builtinBlueprintsDir()}/${folder}`);
+const oldNginx = await released('nginx-lb-1.4.0');
 const edge: Balancer = {
   service: 'edge',
-  blueprint: { name: 'haproxy', version: '1.5.0' },
+  blueprint: await released('haproxy-1.5.0'),
   nodes: ['a'],
   params,
 };
@@ -115,7 +119,7 @@ t.test('balancers are chosen by port and name, and nodes that agree are listed t
     {
       ...edge,
       service: 'old',
-      blueprint: { name: 'nginx-lb', version: '1.4.0' },
+      blueprint: oldNginx,
       params: { ...params, sites: [] },
     },
   ];

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
-import { compareVersions } from '../../base/compare-versions.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
+import { originOf } from '../blueprint/kind.js';
+import { schemaAt } from '../blueprint/schema-places.js';
 import type { TestedRoute } from '../routing/route-views.js';
 import { hasReference, hostName, siteFor } from '../routing/sites.js';
 import { readPath } from '../routing/spellings.js';
@@ -96,12 +97,12 @@ function hasUnknownMatch({ sites = [], paths = [] }: Balancer['params']): boolea
   ].some(hasReference);
 }
 
-function notesOf(
-  { blueprint: { name, version }, params }: Balancer,
-  { target, headers }: TracedRequest,
-): string[] {
+function notesOf({ blueprint, params }: Balancer, { target, headers }: TracedRequest): string[] {
   const [path = ''] = target.split('?');
-  const isOld = (name === 'haproxy' || name === 'nginx-lb') && compareVersions(version, '1.5.0') < 0;
+  const { name, version, parameters, adapter = originOf(blueprint)?.adapter } = blueprint;
+  const isHaproxy = adapter === 'haproxy';
+  // A copy may have any version. Paths are normalized since the one that brought access rules.
+  const isOld = adapter !== undefined && schemaAt(parameters['sites'], [0, 'passwords']) === undefined;
   const notes = [
     isOld &&
       `${name}@${version} treats percent-encoding, dot segments and repeated slashes differently. This is the result for 1.5.0`,
@@ -110,12 +111,12 @@ function notesOf(
       "Host names and routes that contain a secret or another reference aren't considered",
     target.includes('#') &&
       'Browsers don\'t send "#" and what follows it. Without access rules, nginx-lb ignores it',
-    name === 'haproxy' &&
+    isHaproxy &&
       !params.sites?.length &&
       !params.paths?.length &&
       readPath(path) !== path &&
       'Without sites or paths, haproxy neither checks nor decodes the path',
-    name === 'haproxy' &&
+    isHaproxy &&
       path.split(/(?:\.|%2e){2}/i).length > 9 &&
       'haproxy answers 400 to more than 8 levels of ".."',
     [...headers.keys()].some((header) => /^x-(forwarded-(for|proto)|real-ip)$/.test(header)) &&

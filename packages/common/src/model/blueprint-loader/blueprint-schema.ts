@@ -3,6 +3,7 @@ import type { JsonSchema } from '../../base/config/validator.js';
 import { adapters } from '../adapters/adapters.js';
 import { durationOrParameter } from '../blueprint/parameter-reference.js';
 import { containerSchema } from '../containers/container-schema.js';
+import { blueprintKinds } from '../kinds/blueprint-kinds.js';
 import { command, environment, identifier, stepSchema } from './step-schema.js';
 
 const text: JsonSchema = { type: 'string', minLength: 1 };
@@ -242,6 +243,7 @@ export const blueprintSchema: JsonSchema = {
       expected: 'a semantic version such as 1.0.0',
     },
     description: text,
+    kind: { enum: blueprintKinds },
     feature: {
       type: 'string',
       pattern: '^[a-z0-9][a-z0-9.-]{0,63}$',

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { problemsError } from '../../base/errors/problems.js';
 import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { type BlueprintSet, createBlueprintSet, type LoadedBlueprint } from '../blueprint/blueprint-set.js';
+import { releasedByName } from '../kinds/released-blueprints.js';
 import { readBlueprintArchive } from './blueprint-archive.js';
 import { builtinBlueprintsDir } from './blueprint-directory.js';
 import { type BlueprintFiles, readBlueprintFolder } from './blueprint-files.js';
@@ -63,7 +64,7 @@ export async function scanBlueprints(
 
 /** Whether a built-in blueprint is hidden by any other with its name. Users had that name before it existed. */
 export function isShadowable({ name, directory }: LoadedBlueprint): boolean {
-  return ['app', 'oauth2-proxy'].includes(name) && directory.startsWith(`${builtinBlueprintsDir()}/`);
+  return releasedByName(name)?.isShadowable === true && directory.startsWith(`${builtinBlueprintsDir()}/`);
 }
 
 /** Folders and archives of these directories. */

@@ -10,6 +10,7 @@ import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import { templateParameters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { LoadedBlueprint } from '../blueprint/blueprint-set.js';
+import { withKind } from '../blueprint/kind.js';
 import type { Step, TemplateSource } from '../blueprint/step.js';
 import { checkTemplate } from '../template/render-template.js';
 import { type BlueprintFiles, blueprintFile, templatesFolder } from './blueprint-files.js';
@@ -59,7 +60,11 @@ export async function inspectBlueprint(files: BlueprintFiles): Promise<Blueprint
     typeof written.checks === 'string'
       ? { checks: await inline(written.checks, 'checks', ['checks'], inlining) }
       : {};
-  return { document, blueprint: { ...written, ...checks, steps, directory: files.place }, problems };
+  return {
+    document,
+    blueprint: withKind({ ...written, ...checks, steps, directory: files.place }),
+    problems,
+  };
 }
 
 function readDocument({ place, texts }: BlueprintFiles): YamlDocument | ShoalError {

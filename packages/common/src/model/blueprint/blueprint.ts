@@ -1,4 +1,5 @@
 import type { AdapterName } from '../adapters/adapters.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { Duration } from '../spec/spec.js';
 import type { ActionDefinition } from './action.js';
 import type { Step, TemplateSource } from './step.js';
@@ -305,6 +306,8 @@ export interface Blueprint {
   /** Semantic version. */
   readonly version: string;
   readonly description: string;
+  /** What it is to other services. Absent in versions before Shoal 0.4. */
+  readonly kind?: BlueprintKind;
   /** The licensed feature that a spec needs to start using this blueprint. Default: none. */
   readonly feature?: string;
   readonly parameters: Readonly<Record<string, ParameterSchema>>;

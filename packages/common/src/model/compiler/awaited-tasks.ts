@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RevisionImages } from '../../artifacts/images/image.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
+import { kindOf } from '../blueprint/kind.js';
 import type { ManifestTask } from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn } from '../manifest/resolve-params.js';
 import { compileTasks } from '../manifest/tasks.js';
@@ -20,7 +21,7 @@ export function awaitedTasks(
   const { extends: name = '', tasks = {} } = service;
   const base = spec.services[name];
   if (base === undefined || runsOn(base, node)) return [];
-  const { source = [], merged = [] } = inheritanceOf(blueprint.name) ?? {};
+  const { source = [], merged = [] } = inheritanceOf(kindOf(blueprint)) ?? {};
   const [theirs, mine] = [resolveParams(blueprint, base, node), resolveParams(blueprint, service, node)];
   if (!source.every((key) => isDeepStrictEqual(theirs[key], mine[key]))) return [];
   const mayRun = merged.every((key) =>

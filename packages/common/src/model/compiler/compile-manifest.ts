@@ -4,6 +4,7 @@ import type { Problem } from '../../base/errors/shoal-error.js';
 import { isCompiledFrom, withCompiled } from '../adapters/adapters.js';
 import { balancerParamsOf } from '../balancers/balancers.js';
 import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.js';
+import { kindOfService } from '../blueprint/kind.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from '../manifest/manifest.js';
@@ -165,6 +166,7 @@ function compileService(
   },
 ): ManifestService {
   const { params, secrets, proxies } = given;
+  const { kind } = blueprint;
   const certificates = certificateReferences(blueprint, params);
   const signingKeys = signingKeyReferences(blueprint, params);
   const extraTimeMs = compileExtraTime(blueprint, params);
@@ -172,6 +174,7 @@ function compileService(
     name,
     blueprint: blueprint.name,
     blueprintVersion: blueprint.version,
+    ...(kind && kind !== kindOfService({ blueprint: blueprint.name }) && { kind }),
     params,
     ...(blueprint.adapter && { adapter: blueprint.adapter }),
     // Omitted if empty, so that manifests without secrets keep their content hash.

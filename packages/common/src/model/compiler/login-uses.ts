@@ -2,6 +2,7 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { declaresKind, isBalancer, kindOf } from '../blueprint/kind.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
 
@@ -35,7 +36,7 @@ export function knownService(
   return service && blueprint && { service, blueprint };
 }
 
-/** The services with the built-in blueprint `oauth2-proxy`, by name. A user's own one has other parameters. */
+/** The login proxies whose parameters Shoal can fill in, by name. A user's own one may have others. */
 export function loginServices(
   spec: Pick<Spec, 'services'>,
   blueprints: BlueprintSet,
@@ -43,7 +44,9 @@ export function loginServices(
   const filled = ['keycloak', 'realm', 'endpoints', 'logoutUrl', 'certificate', 'cookieSecret'];
   return Object.entries(spec.services).filter(([, service]) => {
     const blueprint = blueprints.get(service.blueprint);
-    return blueprint?.name === 'oauth2-proxy' && filled.every((name) => name in blueprint.parameters);
+    return (
+      blueprint && kindOf(blueprint) === 'login-proxy' && filled.every((name) => name in blueprint.parameters)
+    );
   });
 }
 
@@ -51,7 +54,8 @@ export function loginServices(
 export function loginUses(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): LoginUse[] {
   return Object.entries(spec.services).flatMap(([balancer, service]) => {
     const blueprint = blueprints.get(service.blueprint);
-    if (blueprint?.name !== 'haproxy' && blueprint?.name !== 'nginx-lb') return [];
+    // Revisions before 0.4 gave a copy no logins, and their manifests must stay the same.
+    if (blueprint === undefined || !isBalancer(blueprint) || !declaresKind(blueprint)) return [];
     return resolveEachLayer(blueprint, service).flatMap(({ params, sourceOf }) =>
       usesIn(balancer, params, (path) => ['services', balancer, ...sourceOf(path)]),
     );

@@ -15,6 +15,7 @@ import type {
   TaskRunner,
 } from '../blueprint/blueprint.js';
 import type { Step } from '../blueprint/step.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { RequestHeaders } from '../routing/forwarding.js';
 import type { LogPolicy } from '../spec/log-policy.js';
 import type { NodeSelector, Params, TaskSpec } from '../spec/spec.js';
@@ -101,6 +102,8 @@ export interface ManifestService {
   readonly name: string;
   readonly blueprint: string;
   readonly blueprintVersion: string;
+  /** Absent if it follows from the blueprint's name. Read it with `kindOfService`. */
+  readonly kind?: BlueprintKind;
   /** All parameters of the blueprint, including defaults. */
   readonly params: Params;
   /** Present if the node must compile `params.compiled`, after it has filled in the references. */

@@ -3,6 +3,7 @@ import { formatDuration, parseDuration } from '../../base/config/duration.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import { isTimeZone, parseSchedule, portableSchedule } from '../../base/time/schedule.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
+import { isApplication, kindOf } from '../blueprint/kind.js';
 import { defaultNodeDeadline } from '../spec/gate-defaults.js';
 import type { ServiceSpec, Spec, TaskSpec } from '../spec/spec.js';
 import type { ManifestTask } from './manifest.js';
@@ -16,11 +17,6 @@ function timeoutMs({ timeout, beforeRollout }: TaskSpec): number {
   return parseDuration(timeout ?? (beforeRollout ? '4m' : '1h'));
 }
 
-/** Whether a blueprint runs a user's own program, and so has the parameter `restore`. */
-export function isApplication(blueprint: string): boolean {
-  return blueprint === 'app' || blueprint === 'container';
-}
-
 /** The tasks of a service. `images`: those of its container. */
 export function compileTasks(
   service: ServiceSpec,
@@ -28,7 +24,7 @@ export function compileTasks(
   images: PinnedImages | undefined,
 ): ManifestTask[] {
   const isSafe =
-    isApplication(blueprint.name) &&
+    isApplication(kindOf(blueprint)) &&
     resolveEachLayer(blueprint, service).every(({ params }) => params['restore'] === 'safe');
   return Object.entries(service.tasks ?? {}).map(([name, task]) => {
     const { command, schedule, timeZone = 'UTC', nodes = 'one', oldVersionWorks = isSafe } = task;

@@ -1,4 +1,5 @@
 import type { Integer } from '../../base/numbers.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import type { ListeningPort } from './listening-port.js';
 
 /** A port that a host's firewall must let other hosts reach. */
@@ -21,7 +22,7 @@ export type PortClients = Pick<InboundPort, 'port' | 'from' | 'fromEach'>;
 /** A service on one host. */
 export interface ListeningService {
   readonly name: string;
-  readonly blueprint: string;
+  readonly kind: BlueprintKind;
   readonly ports: readonly ListeningPort[];
   /** Addresses of its nodes, if its blueprint has `peers`. */
   readonly peers: readonly string[];
@@ -29,22 +30,19 @@ export interface ListeningService {
   readonly clients: readonly PortClients[];
 }
 
-/** The ports between a service's own nodes, besides the one named `peers`. Released blueprints can't declare them. */
-const peerPorts: ReadonlyMap<string, readonly string[]> = new Map([
-  ['files', ['syncthing']],
-  ['keycloak', ['cache', 'health']],
-  ['openldap', ['replication']],
-  ['postgresql', ['postgresql', 'health', 'patroni', 'etcd', 'etcd-peers']],
-  ['redis', ['redis', 'sentinel', 'health']],
+/** The ports between a service's own nodes, besides the one named `peers`. */
+const peerPorts: ReadonlyMap<BlueprintKind, readonly string[]> = new Map([
+  ['shared-folders', ['syncthing']],
+  ['identity-server', ['cache', 'health']],
+  ['directory-server', ['replication']],
+  ['sql-database', ['postgresql', 'health', 'patroni', 'etcd', 'etcd-peers']],
+  ['key-value-store', ['redis', 'sentinel', 'health']],
 ]);
 /** JGroups detects failures on the port this far above that of Keycloak's cache. */
 const failureDetectionOffset = 50_000;
 
 /** Whether other hosts could reach a program that listens on this address. */
 export const isExposed = (address: string): boolean => !/^(127\.|::1$|localhost$)/.test(address);
-
-/** Whether a blueprint is a built-in load balancer. */
-export const isBalancer = (blueprint: string): boolean => blueprint === 'haproxy' || blueprint === 'nginx-lb';
 
 /** The gossip's port, which each of these members connects to. */
 export function gossipInbound(port: number, from: readonly string[]): InboundPort[] {
@@ -61,7 +59,7 @@ export function gossipInbound(port: number, from: readonly string[]): InboundPor
 /** Who must reach which port of a service. Ports that only the host's own agent uses are left out. */
 export function inboundPorts({
   name: service,
-  blueprint,
+  kind,
   ports,
   peers,
   clients,
@@ -70,20 +68,20 @@ export function inboundPorts({
   const fromPeers = { from: peers, fromEach: true };
   // A load balancer also listens for HTTP if it only forwards TCP.
   const isPublic = (name: string) =>
-    (clients.length === 0 || isBalancer(blueprint)) &&
+    (clients.length === 0 || kind === 'load-balancer') &&
     (name === 'http' ? !named('tcp') || !!named('https') : ['https', 'tcp', 'udp'].includes(name));
   const found: InboundPort[] = [];
   for (const { name, protocol, port } of ports.filter(({ address }) => isExposed(address))) {
     const own = { service, name, protocol, port };
-    if (name === 'peers' || peerPorts.get(blueprint)?.includes(name)) found.push({ ...own, ...fromPeers });
-    if (blueprint === 'keycloak' && name === 'cache')
+    if (name === 'peers' || peerPorts.get(kind)?.includes(name)) found.push({ ...own, ...fromPeers });
+    if (kind === 'identity-server' && name === 'cache')
       found.push({ ...own, ...fromPeers, port: port + failureDetectionOffset });
     const usedAs = name === 'surge' ? named('http')?.port : port;
     const users = clients.filter((client) => protocol === 'tcp' && client.port === usedAs);
     found.push(...users.map((client) => ({ ...client, ...own })));
     if (users.length === 0 && isPublic(name)) found.push({ ...own, from: [], fromEach: false });
   }
-  if (blueprint === 'keepalived')
+  if (kind === 'floating-address')
     found.push({ service, name: 'vrrp', protocol: 'vrrp', port: 0, ...fromPeers });
   return found;
 }

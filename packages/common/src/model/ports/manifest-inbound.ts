@@ -1,8 +1,9 @@
+import { kindOfService } from '../blueprint/kind.js';
 import type { Manifest, ManifestService } from '../manifest/manifest.js';
 import { runsOn } from '../manifest/resolve-params.js';
 import { isBridged } from '../references/local-proxy.js';
 import type { NodeSelector } from '../spec/spec.js';
-import { type InboundPort, inboundPorts, isBalancer, type PortClients } from './inbound-ports.js';
+import { type InboundPort, inboundPorts, type PortClients } from './inbound-ports.js';
 import type { ListeningPort } from './listening-port.js';
 import { type NodeWithAddress, renderKnownPorts } from './spec-ports.js';
 
@@ -14,13 +15,14 @@ function addressesOn(selectors: readonly NodeSelector[], nodes: readonly NodeWit
 
 /** A manifest only names the load balancers of some services. For the others, any node may be a client. */
 function clientsOf(
-  { name, blueprint, firewall, proxies }: ManifestService,
+  service: ManifestService,
   ports: readonly ListeningPort[],
   { services }: Manifest,
   others: readonly NodeWithAddress[],
 ): PortClients[] {
+  const { name, firewall, proxies } = service;
   const { port } = ports.find((one) => /^(https?|tcp|login|ldaps|postgresql|redis)$/.test(one.name)) ?? {};
-  if (port === undefined || isBalancer(blueprint) || proxies?.length === 0) return [];
+  if (port === undefined || kindOfService(service) === 'load-balancer' || proxies?.length === 0) return [];
   if (firewall) return [{ port, from: addressesOn(firewall.nodes, others), fromEach: true }];
   // Several can be a chain, of which only the last connects.
   if (proxies?.length === 1) return [{ port, from: addressesOn(proxies, others), fromEach: true }];
@@ -39,12 +41,12 @@ export async function manifestInbound(
 ): Promise<InboundPort[]> {
   const found: InboundPort[] = [];
   for (const service of manifest.services.filter((one) => !isBridged(one, one.params))) {
-    const { name, blueprint, params } = service;
+    const { name, params } = service;
     const ports = await renderKnownPorts(service, { node, supervisor: 'systemd', params, service: { name } });
     const peers = addressesOn([service.peers ?? []], others);
     const needs = inboundPorts({
       name,
-      blueprint,
+      kind: kindOfService(service),
       ports,
       peers,
       clients: clientsOf(service, ports, manifest, others),

@@ -1,11 +1,13 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { kindOf } from '../blueprint/kind.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer, resolveParams, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
-import { type InboundPort, inboundPorts, isBalancer } from './inbound-ports.js';
+import { type InboundPort, inboundPorts } from './inbound-ports.js';
 import { type NodeWithAddress, SpecPorts } from './spec-ports.js';
 
 /** A port of another service. */
@@ -14,12 +16,12 @@ interface Target {
   readonly port: unknown;
 }
 
-/** The parameters beside `service` that are ports of that service, by blueprint. */
-const clientPortKeys: ReadonlyMap<string, readonly string[]> = new Map([
-  ['openldap-client', ['tlsPort']],
-  ['redis-client', ['redisPort', 'sentinelPort', 'redisHealthPort']],
+/** The parameters beside `service` that are ports of that service, by kind. */
+const clientPortKeys: ReadonlyMap<BlueprintKind, readonly string[]> = new Map([
+  ['load-balancer', ['port', 'backendPort', 'checkPort']],
+  ['directory-client', ['tlsPort']],
+  ['key-value-client', ['redisPort', 'sentinelPort', 'redisHealthPort']],
 ]);
-const balancerPortKeys = ['port', 'backendPort', 'checkPort'];
 /** Nodes that are listed for each service. All of them for each host would be quadratic. */
 const mostNodes = 32;
 
@@ -35,9 +37,7 @@ function targetsIn(value: unknown, keys: readonly string[]): Target[] {
 function targetsOf(client: ServiceSpec, spec: Spec, blueprints: BlueprintSet): Target[] {
   const blueprint = blueprints.get(client.blueprint);
   if (blueprint === undefined) return [];
-  const keys = isBalancer(blueprint.name)
-    ? balancerPortKeys
-    : (clientPortKeys.get(blueprint.name) ?? ['backendPort']);
+  const keys = clientPortKeys.get(kindOf(blueprint)) ?? ['backendPort'];
   const layers = resolveEachLayer(blueprint, withBackendPort(client, spec, blueprints));
   return [
     ...layers.flatMap(({ params }) => targetsIn(params, keys)),
@@ -80,7 +80,7 @@ export function specInbound(
       found.push(
         ...inboundPorts({
           name,
-          blueprint: blueprint.name,
+          kind: kindOf(blueprint),
           ports: await ports.on(host, 'systemd'),
           peers,
           clients: clientsOf(name),

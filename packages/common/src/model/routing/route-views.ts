@@ -140,4 +140,6 @@ export interface RouteList {
   readonly supportsRules: boolean;
   /** The main port of each service that has one, for new backends. */
   readonly servicePorts: Readonly<Record<string, Integer>>;
+  /** The services that a `login` can use. Absent: none. */
+  readonly loginServices?: readonly string[];
 }

@@ -2,6 +2,7 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { kindOf } from '../blueprint/kind.js';
 import { knownService, type LoginUse, loginServices, loginUses } from '../compiler/login-uses.js';
 import { paramLayers } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
@@ -67,7 +68,7 @@ function keycloakMistakes(
   const known = knownService(spec, keycloak, blueprints);
   if (known === undefined) return [];
   const { blueprint, service } = known;
-  if (blueprint.name !== 'keycloak' || !('logins' in blueprint.parameters)) {
+  if (kindOf(blueprint) !== 'identity-server' || !('logins' in blueprint.parameters)) {
     const found = `${blueprint.name}@${blueprint.version}`;
     return at(
       'keycloak',
@@ -91,13 +92,13 @@ function keycloakMistakes(
 }
 
 function backendMistakes({ service, path }: LoginUse, spec: Spec, blueprints: BlueprintSet): LoginMistake[] {
-  const found = knownService(spec, service, blueprints)?.blueprint.name;
-  if (found === undefined || found === 'oauth2-proxy') return [];
+  const found = knownService(spec, service, blueprints)?.blueprint;
+  if (found === undefined || kindOf(found) === 'login-proxy') return [];
   const advice = 'for an oauth2-proxy that you run yourself, give the backend servers';
   return [
     {
       path,
-      message: `its service "${service}" has the blueprint ${found}, expected oauth2-proxy; ${advice}`,
+      message: `its service "${service}" has the blueprint ${found.name}, expected oauth2-proxy; ${advice}`,
     },
   ];
 }

@@ -9,6 +9,7 @@ import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js'
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { kindOf } from '../blueprint/kind.js';
 import { schemaAt } from '../blueprint/schema-places.js';
 import { type CertificateContext, certificateFindings } from '../certificates/check-certificates.js';
 import { reachabilityMistakes } from '../compiler/reachability.js';
@@ -28,6 +29,7 @@ import { valueAt } from '../references/joined-texts.js';
 import { parameterMistakes } from '../references/parameters.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
+import { extendsMistake } from '../spec/extends.js';
 import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
@@ -112,6 +114,7 @@ export function checkSpec(
       report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
       continue;
     }
+    checkExtends(service, blueprint, ['services', name, 'extends'], spec, report);
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
@@ -139,6 +142,18 @@ export function checkSpec(
   checkRollout(spec, context, report);
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   return warnings;
+}
+
+function checkExtends(
+  { extends: name = '' }: ServiceSpec,
+  blueprint: Blueprint,
+  path: DocumentPath,
+  spec: Spec,
+  report: Report,
+): void {
+  const base = spec.services[name];
+  const mistake = base && extendsMistake(name, base, kindOf(blueprint));
+  if (mistake !== undefined) report(path, `${formatPath(path)}: ${mistake}`);
 }
 
 function checkNeeds(service: ServiceSpec, path: DocumentPath, { services }: Spec, report: Report): void {

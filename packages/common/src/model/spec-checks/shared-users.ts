@@ -1,6 +1,7 @@
 import { listed } from '../../base/text/listed.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { kindOf } from '../blueprint/kind.js';
 import { type NodePlace, resolveParams, runsOn } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 
@@ -14,13 +15,15 @@ export function sharedUserWarnings(
     const blueprint = blueprints.get(service.blueprint);
     return blueprint === undefined ? [] : { name, service, blueprint };
   });
-  if (!known.some(({ blueprint }) => blueprint.name === 'app')) return [];
+  if (!known.some(({ blueprint }) => kindOf(blueprint) === 'application')) return [];
   const warnings = nodes.flatMap((node) => {
     const byUser = new Map<string, typeof known>();
     for (const one of known.filter(({ service }) => runsOn(service, node)))
       for (const user of usersOf(one, node)) byUser.set(user, [...(byUser.get(user) ?? []), one]);
     return [...byUser]
-      .filter(([, all]) => families(all) > 1 && all.some(({ blueprint }) => blueprint.name === 'app'))
+      .filter(
+        ([, all]) => families(all) > 1 && all.some(({ blueprint }) => kindOf(blueprint) === 'application'),
+      )
       .map(([user, all]) => {
         const names = listed(
           all.map(({ name }) => name),
@@ -42,7 +45,7 @@ function usersOf(
   { name, service, blueprint }: { name: string; service: ServiceSpec; blueprint: Blueprint },
   node: NodePlace,
 ): string[] {
-  if (blueprint.name !== 'app')
+  if (kindOf(blueprint) !== 'application')
     return [...new Set(blueprint.steps.flatMap((step) => (step.type === 'user' ? step.name : [])))];
   const { user } = resolveParams(blueprint, service, node);
   return typeof user === 'string' ? [user || `app-${name}`] : [];

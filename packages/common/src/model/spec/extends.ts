@@ -3,6 +3,8 @@ import { pointer } from '../../base/config/validate.js';
 import type { YamlDocument } from '../../base/config/yaml-document.js';
 import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
+import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
+import { releasedByName } from '../kinds/released-blueprints.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from './spec.js';
 
 type Services = Spec['services'];
@@ -16,10 +18,10 @@ export interface Inheritance {
   readonly others: readonly string[];
 }
 
-/** By blueprint. Stored revisions are parsed with it, so only a new parameter can be added. */
-const inheritances = new Map<string, Inheritance>([
+/** By kind. Stored revisions are parsed with it, so only a new parameter can be added. */
+const inheritances = new Map<BlueprintKind, Inheritance>([
   [
-    'app',
+    'application',
     {
       source: ['url', 'urlHeaders', 'sha256', 'upload'],
       merged: ['environment', 'files'],
@@ -38,7 +40,7 @@ const inheritances = new Map<string, Inheritance>([
     },
   ],
   [
-    'container',
+    'container-application',
     {
       source: ['image'],
       merged: ['environment', 'secretEnvironment', 'secrets', 'files', 'permissions'],
@@ -47,9 +49,26 @@ const inheritances = new Map<string, Inheritance>([
   ],
 ]);
 
-/** Undefined if services of this blueprint can't be extended. */
-export function inheritanceOf(blueprint: string): Inheritance | undefined {
-  return inheritances.get(blueprint.replace(/@.*/, ''));
+/** Undefined if services of this kind can't be extended. */
+export function inheritanceOf(kind: BlueprintKind): Inheritance | undefined {
+  return inheritances.get(kind);
+}
+
+/** Specs are parsed without their blueprints. `extendsMistake` confirms this once they are known. */
+function assumedKind({ blueprint, params = {}, perSite, perNode }: ServiceSpec): BlueprintKind {
+  const hasImage = 'image' in params || sets(perSite, 'image') || sets(perNode, 'image');
+  return releasedByName(blueprint)?.kind ?? (hasImage ? 'container-application' : 'application');
+}
+
+/** Why the service `name`, whose blueprint has this kind, can't be extended; undefined: it can. */
+export function extendsMistake(name: string, base: ServiceSpec, kind: BlueprintKind): string | undefined {
+  if (!inheritances.has(kind)) return notExtendable(name, base);
+  if (kind === assumedKind(base)) return undefined;
+  return `"${name}" can only be extended if it ${kind === 'application' ? "doesn't set" : 'sets'} "image"`;
+}
+
+function notExtendable(name: string, { blueprint }: ServiceSpec): string {
+  return `"${name}" has the blueprint "${blueprint}", but only "app" and "container" can be extended`;
 }
 
 /**
@@ -99,11 +118,10 @@ function inherit(written: ServiceSpec, name: string, services: Services): Servic
   if (base === undefined) return `unknown service "${name}"${meantOrKnown(name, Object.keys(services))}`;
   if (base === written) return "a service can't extend itself";
   if (base.extends !== undefined) return `"${name}" extends another service. Name one that doesn't`;
-  const inheritance = inheritanceOf(base.blueprint);
-  if (inheritance === undefined)
-    return `"${name}" has the blueprint "${base.blueprint}", but only "app" and "container" can be extended`;
+  const inheritance = inheritanceOf(assumedKind(base));
+  if (inheritance === undefined) return notExtendable(name, base);
   const own = withDefaults(written, base);
-  if (inheritanceOf(own.blueprint) !== inheritance)
+  if (own.blueprint.split('@')[0] !== base.blueprint.split('@')[0])
     return `"${name}" has the blueprint "${base.blueprint}", not "${own.blueprint}". Leave "blueprint" out`;
 
   const { source, merged, others } = inheritance;

@@ -16,9 +16,7 @@ export function Catalog(): JSX.Element {
       {({ blueprints }) => {
         const found = blueprints
           // Only the adoption of a host can fill in those for adopted programs.
-          .filter(
-            ({ newest, name, source }) => newest && !(source === 'built-in' && name.startsWith('adopted-')),
-          )
+          .filter(({ newest, kind }) => newest && kind !== 'adopted')
           .filter(({ name, description }) =>
             `${name} ${description}`.toLowerCase().includes(search.trim().toLowerCase()),
           );

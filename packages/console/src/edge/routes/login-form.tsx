@@ -14,17 +14,17 @@ import { routeName } from './route-names.js';
 import { removeLogin, setLogin } from './rule-edits.js';
 
 /** By their labels. Other backends aren't offered: one that answers 200 to every path would let everyone in. */
-function loginBackends({ spec, params, list }: BalancerContext): Map<string, BackendChoice> {
+function loginBackends({ params, list }: BalancerContext): Map<string, BackendChoice> {
   const used = (params.sites ?? []).flatMap((site) =>
     levelsOf(site).flatMap(({ login }) => login?.backend ?? []),
   );
-  const services = Object.entries(spec.services)
-    .filter(([, { blueprint }]) => /^oauth2-proxy(@|$)/.test(blueprint))
-    .filter(([name]) => !used.some((backend) => params.backends?.[backend]?.service === name));
+  const services = (list.loginServices ?? []).filter(
+    (name) => !used.some((backend) => params.backends?.[backend]?.service === name),
+  );
   return new Map<string, BackendChoice>([
     ...used.map((name) => [`Backend ${name}`, name] as const),
     ...services.map(
-      ([service]) => [`Service ${service}`, { service, port: list.servicePorts[service] ?? 4180 }] as const,
+      (service) => [`Service ${service}`, { service, port: list.servicePorts[service] ?? 4180 }] as const,
     ),
   ]);
 }

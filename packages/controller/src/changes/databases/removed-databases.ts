@@ -1,4 +1,4 @@
-import { resolveEachLayer } from '@shoal/common';
+import { kindOf, resolveEachLayer } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
@@ -15,7 +15,7 @@ export const disableAction: string = 'disable-login';
 function postgresqlServices({ spec, blueprints }: Content) {
   return Object.entries(spec.services).flatMap(([service, declared]) => {
     const blueprint = blueprints.get(declared.blueprint);
-    if (blueprint?.name !== 'postgresql') return [];
+    if (blueprint === undefined || kindOf(blueprint) !== 'sql-database') return [];
     const layers = resolveEachLayer(blueprint, declared);
     const names = new Set(layers.flatMap(({ params }) => Object.keys(params['databases'] ?? {})));
     return {

@@ -17,6 +17,7 @@ import {
   secretReferences,
   sha256,
   usesProxies,
+  withKind,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 
@@ -128,7 +129,7 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
   const everywhere = {
     addresses: ports.join(),
     settings: hashOf(settings),
-    blueprint: blueprintHash(blueprint),
+    blueprint: blueprintHash(withKind(blueprint)),
     firewall: JSON.stringify(firewallOf(name, content.spec, content.blueprints)) ?? '',
     proxies: usesProxies(blueprint) ? hashOf(proxiesOf(name, content.spec, content.blueprints)) : '',
   };

@@ -1,7 +1,7 @@
-import { type BanContext, BanKeeper, type BanStore, type Spec } from '@shoal/common';
+import { type BanContext, BanKeeper, type BanStore, kindOf } from '@shoal/common';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Membership } from '../../records/cluster/membership.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 
 export interface ClusterBansDeps {
   readonly bans: BanStore;
@@ -10,11 +10,12 @@ export interface ClusterBansDeps {
   readonly rollouts: Pick<Rollouts, 'head'>;
 }
 
-function servicesOf({ services }: Spec): BanContext['services'] {
+function servicesOf({ spec: { services }, blueprints }: RevisionContent): BanContext['services'] {
   return Object.entries(services).flatMap(([name, { blueprint, params = {}, perSite = {}, perNode = {} }]) =>
     [params, ...Object.values(perSite), ...Object.values(perNode)].map((one) => ({
       name,
       blueprint,
+      kind: kindOf(blueprints.get(blueprint)),
       params: one,
     })),
   );
@@ -24,7 +25,7 @@ function servicesOf({ services }: Spec): BanContext['services'] {
 export function clusterBans({ bans, membership, manifests, rollouts }: ClusterBansDeps): BanKeeper {
   return new BanKeeper(bans, async () => {
     const { latest } = rollouts.head;
-    const services = latest === 0 ? [] : servicesOf((await manifests.content(latest)).spec);
+    const services = latest === 0 ? [] : servicesOf(await manifests.content(latest));
     return { members: membership.members(), services };
   });
 }

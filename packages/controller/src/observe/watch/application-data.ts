@@ -1,4 +1,10 @@
-import { isApplication, type ManifestService, messageOf } from '@shoal/common';
+import {
+  type BlueprintKind,
+  isApplication,
+  kindOfService,
+  type ManifestService,
+  messageOf,
+} from '@shoal/common';
 import { hasData, type NodeChange, touchedOn } from './after-end.js';
 
 /** What is needed to find the data of services, in the bad revision and in the one before it. */
@@ -16,13 +22,11 @@ export interface DataSources {
 }
 
 /** These store nothing that an application could write. Any other blueprint might. */
-const stateless: ReadonlySet<string> = new Set([
-  'haproxy',
-  'nginx-lb',
-  'nginx',
-  'krakend',
-  'oauth2-proxy',
-  'jwks',
+const stateless: ReadonlySet<BlueprintKind> = new Set([
+  'load-balancer',
+  'gateway',
+  'login-proxy',
+  'key-files',
 ]);
 
 /** Names and values of variables that lead to a database, which may be outside the cluster. */
@@ -37,7 +41,7 @@ export async function dataObstacle(
   const undeclared = new Set<string>();
   for (const { name, old, now } of changes.flatMap(touchedOn)) {
     const versions = [old, now].filter((one) => one !== undefined);
-    const isOwn = versions.every(({ blueprint }) => isApplication(blueprint));
+    const isOwn = versions.map(kindOfService).every(isApplication);
     const declared = isOwn ? (now ?? old)?.params['restore'] : undefined;
     if (declared === 'safe') continue;
     if (declared === 'unsafe') return `${name} has "restore: unsafe"`;
@@ -46,7 +50,7 @@ export async function dataObstacle(
       if (migration !== undefined) return `the task ${migration} of ${name} has run`;
       undeclared.add(name);
     } else if (versions.some(hasData))
-      return versions.every(({ blueprint }) => blueprint === 'app')
+      return versions.every((one) => kindOfService(one) === 'application')
         ? `${name} may have data. To let Shoal check that, set "apply: { restoreApplications: true }" in controller.yaml`
         : `that would touch ${name}, which has data`;
   }
@@ -90,12 +94,13 @@ async function ownData(name: string, sources: DataSources): Promise<string | und
   const directories = new Map<string, ReadonlySet<string>>();
   for (const { node, service } of sources.instances(name)) {
     if (service === undefined) return `may have data on ${node}, whose configuration can't be compiled`;
-    if (stateless.has(service.blueprint)) continue;
-    if (service.blueprint !== 'app' && hasData(service)) return 'has data';
-    if (!isApplication(service.blueprint)) return 'may have data';
+    const kind = kindOfService(service);
+    if (stateless.has(kind)) continue;
+    if (kind !== 'application' && hasData(service)) return 'has data';
+    if (!isApplication(kind)) return 'may have data';
     const variable = databaseVariable(service);
     if (variable !== undefined) return `may use a database, according to its variable ${variable}`;
-    if (service.blueprint === 'app')
+    if (kind === 'application')
       directories.set(node, new Set([...(directories.get(node) ?? []), ...lastingDirectories(service)]));
   }
   const answers = [...directories].map(([node, paths]) =>

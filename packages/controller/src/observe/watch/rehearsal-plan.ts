@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  isBalancer,
   isBelowAny,
   isHashedFile,
   type PopularPath__Output,
@@ -46,8 +47,7 @@ export function planRehearsal(
   const isPrivate = blueprint.health === undefined || names.includes('health');
   if (backendPorts.length === 0 && isPrivate && !names.some((name) => /^https?$/.test(name)))
     return undefined;
-  const isBalancer =
-    next.pools.some(({ balancer }) => balancer === service) || 'backends' in blueprint.parameters;
+  const hasRoutes = isBalancer(blueprint) || next.pools.some(({ balancer }) => balancer === service);
   const healthHost = own.params?.['healthHost'];
   const usualHost = (typeof healthHost === 'string' && healthHost) || clients.host;
   const requests = new ProxiedRequests(next.sites(service), usualHost ?? '');
@@ -55,7 +55,7 @@ export function planRehearsal(
   const learned = distinct(
     clients.paths.filter(({ path }) => !isBelowAny(exclude, path) && !isHashedFile(path)),
   );
-  const routes = isBalancer ? resolveEachLayer(blueprint, own).flatMap(({ params }) => routesOf(params)) : [];
+  const routes = hasRoutes ? resolveEachLayer(blueprint, own).flatMap(({ params }) => routesOf(params)) : [];
   const wanted = [
     ...chosen.map((path) => requests.ofService({ host: '', path })),
     ...learned

@@ -2,13 +2,18 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   blueprintFilesOf,
+  blueprintHash,
   builtinBlueprintsDir,
   createBlueprintSet,
   type LoadedBlueprint,
+  parseBlueprint,
   parseSpec,
+  readBlueprintFolder,
   SerialQueue,
 } from '@shoal/common';
 import t, { type Test } from 'tap';
+import { putJson } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { blueprintChanges } from '../../changes/blueprint-changes.js';
 import { BlueprintLibrary, preloadBlueprints } from './blueprint-library.js';
@@ -38,6 +43,7 @@ function libraryOf(t: Test) {
     });
   return {
     dir,
+    store,
     library: start(),
     start,
     use: (hashes: Record<string, string>) => {
@@ -228,4 +234,19 @@ t.test("a new leader reads the operator's blueprints again, but not the built-in
     (await start().list()).blueprints.map(({ version }) => version),
     ['1.0.0', '1.3.0'],
   );
+});
+
+t.test('a copy that was uploaded before there were kinds gets one, and can be uploaded again', async (t) => {
+  const { library, store } = libraryOf(t);
+  const texts = Object.fromEntries(
+    (await readBlueprintFolder(join(builtinBlueprintsDir(), 'haproxy-1.0.0'))).texts,
+  );
+  const renamed = texts['blueprint.yaml']?.replace(/^name: /m, '$&my-') ?? '';
+  const files = blueprintFilesOf({ ...texts, 'blueprint.yaml': renamed }, 'upload');
+  const { kind: _, ...stored } = await parseBlueprint(files);
+  const hash = blueprintHash(stored);
+  const record = putJson(keys.uploadedBlueprint('my-haproxy@1.0.0'), { hash, at: 1, by: 'anna' });
+  await store.transact({ writes: [putJson(keys.blueprint(hash), stored), record] });
+  t.equal((await library.current()).get('my-haproxy')?.kind, 'load-balancer');
+  t.match(await library.add(files, actor), { added: false });
 });

@@ -9,6 +9,7 @@ import {
   blueprintHash,
   createBlueprintSet,
   isShadowable,
+  kindOf,
   type LoadedBlueprint,
   meantOrKnown,
   type Problem,
@@ -19,6 +20,7 @@ import {
   type SerialQueue,
   ShoalError,
   scanBlueprints,
+  withKind,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson, listJson, putJson } from '../../base/store/json.js';
@@ -253,7 +255,9 @@ export class BlueprintLibrary {
         const stored = await getJson<LoadedBlueprint>(store, keys.blueprint(upload.hash));
         if (stored === undefined)
           throw new ShoalError('internal', `The uploaded blueprint ${upload.hash} is not in the store`);
-        return { loaded: stored.value, hash: upload.hash, source: 'uploaded', upload, note: '' };
+        const loaded = withKind(stored.value);
+        const hash = loaded === stored.value ? upload.hash : blueprintHash(loaded);
+        return { loaded, hash, source: 'uploaded', upload, note: '' };
       }),
     );
   }
@@ -283,6 +287,7 @@ function viewOf(
 ): BlueprintView {
   const { name, version, description, directory } = loaded;
   return {
+    kind: kindOf(loaded),
     ...{ name, version, description, source, hash, note },
     place: source === 'uploaded' ? '' : directory,
     newest: set.get(name) === loaded,

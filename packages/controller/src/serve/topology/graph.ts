@@ -112,9 +112,9 @@ export class Graph {
 
   /** The HTTP port of a load balancer behind another one is no entry. */
   #addEntries(service: ServiceVertex, isInner: boolean): void {
-    const { listeners, isBalancer, mainPort, links } = service.wiring;
+    const { listeners, forwardsRequests, mainPort, links } = service.wiring;
     const own: Listener = { hosts: [], port: mainPort, kind: 'http', links };
-    for (const listener of listeners.length === 0 && isBalancer ? [own] : listeners) {
+    for (const listener of listeners.length === 0 && forwardsRequests ? [own] : listeners) {
       const [name = portName(listener), ...aliases] = listener.hosts;
       if (isInner && listener.kind === 'http' && listener.hosts.length === 0) continue;
       const id = `entry:${service.name}:${name}`;
@@ -200,8 +200,8 @@ function splitAddress(address: string): [host: string, port: number] {
   return [address.slice(0, colon), Number(address.slice(colon + 1))];
 }
 
-function kindOf({ isBalancer, blueprint }: Wiring): Vertex['kind'] {
+function kindOf({ forwardsRequests, blueprint }: Wiring): Vertex['kind'] {
   const { health, peers } = blueprint ?? {};
   if (health?.primary ?? peers?.quorum ?? peers?.certificate) return 'database';
-  return isBalancer ? 'balancer' : 'service';
+  return forwardsRequests ? 'balancer' : 'service';
 }

@@ -5,6 +5,7 @@ import {
   balancerParamsOf,
   type DocumentPath,
   getOrAdd,
+  isBalancer,
   levelsOf,
   mainPort,
   type Params,
@@ -41,7 +42,8 @@ export interface Listener {
 export interface Wiring {
   readonly spec: ServiceSpec;
   readonly blueprint: Blueprint | undefined;
-  readonly isBalancer: boolean;
+  /** A load balancer, or any other service that passes requests on, such as a gateway. */
+  readonly forwardsRequests: boolean;
   readonly mainPort: number | undefined;
   readonly ports: readonly number[];
   readonly pools: readonly Pool[];
@@ -85,7 +87,7 @@ function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: 
   return {
     spec,
     blueprint,
-    isBalancer: routing.length > 0 || links.some(({ kind }) => kind === 'http'),
+    forwardsRequests: isBalancer(blueprint) || links.some(({ kind }) => kind === 'http'),
     mainPort: port,
     ports: [
       ...(port === undefined ? [] : [port]),

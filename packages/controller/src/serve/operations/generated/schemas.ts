@@ -3119,6 +3119,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         additionalProperties: { type: 'integer' },
         description: 'The main port of each service that has one, for new backends.',
       },
+      loginServices: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The services that a `login` can use. Absent: none.',
+      },
     },
     required: ['tables', 'supportsHosts', 'supportsRules', 'servicePorts'],
     additionalProperties: false,
@@ -4264,6 +4269,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       version: { type: 'string' },
       description: { type: 'string' },
+      kind: {
+        type: 'string',
+        description:
+          "What it is to other services, such as `load-balancer`. Controllers before 0.4 don't say.",
+      },
       source: {
         type: 'string',
         enum: ['built-in', 'directory', 'uploaded'],
@@ -4330,6 +4340,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       name: { type: 'string' },
       version: { type: 'string' },
       description: { type: 'string' },
+      kind: {
+        type: 'string',
+        description:
+          "What it is to other services, such as `load-balancer`. Controllers before 0.4 don't say.",
+      },
       source: {
         type: 'string',
         enum: ['built-in', 'directory', 'uploaded'],

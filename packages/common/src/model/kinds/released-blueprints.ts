@@ -1,0 +1,136 @@
+// Released blueprints never change, so this file declares for them what they can't. Outside of recipes and adoption, no
+// other code knows a blueprint by its name.
+
+import type { BlueprintKind } from './blueprint-kinds.js';
+
+/** The versions of a built-in blueprint from before the key `kind`. */
+export interface ReleasedBlueprint {
+  readonly name: string;
+  readonly kind: BlueprintKind;
+  /** Parameters that all of them have, and by which a renamed copy is recognized. Absent: that isn't needed. */
+  readonly signature?: readonly string[];
+  /** The adapter that has replaced the logic of their templates. */
+  readonly adapter?: 'haproxy' | 'nginx-lb';
+  /** Users had this name before it was built in, so any other blueprint with it hides the built-in one. */
+  readonly isShadowable?: boolean;
+}
+
+/** Sorted by name. */
+export const releasedBlueprints: readonly ReleasedBlueprint[] = [
+  {
+    name: 'adopted-haproxy',
+    kind: 'adopted',
+    signature: ['unit', 'files', 'secrets', 'overwrite', 'probes'],
+  },
+  { name: 'adopted-krakend', kind: 'adopted' },
+  { name: 'adopted-nginx', kind: 'adopted' },
+  {
+    name: 'app',
+    kind: 'application',
+    signature: ['stripDirectory', 'tasksOnly', 'writablePaths'],
+    isShadowable: true,
+  },
+  { name: 'blocklist', kind: 'ban-enforcer', signature: ['allow', 'floodRate', 'banDuration'] },
+  {
+    name: 'container',
+    kind: 'container-application',
+    signature: ['image', 'containerPort', 'healthCommand', 'reloadCheck', 'secondsField'],
+  },
+  { name: 'dns-failover', kind: 'other' },
+  { name: 'files', kind: 'shared-folders', signature: ['folders', 'keepDeleted', 'peerPort'] },
+  {
+    name: 'haproxy',
+    kind: 'load-balancer',
+    signature: ['service', 'paths', 'stickyCookie', 'lostTimeout', 'checkInterval', 'threads'],
+    adapter: 'haproxy',
+  },
+  { name: 'jwks', kind: 'key-files', signature: ['signingKey', 'privatePath', 'privateFormat'] },
+  { name: 'keepalived', kind: 'floating-address', signature: ['addresses', 'advertMs', 'routerId'] },
+  { name: 'keycloak', kind: 'identity-server', signature: ['realms', 'automationSecret', 'cachePort'] },
+  { name: 'krakend', kind: 'gateway', signature: ['endpoints', 'gateways', 'testRoutes'] },
+  { name: 'nginx', kind: 'gateway', signature: ['upstreams', 'memberPort', 'workerConnections'] },
+  {
+    name: 'nginx-lb',
+    kind: 'load-balancer',
+    signature: ['service', 'paths', 'stickyCookie', 'triesTimeout', 'workerConnections'],
+    adapter: 'nginx-lb',
+  },
+  {
+    name: 'oauth2-proxy',
+    kind: 'login-proxy',
+    signature: ['keycloak', 'realm', 'endpoints', 'logoutUrl', 'certificate', 'cookieSecret'],
+    isShadowable: true,
+  },
+  { name: 'openldap', kind: 'directory-server', signature: ['suffix', 'standardSchemas', 'replicationPort'] },
+  {
+    name: 'openldap-client',
+    kind: 'directory-client',
+    signature: ['service', 'certificate', 'tlsPort', 'suffix'],
+  },
+  { name: 'postgresql', kind: 'sql-database', signature: ['databases', 'patroniPort', 'etcdPeerPort'] },
+  { name: 'redis', kind: 'key-value-store', signature: ['secondPassword', 'sentinelPort', 'tunnelPort'] },
+  {
+    name: 'redis-client',
+    kind: 'key-value-client',
+    signature: ['redisPort', 'sentinelPort', 'redisHealthPort'],
+  },
+];
+
+const byName = new Map(releasedBlueprints.map((released) => [released.name, released]));
+
+/** The built-in blueprint that `name` or `name@version` names; undefined: none. */
+export function releasedByName(name: string): ReleasedBlueprint | undefined {
+  return byName.get(name.replace(/@.*/, ''));
+}
+
+/** `since` is the first version with the fault. With `key`, it only affects services that have this key anywhere. */
+type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
+
+/** What is known to be wrong in released versions. */
+export const releasedFaults: readonly Fault[] = [
+  ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
+  ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
+  ['redis', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
+  ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
+  ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],
+  ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
+  ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
+  ['keycloak', '1.0.0', '1.1.0', 'a change of the mail server loses its password from Keycloak 26.8'],
+  ['krakend', '1.0.0', '1.5.0', 'a rate limit of 0 or below 1 becomes 1 a second'],
+  ['krakend', '1.0.0', '1.5.0', "the license's limit applies per `every` instead of per second"],
+  ['krakend', '1.0.0', '1.5.0', "an endpoint's own `max_rate: 0` can make the configuration invalid"],
+  ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
+  ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
+  ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
+  ['openldap', '1.0.0', '1.1.0', 'a node that lost its data can start an empty directory'],
+  ['postgresql', '1.0.0', '1.1.0', 'a node that once ran it alone can start as a second primary'],
+  ['redis', '1.0.0', '1.1.0', 'a replica that lost its keys can be elected'],
+  ['redis', '1.0.0', '1.1.0', 'a node that was removed before others can start alone with outdated data'],
+  ['nginx', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
+  ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
+  ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+  ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+  [
+    'haproxy',
+    '1.5.0',
+    '1.6.0',
+    'clients can send the copyHeaders of forwardAuth on other routes',
+    'copyHeaders',
+  ],
+  [
+    'nginx-lb',
+    '1.5.0',
+    '1.6.0',
+    'clients can send the copyHeaders of forwardAuth on other routes',
+    'copyHeaders',
+  ],
+  ['keycloak', '1.1.0', '1.2.0', 'users who are disabled in the directory keep their sessions', 'directory'],
+  ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
+  ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
+  ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
+  ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
+  ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
+];
