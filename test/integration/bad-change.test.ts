@@ -114,7 +114,12 @@ test('a failed change is reported clearly and undone', { timeout: 480_000 }, asy
     t.equal(code, 7, stderr);
     t.match(stderr, /failed on node-1, service app, step health: .*8080\/: answered 500/);
     t.match(stderr, 'its changes were rolled back');
-    t.match(await ask<RolloutView>('rollout', 'show'), { status: 'failed', undone: true });
+    const failure = { parts: [{ code: 'not-healthy', args: { detail: 'answered 500' } }] };
+    t.match(await ask<RolloutView>('rollout', 'show'), {
+      status: 'failed',
+      undone: true,
+      nodes: [{ failure }],
+    });
     t.same(await answers(), everywhere('200 one'));
   });
 
