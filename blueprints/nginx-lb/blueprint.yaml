@@ -199,6 +199,22 @@ variables:
   ownClientCa: "{{ service.directory }}/client-ca.pem"
   privateMap: "{{ service.directory }}/private.conf"
   #include shared/balancers/backend-variables.yaml
+  # The workers can't read the agent's directory, and on some hosts not /etc/nginx either.
+  poolLinks: "{% if supervisor == 'systemd' %}/etc/shoal-nginx-pools{% else %}{{ service.directory }}/pools{% endif %}"
+  # For each pool of a service, a line "LINK TARGET". The target says who serves, and what to ask the agent about.
+  poolStates: |-
+    {% assign asking = releasedServices | split: " " -%}
+    {% for backend in params.compiled.targets -%}
+    {% assign poolName = backend.pool -%}
+    #include fragments/state-line.liquid
+    {% endfor -%}
+    {% for pair in params.backends -%}
+    {% assign backend = pair[1] -%}
+    {% assign poolName = pair[0] | append: "_pool" -%}
+    {% if backend.service -%}
+    #include fragments/state-line.liquid
+    {% endif -%}
+    {% endfor -%}
   # Limits in extraConfig can't work together with these. Even a dry run overwrites the numbered captures of serverName.
   protectionMode: >-
     {%- if params.extraConfig contains 'limit_req' or params.extraConfig contains 'limit_conn' %}off
@@ -267,6 +283,22 @@ steps:
     when: params.tlsKey contains '-----BEGIN'
   #include shared/balancers/rule-steps.yaml template="private.conf.liquid"
   #include shared/nginx/listener-step.yaml agent="" ports="{{ params.listenPort }} {{ params.tlsPort }} {{ params.healthPort }} {{ params.tcp | map: 'listenPort' | join: ' ' }}"
+  - id: link-script
+    type: file
+    path: &script "{{ service.directory }}/link-pools.sh"
+    template: link-pools.sh.liquid
+  # Before the file that its undo reads, because steps are undone in reverse.
+  - id: links
+    type: exec
+    command: [sh, *script, set]
+    check: [sh, *script, check]
+    undo: [sh, *script, restore]
+    environment: { STATES: "{{ poolStates }}" }
+    timeout: 30s
+  - id: members
+    type: file
+    path: "{{ service.directory }}/pool-states"
+    content: "{{ poolStates }}"
   - id: config
     type: file
     path: "{{ config }}"

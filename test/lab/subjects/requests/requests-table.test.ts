@@ -127,11 +127,6 @@ async function counted({ blueprint, node }: Result['balancer'], route: string, a
   return read();
 }
 
-/** nginx reloads to change a pool, and closes the connections whose next request it hasn't read. Not all clients retry. */
-function wasClosedByReload({ balancer, got, runs }: Result): boolean {
-  return balancer.blueprint === 'nginx-lb' && got === '0' && runs === 0;
-}
-
 /** `isExpected` judges what a client got. */
 async function compare(
   t: Test,
@@ -147,12 +142,7 @@ async function compare(
     return { ...answer, runs: own.length, sendings, reachedLost: own.some(({ host }) => host === 'lost') };
   });
   for (const balancer of balancers) {
-    const all = results.filter((result) => result.balancer === balancer);
-    const unread = all.filter((result) => route === '/release' && wasClosedByReload(result));
-    for (const { name, error } of unread)
-      t.comment(`${balancer.name}: a reload turned away ${name}: ${error}`);
-    t.ok(unread.length < all.length / 10, `${balancer.name}: reloads only hit a moment`);
-    const own = all.filter((result) => !unread.includes(result));
+    const own = results.filter((result) => result.balancer === balancer);
     const those = (test: (result: Result) => boolean) =>
       own
         .filter(test)
@@ -186,14 +176,21 @@ async function compare(
   }
 }
 
-t.test('a good release answers each request that was accepted, and only cuts streams', async (t) => {
+function nginxWorkers(): Promise<string[]> {
+  const command = 'pid=$(cat /run/nginx.pid); grep -ls "^PPid:.$pid$" /proc/[0-9]*/status | grep .';
+  return Promise.all(Object.keys(layers).map(async (node) => (await lab.host(node).exec(command)).stdout));
+}
+
+t.test('a good release answers each request, and only cuts streams', async (t) => {
   const sent: Sent = [];
   const wave = () => sent.push(...sendAll('/release', { short: 0, slow: 14, streaming: 30 }));
   wave();
   const timer = setInterval(wave, 10_000);
   // The gate needs traffic to compare with.
   await delay(20_000);
+  const before = await nginxWorkers();
   await release('2').finally(() => clearInterval(timer));
+  t.same(await nginxWorkers(), before, "nginx wasn't reloaded");
   await compare(
     t,
     '/release',

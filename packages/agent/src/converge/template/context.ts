@@ -11,6 +11,7 @@ import {
 import type { SupervisorKind } from '../../host/config.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
+import { type PoolVariants, poolVariants } from '../model/pool-variants.js';
 import { type AskLevels, askLevel } from '../model/release-routing.js';
 
 /** Key of the function that makes digests of the service's texts. */
@@ -34,6 +35,7 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
     readonly peers: readonly string[];
     readonly healthAddress: string;
     readonly releases?: { readonly address: string; readonly asks: AskLevels } | undefined;
+    readonly poolVariants?: Readonly<Record<string, PoolVariants>>;
   };
   readonly [poolMemory]: PoolMemory;
   /** Hidden from templates. */
@@ -71,8 +73,10 @@ export function templateContext(
   let isChecked = isExposed;
   let asks: AskLevels | undefined;
   const used: Record<string, number> = {};
+  const params = withCompiled(service.adapter, service.params);
+  let variants: Record<string, PoolVariants> | undefined;
   return {
-    params: withCompiled(service.adapter, service.params),
+    params,
     node: facts.node,
     facts: facts.facts,
     members,
@@ -93,6 +97,10 @@ export function templateContext(
       get releases() {
         asks ??= recordingAsks(members, used);
         return address === '' ? undefined : { address, asks };
+      },
+      get poolVariants() {
+        variants ??= poolVariants(params, members);
+        return variants;
       },
     },
     nodeBinary: process.execPath,

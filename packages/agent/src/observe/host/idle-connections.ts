@@ -14,7 +14,7 @@ export async function idleConnections(
   if (balancers.length === 0 || servers.length === 0) return undefined;
   let sum = 0;
   for (const { metrics } of balancers) {
-    // nginx closes them in the reload that begins a drain or a hold.
+    // nginx closes them after a second, or in the reload that begins a drain or a hold.
     if (metrics.some(({ type }) => type === 'nginx-stub-status')) continue;
     const url = metrics.find(({ type }) => type === 'haproxy')?.url.replace(';no-maint', '');
     const page = url === undefined ? '' : await fetchText(url, timeoutMs, maxBytes).catch(() => '');

@@ -14,7 +14,7 @@ export const templateNames: Readonly<Record<string, readonly string[] | null>> =
   acme: ['thumbprint', 'hosts'],
   lease: ['tier', 'limits'],
   supervisor: [],
-  service: ['name', 'directory', 'nodes', 'peers', 'healthAddress', 'releases'],
+  service: ['name', 'directory', 'nodes', 'peers', 'healthAddress', 'releases', 'poolVariants'],
   nodeBinary: [],
   agentUser: [],
 };
