@@ -216,6 +216,8 @@ variables:
     {%- endfor %}
   # Places for members in each pool of `service` and `paths`. More of them need a reload, so they are counted in steps.
   places: "{{ members.size | divided_by: 16 | floor | plus: 1 | times: 16 }}"
+  # The operator's own page for a 413 replaces Shoal's.
+  hasOwn413: "{% if params.extraConfig contains 'errorfile 413' or params.extraConfig contains 'status 413' or params.extraConfig contains 'errorfiles' %}yes{% endif %}"
   # Limits in extraConfig can't work together with these.
   protectionMode: >-
     {%- if params.extraConfig contains 'track-sc0' or params.extraConfig contains 'track-sc1' %}off

@@ -69,6 +69,3 @@ core.register_action("shoal_check", { "http-req" }, function(txn, address, pool,
     for index, cookie in ipairs(headers["set-cookie"] or {}) do txn:set_var("txn.cookie" .. index, cookie, true) end
     txn:set_var("txn.checked", status)
 end, 4)
-
--- For a client that has left during the action above. An answer that nobody reads makes haproxy 2.6 spin, and then crash.
-core.register_action("shoal_cancel_check", { "http-req" }, function(txn) txn:get_priv():close() end)

@@ -49,6 +49,3 @@ core.register_action("shoal_release", { "http-req" }, function(txn, agent, path,
     if answer.Held then txn:set_var("txn.held", answer.Held) end
     if answer.Instance then txn:set_var("txn.instance", (answer.Instance:gsub("[][]", ""))) end
 end, 3)
-
--- For a client that has left during the action above. An answer that nobody reads makes haproxy 2.6 spin, and then crash.
-core.register_action("shoal_cancel_release", { "http-req" }, function(txn) txn:get_priv():close() end)

@@ -2,11 +2,6 @@
 -- Answers a request whose backend has failed without an answer. On a reused or HTTP/2 connection, haproxy would ask the
 -- client to send the request again, and log nothing.
 
-local function respond(txn, status, text)
-    local headers = { ["content-type"] = { "text/plain" }, ["cache-control"] = { "no-store" } }
-    txn:done(txn:reply({ status = status, headers = headers, body = text .. "\n" }))
-end
-
 -- Lua isn't told why the connection has ended. haproxy's timer starts a moment before txn.sent.
 local function has_timed_out(txn)
     local sent = txn:get_var("txn.sent")
@@ -14,8 +9,10 @@ local function has_timed_out(txn)
 end
 
 local function respond_for_backend(txn)
-    if has_timed_out(txn) then return respond(txn, 504, "the service didn't answer in time") end
-    respond(txn, 502, "the service closed the connection without an answer")
+    local status, body = 502, "the service closed the connection without an answer\n"
+    if has_timed_out(txn) then status, body = 504, "the service didn't answer in time\n" end
+    local headers = { ["content-type"] = { "text/plain" }, ["cache-control"] = { "no-store" } }
+    txn:done(txn:reply({ status = status, headers = headers, body = body }))
 end
 
 core.register_action("shoal_unanswered", { "tcp-res" }, function(txn)
@@ -27,6 +24,10 @@ core.register_action("shoal_unanswered", { "tcp-res" }, function(txn)
     pcall(txn.done, txn)
     respond_for_backend(txn)
 end)
+
+-- Closes the socket of shoal_check or shoal_release, whose client has left before the answer. An answer that nobody
+-- reads makes haproxy 2.6 spin, and then crash.
+core.register_action("shoal_cancel", { "http-req" }, function(txn) txn:get_priv():close() end)
 
 -- haproxy 2.4 has no filters.
 if not core.register_filter then return end
