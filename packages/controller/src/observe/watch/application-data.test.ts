@@ -46,6 +46,7 @@ function obstacle(shop: (revision: number) => object, { others, onB, isOld, unco
     },
   });
   const deps = {
+    changed: new Set(['shop']),
     nodes: {
       ask,
       places: () => places,
