@@ -1,5 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { Agent } from 'node:http';
+import { createServer } from 'node:http2';
 import { join } from 'node:path';
 import { type MemberView, type Params, surgeTag } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
@@ -7,7 +8,7 @@ import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { phaseTag } from '../../../membership/release-tags.js';
 import { manifest, serving, setMembers } from '../balancers.test.support.js';
-import { application, Edge } from './edge.test.support.js';
+import { application, certificateFile, Edge, listen } from './edge.test.support.js';
 
 const skip = needs('nginx');
 const hostOf = (name: string): string => `127.41.187.${name.charCodeAt(0)}`;
@@ -25,7 +26,7 @@ const params = {
     { hosts: ['sticky'], backend: 'sticky' },
     { hosts: ['checked'], backend: 'mirrored', forwardAuth: { backend: 'shop', path: '/check' } },
   ],
-  extraConfig: 'add_header Connection-Id $pid-$connection;',
+  extraConfig: 'open_file_cache max=99; add_header Connection-Id $pid-$connection;',
 };
 
 /** Each letter is a node. */
@@ -101,6 +102,26 @@ t.test("a hold and a second copy keep the clients' connections", { skip }, async
   await follow(nodes('a'));
   t.equal(await connection(), first);
   t.equal(questions.length, 40);
+});
+
+t.test('backends with TLS or gRPC follow drains', { skip: needs('nginx', 'openssl') }, async (t) => {
+  const ca = certificateFile(t, 'inner');
+  for (const by of 'ab') {
+    await application(t, by, [hostOf(by), 18402], { cert: readFileSync(ca), key: readFileSync(ca) });
+    const grpc = createServer((_, response) => response.end(JSON.stringify({ by })));
+    await listen(t, grpc, hostOf(by), 18403);
+  }
+  const backends = {
+    tls: { ...pool, port: 18402, tls: { ca, serverName: 'inner' } },
+    grpc: { ...pool, port: 18403 },
+  };
+  const sites = Object.keys(backends).map((backend) => ({ hosts: [backend], backend }));
+  const { edge, follow } = await start(t, 'ab', { port: 18403, backends, sites });
+  await follow(nodes('ab', 'a'));
+  t.same(await edge.shares('http://tls/', 4), { b: 4 });
+  const headers = { 'content-type': 'application/grpc' };
+  for (const host of ['grpc', 'other'])
+    t.same(await edge.shares(`http://${host}/`, 4, { headers }), { b: 4 });
 });
 
 t.test('a drain that has no subset takes effect by a reload', { skip }, async (t) => {
