@@ -69,7 +69,6 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
     agent.waiting -= 1;
   });
   await listen(t, agent.server, edge.address, 9899);
-  host.health = { address: `${edge.address}:9899`, isExposed: false, drainWaitMs: 0 };
   const routes = [
     { path: '/route', backend: 'shop', rewrite: '/' },
     { path: '/sticky', backend: 'sticky', rewrite: '/' },

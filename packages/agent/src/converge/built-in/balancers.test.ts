@@ -61,6 +61,7 @@ for (const balancer of balancers) {
           address: '127.41.0.1',
           members: [own, ...members],
         });
+        host.health = { address: '127.41.0.1:9899', isExposed: false, drainWaitMs: 0 };
         const differences = await host.converger.check(manifest(balancer, 1, params));
         const refused = differences.filter(({ problem }) => problem !== undefined);
         t.same(refused, [], name);

@@ -100,11 +100,10 @@ export class Edge {
     members: readonly MemberView[] = [],
   ): Promise<Edge> {
     const all = [member('lb', address), ...members];
-    return new Edge(
-      balancer,
-      address,
-      await startHost(t, { dataDir: dataDirectory(t), address, members: all }),
-    );
+    const host = await startHost(t, { dataDir: dataDirectory(t), address, members: all });
+    // As on a real node, the configuration then has the rules for releases.
+    host.health = { address: `${address}:9899`, isExposed: false, drainWaitMs: 0 };
+    return new Edge(balancer, address, host);
   }
 
   /** Throws if the change fails. Without `service`, there are only sites. */

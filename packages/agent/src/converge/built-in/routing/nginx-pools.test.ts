@@ -44,7 +44,6 @@ async function start(t: Test, names: string, own: Params = {}) {
     application(t, 'copy', [hostOf('a'), 18401]),
   ]);
   const edge = await Edge.start(t, 'nginx-lb', '127.41.187.9', nodes(names));
-  edge.host.health = { address: `${edge.address}:9899`, isExposed: false, drainWaitMs: 0 };
   await edge.apply({ ...params, ...own });
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   t.teardown(() => agent.destroy());
@@ -77,6 +76,11 @@ t.test("drains keep the clients' connections, retries and the pools' names", { s
   const logged = readFileSync(join(directory, 'access.log'), 'utf8').match(/(?<="pool":")[^"]*/g);
   t.same([...new Set(logged)].sort(), ['gateway_18400', 'mirrored_pool', 'shop_pool', 'sticky_pool']);
   t.notMatch(readFileSync(join(directory, 'error.log'), 'utf8'), /realpath|uninitialized/);
+});
+
+t.test('it starts before any node runs the service', { skip }, async (t) => {
+  const { edge } = await start(t, '');
+  for (const host of ['shop', 'other']) t.equal((await edge.ask(`http://${host}/`)).status, 503);
 });
 
 t.test('a drain only moves the sticky clients of the drained node', { skip }, async (t) => {
