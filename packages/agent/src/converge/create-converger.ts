@@ -131,7 +131,7 @@ export function createConverger(options: ConvergerOptions): Converger {
     actions: new ServiceActions({ ...forCommands, host, tasks }),
     commands: new ServiceCommands({ ...parts, loop, attempts }),
     leftovers: new ServiceLeftovers({ host, loop, rendering }),
-    operatorDrains: new OperatorDrains({ host, checkDrain: options.checkDrain }),
+    operatorDrains: new OperatorDrains({ host, facts, checkDrain: options.checkDrain }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
   });
 }

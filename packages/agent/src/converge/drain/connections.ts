@@ -5,6 +5,8 @@ import { podman } from '../container/container-unit.js';
 export interface Connection {
   /** Both ends. */
   readonly id: string;
+  /** The IP address that the client has connected to. */
+  readonly host: string;
   /** The client's IP address. */
   readonly peer: string;
   readonly receivedBytes: number;
@@ -62,17 +64,20 @@ async function outputOf(run: RunCommand, command: readonly string[]): Promise<st
   return Buffer.concat(chunks).toString();
 }
 
+const hostOf = (socket: string): string => socket.replace(/^\[(::ffff:)?|]?(%.*)?:\d+$/g, '');
+
 /** `ss` prints a socket's counters in an indented second line, and leaves out those that are 0. */
 function parseConnections(text: string): Connection[] {
   return text.split(/\n(?=\S)/).flatMap((entry): Connection[] => {
-    const [state, , , local, remote = '', ...words] = entry.split(/\s+/);
+    const [state, , , local = '', remote = '', ...words] = entry.split(/\s+/);
     const counter = (name: string): number =>
       Number(words.find((word) => word.startsWith(name))?.slice(name.length) ?? 0);
     const unsentBytes = counter('notsent:');
     if (state !== 'ESTAB' && unsentBytes === 0) return [];
     const connection = {
       id: `${local} ${remote}`,
-      peer: remote.replace(/^\[(::ffff:)?|]?(%.*)?:\d+$/g, ''),
+      host: hostOf(local),
+      peer: hostOf(remote),
       receivedBytes: counter('bytes_received:'),
       sentBytes: counter('bytes_sent:') || counter('bytes_acked:'),
       unsentBytes,

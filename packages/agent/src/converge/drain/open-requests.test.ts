@@ -18,7 +18,16 @@ function connection(
   [receivedBytes, receivedMsAgo, sentBytes, sentMsAgo, unsentBytes = 0]: Look,
   id = 0,
 ): Connection {
-  return { id: `${id}`, peer: 'lb', receivedBytes, receivedMsAgo, sentBytes, sentMsAgo, unsentBytes };
+  return {
+    id: `${id}`,
+    host: 'own',
+    peer: 'lb',
+    receivedBytes,
+    receivedMsAgo,
+    sentBytes,
+    sentMsAgo,
+    unsentBytes,
+  };
 }
 const tracker = () => new ConnectionTracker({ readTimeoutMs: 30_000, graceMs: 10_000 });
 
@@ -85,8 +94,8 @@ t.test("connections are listed with the kernel's counters", { skip }, async (t) 
 const said = ({ host }: Scene): string => host.events.map(({ text }) => text).join('\n');
 
 /** A request that stays open until its last line is written. */
-async function beginRequest(port: number): Promise<Socket> {
-  const socket = connect({ port, host: '127.41.0.1', localAddress: '127.41.0.9' }).on('error', () => {});
+async function beginRequest(port: number, host = '127.41.0.1'): Promise<Socket> {
+  const socket = connect({ port, host, localAddress: '127.41.0.9' }).on('error', () => {});
   await new Promise((resolve) => socket.write('GET / HTTP/1.0\r\n', resolve));
   return socket;
 }
@@ -110,6 +119,19 @@ t.test('without the controller, a restart still waits for an open request', { sk
   t.match(said(s), /time limit reached; a stop may cut [12] open request/, "a blueprint's timeout is kept");
 });
 
+t.test("a drain doesn't wait for another service or node with the same port", { skip }, async (t) => {
+  const s = await scene(t, 18383);
+  const neighbor = s.service('neighbor', { name: 'neighbor', address: '127.41.0.3' });
+  const otherNode = createServer((socket) => socket.resume()).listen(18383, '127.41.0.2');
+  t.teardown(() => void otherNode.close());
+  await change(s, 1, [s.service('one'), neighbor]);
+  const requests = [await beginRequest(18383, '127.41.0.2'), await beginRequest(18383, '127.41.0.3')];
+  await change(s, 2, [s.service('two', {}, { settle: '50ms', timeout: '3s' }), neighbor]);
+  for (const request of requests) request.destroy();
+  t.match(said(s), 'drained after');
+  t.notMatch(said(s), 'cut');
+});
+
 t.test('only a confirmed drain without other clients ends before "settle"', { skip }, async (t) => {
   let [confirmed, asked] = [false, 0];
   const s = await scene(t, 18382, [other()], async () => {
@@ -118,7 +140,7 @@ t.test('only a confirmed drain without other clients ends before "settle"', { sk
   });
   const keepsWaiting = async (why: string): Promise<void> => {
     asked = 0;
-    await until('more questions', () => asked > 5);
+    await until('more questions', () => asked > 9);
     t.same(s.told(), ['drain:started'], why);
   };
   await change(s, 1, [s.service('one')]);

@@ -1,5 +1,12 @@
-import { type DrainAnswer__Output, type DrainQuestion, formatDuration, messageOf } from '@shoal/common';
+import {
+  type DrainAnswer__Output,
+  type DrainQuestion,
+  formatDuration,
+  messageOf,
+  parseAddress,
+} from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
+import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedDrain } from '../model/rendered.js';
 import { ConnectionTracker, type IdleConnections } from './connection-tracker.js';
 import { type Connection, connectionLister, type ListConnections } from './connections.js';
@@ -17,6 +24,7 @@ const heldGraceMs = 2000;
 export interface OpenRequestsDeps {
   readonly host: Pick<HostAccess, 'run' | 'clock' | 'state'>;
   readonly checkDrain: CheckDrain | undefined;
+  readonly facts: () => TemplateFacts;
 }
 
 /** One look at what is open. Both texts are empty if nothing is. */
@@ -91,6 +99,19 @@ export class OpenRequests {
     return new Map(this.#answer?.balancers.map(({ host, idleConnections }) => [host, idleConnections]));
   }
 
+  /** Another service can use the same port at another address. So can another agent on this machine, as in the demo. */
+  #foreignHosts(ports: ReadonlySet<number>): ReadonlySet<string> {
+    const { members, node } = this.#deps.facts();
+    const nodes = members.map(({ address }) => parseAddress(address, 0).host);
+    const foreign = new Set(nodes.filter((host) => host !== node.address));
+    const { services } = this.#deps.host.state.current;
+    for (const { host, port } of services.flatMap(({ origins = [] }) => origins))
+      if (ports.has(port)) foreign.add(host);
+    const { origins = [] } = services.find(({ name }) => name === this.#question.service) ?? {};
+    for (const { host } of origins) foreign.delete(host);
+    return foreign;
+  }
+
   async #list(): Promise<Connection[] | undefined> {
     const { run, state } = this.#deps.host;
     const { service, port } = this.#question;
@@ -102,7 +123,8 @@ export class OpenRequests {
     this.problem = '';
     this.#lister ??= connectionLister(run, [...ports], process?.container);
     try {
-      return await (await this.#lister)();
+      const foreign = this.#foreignHosts(ports);
+      return (await (await this.#lister)()).filter(({ host }) => !foreign.has(host));
     } catch (thrown) {
       this.#lister = undefined;
       this.problem = messageOf(thrown);
