@@ -27,30 +27,33 @@ function viewOf({ definition, states }: DisruptionCase) {
 }
 
 /** An attempt in virtual time. */
-const inAttempt = (begin: object) => (one: DisruptionCase) => {
-  let now = 0;
-  const attempt: unknown = {
-    journal: { begin: { ...begin, manifest: { services: [one.definition] } } },
-    host: {
-      state: { current: { services: [{ name: 'web', health: {} }] } },
-      clock: {
-        elapsed: () => now,
-        sleep: async (ms: number) => {
-          now += ms;
+const inAttempt =
+  (begin: object, isRollback = false) =>
+  (one: DisruptionCase) => {
+    let now = 0;
+    const attempt: unknown = {
+      journal: { begin: { ...begin, manifest: { services: [one.definition] } } },
+      host: {
+        state: { current: { services: [{ name: 'web', health: {} }] } },
+        clock: {
+          elapsed: () => now,
+          sleep: async (ms: number) => {
+            now += ms;
+          },
         },
+        probe: async () => ({ healthy: one.states.get('a') !== 'unhealthy' }),
       },
-      probe: async () => ({ healthy: one.states.get('a') !== 'unhealthy' }),
-    },
-    signals: new Proxy({}, { get: () => new AbortController().signal }),
-    progress: { event: () => {} },
-    drains: { has: () => one.states.get('a') === 'drained' },
-    facts: () => ({ node: { name: 'a' }, members: viewOf(one).members }),
+      signals: new Proxy({}, { get: () => new AbortController().signal }),
+      progress: { event: () => {} },
+      drains: { has: () => one.states.get('a') === 'drained' },
+      facts: () => ({ node: { name: 'a' }, members: viewOf(one).members }),
+    };
+    const undone = isRollback ? ({ health: {} } as RenderedService) : undefined;
+    return awaitDisruption('web', attempt as Parameters<typeof awaitDisruption>[1], undone).then(
+      () => true,
+      (error) => (error instanceof StepError ? false : Promise.reject(error)),
+    );
   };
-  return awaitDisruption('web', attempt as Parameters<typeof awaitDisruption>[1]).then(
-    () => true,
-    (error) => (error instanceof StepError ? false : Promise.reject(error)),
-  );
-};
 
 function forMembers(one: DisruptionCase): boolean {
   const scheduler = new RestartScheduler();
@@ -60,6 +63,7 @@ function forMembers(one: DisruptionCase): boolean {
 const triggers: Record<string, (one: DisruptionCase) => boolean | Promise<boolean>> = {
   rollout: inAttempt({ purpose: 'manifest', gate: { keepsAvailable: true } }),
   'all-at-once': inAttempt({ purpose: 'manifest', gate: {} }),
+  rollback: inAttempt({ purpose: 'manifest', gate: { keepsAvailable: true } }, true),
   restart: inAttempt({ purpose: 'repair' }),
   members: forMembers,
   drift(one) {

@@ -19,30 +19,30 @@ export interface DisruptionCase {
  * On an agent, the blueprint's own command refuses a hand-over.
  */
 const table = `
-service  nodes                                 offer rollout all-at-once restart update allow-downtime drift members size
-plain    serving,serving                       go    go      go          go      go     go             go    go      go
-plain    serving                               go    go      go          go      no     go             go    go      go
-plain    serving,unhealthy                     go    no      go          no      no     go             no    go      no
-plain    serving,drained                       go    no      go          no      no     go             no    go      no
-plain    serving,changing                      go    no      go          -       no     go             no    go      no
-plain    serving,lost                          go    go      go          go      no     go             no    go      go
-plain    serving,serving,unhealthy             go    go      go          go      go     go             go    go      go
-plain    serving,serving,changing              go    go      go          -       go     go             no    go      no
-plain    drained,unhealthy                     go    go      go          go      go     go             go    go      go
-plain    unhealthy,unhealthy                   go    go      go          go      no     no             go    go      go
-peers    serving,serving,changing              no    -       -           -       no     no             no    go      no
-majority primary,serving,serving               go    go      go          go      go     go             go    go      go
-majority serving,primary,lost                  go    no      no          no      no     no             no    no      no
-majority serving,primary,unhealthy             go    no      no          no      no     no             no    no      no
-majority drained,primary,lost                  go    no      no          no      no     no             no    no      no
-majority serving,primary,drained               go    go      go          go      go     go             no    go      no
-majority unhealthy,primary,lost                go    go      go          go      no     no             go    go      go
-majority primary,drained,drained               go    no      go          no      no     go             no    go      no
-majority serving,primary                       go    go      go          go      go     go             go    go      go
-majority serving,primary,serving,serving,lost  go    go      go          go      go     go             go    go      go
-majority serving,primary,serving,lost,lost     go    no      no          no      no     no             no    no      no
-half     serving,serving,lost                  go    no      no          no      no     no             no    no      no
-half     serving,serving,serving,lost          go    go      go          go      go     go             go    go      go
+service  nodes                                 offer rollout all-at-once rollback restart update allow-downtime drift members size
+plain    serving,serving                       go    go      go          go       go      go     go             go    go      go
+plain    serving                               go    go      go          go       go      no     go             go    go      go
+plain    serving,unhealthy                     go    no      go          go       no      no     go             no    go      no
+plain    serving,drained                       go    no      go          go       no      no     go             no    go      no
+plain    serving,changing                      go    no      go          go       -       no     go             no    go      no
+plain    serving,lost                          go    go      go          go       go      no     go             no    go      go
+plain    serving,serving,unhealthy             go    go      go          go       go      go     go             go    go      go
+plain    serving,serving,changing              go    go      go          go       -       go     go             no    go      no
+plain    drained,unhealthy                     go    go      go          go       go      go     go             go    go      go
+plain    unhealthy,unhealthy                   go    go      go          go       go      no     no             go    go      go
+peers    serving,serving,changing              no    -       -           -        -       no     no             no    go      no
+majority primary,serving,serving               go    go      go          go       go      go     go             go    go      go
+majority serving,primary,lost                  go    no      no          no       no      no     no             no    no      no
+majority serving,primary,unhealthy             go    no      no          no       no      no     no             no    no      no
+majority drained,primary,lost                  go    no      no          no       no      no     no             no    no      no
+majority serving,primary,drained               go    go      go          go       go      go     go             no    go      no
+majority unhealthy,primary,lost                go    go      go          go       go      no     no             go    go      go
+majority primary,drained,drained               go    no      go          go       no      no     go             no    go      no
+majority serving,primary                       go    go      go          go       go      go     go             go    go      go
+majority serving,primary,serving,serving,lost  go    go      go          go       go      go     go             go    go      go
+majority serving,primary,serving,lost,lost     go    no      no          no       no      no     no             no    no      no
+half     serving,serving,lost                  go    no      no          no       no      no     no             no    no      no
+half     serving,serving,serving,lost          go    go      go          go       go      go     go             go    go      go
 `;
 
 /** The table's column for a trigger. The agent's tests have some of them, and the controller's the others. */

@@ -4,7 +4,7 @@ import { throwIfStopped } from '../context/signals.js';
 import { disruptionOf } from '../drain/instances.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
-import { healthOf } from './gate.js';
+import { type GatedService, healthOf } from './gate.js';
 
 /** Name of the step in events. */
 const step = 'availability';
@@ -13,19 +13,21 @@ const longestWaitMs = 60_000;
 const lookMs = 500;
 
 type Waiting = Pick<AttemptContext, 'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts'>;
+/** For a rollback: the version that runs now. */
+type Undone = Pick<GatedService, 'health'>;
 
 /**
- * Waits until the disruption policy lets a rollout, a repair or an operator restart the service. Throws StepError if it
- * still doesn't after a minute. Restarts for changed members have asked before their attempt.
+ * Waits until the disruption policy lets a rollout, a rollback, a repair or an operator restart the service. Throws
+ * StepError if it still doesn't after a minute. Restarts for changed members have asked before their attempt.
  */
-export async function awaitDisruption(service: string, attempt: Waiting): Promise<void> {
+export async function awaitDisruption(service: string, attempt: Waiting, undone?: Undone): Promise<void> {
   const { host, progress, signals } = attempt;
   if (isStopped(service, host.state.current)) return;
   const end = host.clock.elapsed() + longestWaitMs;
-  let obstacle = await obstacleNow(service, attempt);
+  let obstacle = await obstacleNow(service, attempt, undone);
   if (obstacle === undefined) return;
   progress.event(service, step, 'started', `waiting, because ${obstacle.text}`);
-  for (; obstacle !== undefined; obstacle = await obstacleNow(service, attempt)) {
+  for (; obstacle !== undefined; obstacle = await obstacleNow(service, attempt, undone)) {
     if (host.clock.elapsed() >= end) {
       const refused = coded('restart-refused', { detail: obstacle.text });
       const instance = { node: attempt.facts().node.name, service };
@@ -42,6 +44,7 @@ export async function awaitDisruption(service: string, attempt: Waiting): Promis
 async function obstacleNow(
   service: string,
   { host, journal, drains, facts }: Waiting,
+  undone: Undone | undefined,
 ): Promise<Obstacle | undefined> {
   const { purpose, gate, manifest } = journal.begin;
   const { node, members } = facts();
@@ -50,9 +53,10 @@ async function obstacleNow(
   const obstacle = disruptionObstacle({
     ...disruptionOf({ service, node: node.name, members, definition }, 'drained'),
     own: { node: node.name, state: drains.has(service) ? 'drained' : 'serving' },
-    allowsDowntime: purpose === 'manifest' && (gate?.keepsAvailable !== true || isRefused),
+    allowsDowntime:
+      undone !== undefined || (purpose === 'manifest' && (gate?.keepsAvailable !== true || isRefused)),
   });
-  const inForce = host.state.current.services.find(({ name }) => name === service);
+  const running = undone ?? host.state.current.services.find(({ name }) => name === service);
   // Its own tag doesn't follow its health during a change.
-  return obstacle && inForce && (await healthOf(inForce, host)).healthy ? obstacle : undefined;
+  return obstacle && running && (await healthOf(running, host)).healthy ? obstacle : undefined;
 }

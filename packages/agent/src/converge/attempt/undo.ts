@@ -14,6 +14,7 @@ import { isDisruptive } from './disruptive-steps.js';
 import { drainService, endSurge, undrainService, uninterrupted } from './drain.js';
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
+import { guardRollback } from './guard-rollback.js';
 import { handOver, handOverGuards } from './hand-over.js';
 import { holdRequests } from './hold.js';
 import type { BegunStep, Journal } from './journal.js';
@@ -62,6 +63,7 @@ export async function undoAttempt(
   const restarted = new Set<string>();
   for (const service of touchedInForce(journal, host)) {
     if (await forgetIfRestarted(service, journal, host).catch(() => false)) restarted.add(service.name);
+    await tried(service.name, 'availability', () => guardRollback(service, attempt));
     await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
     await tried(service.name, 'drain', () => drainAgain(service, attempt));
     if (journal.hasBegunProcess(service.name))

@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
 import { fetchText, manifestOf } from '../testing/harness.test.support.js';
-import { change, scene } from './scene.test.support.js';
+import { change, goodMinute, other, scene } from './scene.test.support.js';
 
 t.test('a service hands over before a restart and before its removal, and can refuse', async (t) => {
   const s = await scene(t, 18431);
@@ -39,6 +39,38 @@ t.test('a new service hands over before a rollback removes it', async (t) => {
   const { failure } = await change(s, 1, [{ ...s.service('one', {}, { handOver }), health }]);
   t.match(failure, { step: 'health', undone: true });
   t.equal(readFileSync(`${s.directory}/calls`, 'utf8'), 'removal\n');
+});
+
+t.test('a rollback waits for the quorum and hands over, unless the new version is unhealthy', async (t) => {
+  const s = await scene(t, 18436, [other(), { ...other(), name: 'three' }]);
+  const handOver = ['sh', '-c', '! [ -e "$0/refusal" ]', s.directory];
+  const service = (body: string) => ({
+    ...s.service(body, {}, { quiet: '0s', settle: '0s', handOver }),
+    peers: ['one', 'three', 'two'],
+    quorum: 'majority' as const,
+  });
+  const guards = () => s.host.kinds().filter((kind) => /^(hand-over|availability):[dw]|:failed/.test(kind));
+  await change(s, 1, [service('one')]);
+  s.traffic.before = goodMinute;
+  const changing = change(s, 2, [service('two')], { observeMs: 300_000 });
+  await until('the gate', () => s.told().includes('gate:started'));
+  const { members } = s.host;
+  s.host.members = members.slice(0, 2);
+  s.traffic.after = { ...goodMinute, errors: 6000 };
+  await until('the wait', () => s.host.kinds().includes('availability:started'));
+  t.equal(await fetchText(s.url), 'two');
+  writeFileSync(`${s.directory}/refusal`, '');
+  s.host.members = members;
+  t.match((await changing).failure, { step: 'gate', undone: true });
+  t.same(guards(), ['hand-over:done', 'gate:failed', 'availability:done', 'hand-over:warning']);
+  t.equal(await fetchText(s.url), 'one');
+
+  rmSync(`${s.directory}/refusal`);
+  await change(s, 3, [
+    { ...service('three'), health: { url: 'http://127.41.0.1:18433/', deadline: '300ms' } },
+  ]);
+  t.same(guards(), ['hand-over:done', 'health:failed']);
+  t.equal(await fetchText(s.url), 'one');
 });
 
 t.test('a guard hands over before the guarded service is restarted or removed', async (t) => {
