@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import { type CommandOptions, type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
@@ -107,7 +108,7 @@ export async function mustRun(
   const result = await run(command, options);
   const failure = failureOf(command[0] ?? '', result, options.timeoutMs);
   if (failure === undefined) return result;
-  throw new StepError(failure, result.lines);
+  throw new StepError(coded('command-failed', { detail: failure }), result.lines);
 }
 
 /** Replaces the paths of staged copies with the final paths. */

@@ -1,4 +1,4 @@
-import { Backoff, type BackoffLimits, type Logger, type Manifest } from '@shoal/common';
+import { Backoff, type BackoffLimits, hasCode, type Logger, type Manifest } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
 import type { BackgroundUpdates } from '../attempt/background-updates.js';
 import { cleanUpAfter } from '../attempt/clean-up.js';
@@ -35,8 +35,6 @@ export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
 
 /** How often to check a service that is waiting for its turn to restart, in milliseconds. */
 const turnIntervalMs = 1000;
-/** How Shoal and other programs report a full or read-only disk. */
-const fullDisk = /no space left|quota exceeded|read-only file system/i;
 const fullDiskRetryMs = 10_000;
 /** Waits between failed updates to changed facts, in milliseconds. They get long, because one may restart a service. */
 const factsRetry: BackoffLimits = { first: 5000, longest: 600_000 };
@@ -333,7 +331,7 @@ export class ConvergeLoop {
     );
     // Changed members aren't reported twice, so nothing else would repeat this attempt.
     if (outcome.kind === 'failed') {
-      const isDiskFull = fullDisk.test(`${outcome.failure.message} ${outcome.failure.output}`);
+      const isDiskFull = hasCode(outcome.failure, 'disk-full');
       this.#factsSchedule.lookIn(isDiskFull ? fullDiskRetryMs : this.#factsBackoff.next());
     } else this.#factsBackoff.reset();
     return outcome;
