@@ -41,6 +41,15 @@ t.test('a circle among the files at the root is refused, even of types or lazy i
   t.strictSame(violations({ folder: '', layers: [] }, sources), ['new circle in .: a b']);
 });
 
+t.test("a circle among a folder's files is refused in the agent's converge, even of types", async (t) => {
+  const sources = new Map([
+    ['converge/x/a.ts', "import './b.js';"],
+    ['converge/x/b.ts', "import type { A } from './a.js';"],
+  ]);
+  const agent = packages.find(({ folder }) => folder === 'packages/agent/src');
+  t.strictSame(agent && violations(agent, sources), ['new circle in converge: converge/x/a converge/x/b']);
+});
+
 t.test('an eleventh layer is refused', async (t) => {
   t.strictSame(violations({ folder: '', layers: [...'abcdefghijk'] }, new Map()), [
     '11 layers are more than 10',

@@ -3,6 +3,8 @@ export interface Package {
   readonly folder: string;
   /** From top to bottom. The folder's own files are above all of them. */
   readonly layers: readonly string[];
+  /** Layers in which not even files may import each other in a circle. */
+  readonly acyclic?: readonly string[];
   /** Its tests follow the rules too. Elsewhere they can import anything. */
   readonly withTests?: boolean;
 }
@@ -16,7 +18,9 @@ const pkg = (folder: string, layers: string, rest: Partial<Package> = {}): Packa
 /** docs/internals/architecture.md says what each layer is for. */
 export const packages: readonly Package[] = [
   pkg('packages/controller/src', 'serve upkeep recovery changes edge people observe fleet records base'),
-  pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host'),
+  pkg('packages/agent/src', 'local-api cluster upkeep converge supervise observe membership trust host', {
+    acyclic: ['converge'],
+  }),
   pkg('packages/common/src', 'testing bans words logs api license model artifacts wire base'),
   pkg('packages/cli/src', 'commands tasks terminal client'),
   pkg('packages/console/src', 'app pages people edge observe nodes changes license ui data'),

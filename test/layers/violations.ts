@@ -18,14 +18,17 @@ function place(path: string): { layer: string; folder: string } {
 }
 
 /** What breaks the rules of a package, one sentence each. */
-export function violations({ layers }: Package, sources: Sources): string[] {
+export function violations({ layers, acyclic = [] }: Package, sources: Sources): string[] {
   const order = ['.', ...layers];
   const imports = [...sources].flatMap(([from, text]) =>
     [...text.matchAll(relativeImport)]
       .map(([, specifier = '']) => ({ from, to: posix.join(from, '..', specifier) }))
       .filter(({ to }) => !to.startsWith('../')),
   );
-  const found = order.flatMap((layer) => findCircles(layer, imports));
+  const found = [
+    ...order.flatMap((layer) => findCircles(layer, imports, (path) => place(path).folder)),
+    ...acyclic.flatMap((layer) => findCircles(layer, imports, (path) => path.replace(/\.\w+$/, ''))),
+  ];
   const present = new Set([...sources.keys()].map((path) => place(path).layer));
   return [
     ...(layers.length > mostLayers ? [`${layers.length} layers are more than ${mostLayers}`] : []),
@@ -37,13 +40,17 @@ export function violations({ layers }: Package, sources: Sources): string[] {
   ];
 }
 
-/** The groups of folders in a layer that import each other, as `layer: one other`. */
-function findCircles(layer: string, imports: readonly { from: string; to: string }[]): string[] {
+/** The groups of folders or files in a layer that import each other, as `layer: one other`. */
+function findCircles(
+  layer: string,
+  imports: readonly { from: string; to: string }[],
+  partOf: (path: string) => string,
+): string[] {
   const graph = new Map<string, string[]>();
   for (const one of imports) {
-    const [from, to] = [place(one.from), place(one.to)];
-    if (from.layer === layer && to.layer === layer && !graph.get(from.folder)?.includes(to.folder))
-      graph.set(from.folder, [...(graph.get(from.folder) ?? []), to.folder]);
+    const [from, to] = [partOf(one.from), partOf(one.to)];
+    if (place(one.from).layer === layer && place(one.to).layer === layer && !graph.get(from)?.includes(to))
+      graph.set(from, [...(graph.get(from) ?? []), to]);
   }
   const users = dependents(graph);
   const groups = [...graph.keys()].map((folder) =>

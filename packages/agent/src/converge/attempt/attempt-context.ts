@@ -11,9 +11,9 @@ import type { TemplateFacts } from '../model/facts.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
-import type { BackgroundUpdates } from './background-updates.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
+import type { UpdateStages } from './update-stages.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
 export interface AttemptContext {
@@ -25,7 +25,7 @@ export interface AttemptContext {
   /** Ignores a service while it changes; the gate reports its health instead. */
   readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch' | 'replace'>;
   /** Undefined while a service only follows the members, beside the loop's own work. */
-  readonly backgroundUpdates: BackgroundUpdates | undefined;
+  readonly backgroundUpdates: UpdateStages | undefined;
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;

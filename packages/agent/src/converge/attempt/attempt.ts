@@ -20,7 +20,6 @@ import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { AttemptRendering } from './attempt-rendering.js';
 import { awaitProxy } from './await-proxy.js';
-import type { BackgroundUpdates } from './background-updates.js';
 import { forgetIfDrifted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
 import { serviceInForce } from './new-state.js';
@@ -36,6 +35,7 @@ import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js'
 import { ServiceChange } from './service-change.js';
 import { type StepDeps, stepContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
+import type { UpdateStages } from './update-stages.js';
 import { ValidationCache } from './validation-cache.js';
 
 /**
@@ -46,7 +46,7 @@ import { ValidationCache } from './validation-cache.js';
 export async function runAttempt(
   held: AttemptRendering,
   attempt: AttemptContext,
-  backgroundUpdates: BackgroundUpdates,
+  backgroundUpdates: UpdateStages,
 ): Promise<ServiceEvidence__Output[]> {
   const { journal, host, progress } = attempt;
   const { begin } = journal;

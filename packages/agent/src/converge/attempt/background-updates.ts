@@ -14,16 +14,7 @@ import { followService, followSteps } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { AttemptRendering } from './attempt-rendering.js';
 import { interrupts } from './disruptive-steps.js';
-
-/**
- * How far the running attempt is with a service. That decides how the service follows the members:
- *
- * - `untouched`, `restored`: with the manifest in force, in a side attempt that no rollback of the running one undoes.
- * - `observed` (its traffic is being judged), `changed`: with the new manifest, as part of the running attempt.
- * - `changing`: only its local proxies follow.
- * - `locked`: not at all.
- */
-export type Stage = 'untouched' | 'restored' | 'observed' | 'changed' | 'changing' | 'locked';
+import type { Stage, UpdateStages } from './update-stages.js';
 
 export interface BackgroundUpdatesOptions {
   readonly host: HostAccess;
@@ -54,7 +45,7 @@ const graceMs = 10_000;
  * Updates services to changed members, leases and certificates while the loop is busy. Services don't wait for each
  * other. A change that would interrupt one is left to the loop, where nodes take turns.
  */
-export class BackgroundUpdates {
+export class BackgroundUpdates implements UpdateStages {
   readonly #options: BackgroundUpdatesOptions;
   readonly #updates = new Map<string, Promise<void>>();
   /** Services that need another update after the one in progress. */
@@ -111,27 +102,23 @@ export class BackgroundUpdates {
     return error;
   }
 
-  /** Resolves once no update of an earlier stage is in progress. */
   async enter(service: string, stage: Stage): Promise<void> {
     this.#running?.stages.set(service, stage);
     await this.#updates.get(service);
     this.#start(service);
   }
 
-  /** Enters a stage only for the time of `work`. */
   async within<T>(service: string, stage: Stage, work: () => Promise<T>): Promise<T> {
     const before = this.#stageOf(service);
     await this.enter(service, stage);
     return work().finally(() => this.enter(service, before));
   }
 
-  /** The attempt has finished with this step. */
   passed(service: string, { id }: RenderedStep): void {
     if (isProxyMembersStep(id)) this.#running?.proxyLists.add(`${service}/${id}`);
     if (this.#running?.proxyLists.size) this.#start(service);
   }
 
-  /** Call it before a rollback restores files. The services that have any stay locked until they are `restored`. */
   async leaveAttempt(): Promise<void> {
     for (const [name, stage] of [...(this.#running?.stages ?? [])]) {
       if (stage === 'untouched' || stage === 'restored') continue;
@@ -140,12 +127,10 @@ export class BackgroundUpdates {
     }
   }
 
-  /** What the attempt has applied; undefined if an earlier agent did that. */
   get rendering(): Rendering | undefined {
     return this.#running?.held?.current;
   }
 
-  /** The service as the attempt should have it now. */
   latest(service: RenderedService): RenderedService {
     return this.#running?.held?.latest(service) ?? service;
   }

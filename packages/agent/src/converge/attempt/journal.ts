@@ -18,9 +18,10 @@ import { type Encryption, isConfidential, noEncryption } from '../model/encrypti
 import type { Purpose } from '../model/outcome.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
+import type { Backends } from '../rehearsal/backends.js';
+import type { Rehearsed } from '../rehearsal/compare.js';
 import type { ExecUndo } from '../steps/exec.js';
 import type { UndoRecord } from '../steps/index.js';
-import type { OldAnswers } from './rehearse.js';
 
 /** Why and with what an attempt was started. */
 export interface AttemptBegin {
@@ -73,6 +74,12 @@ export interface StartedSurge {
   readonly service: string;
   readonly process: ServiceInForce['process'];
   readonly drain: RenderedDrain;
+}
+
+/** How the old version of a service answered. */
+export interface OldAnswers {
+  readonly requests: readonly Rehearsed[];
+  readonly backends: Backends;
 }
 
 /** What has to be encrypted in a journal. */

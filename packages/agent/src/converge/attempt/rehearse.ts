@@ -20,12 +20,6 @@ import { PageLoader } from '../rehearsal/page-loader.js';
 import { send } from '../rehearsal/send.js';
 import type { AttemptContext } from './attempt-context.js';
 
-/** How the old version of a service answered. */
-export interface OldAnswers {
-  readonly requests: readonly Rehearsed[];
-  readonly backends: Backends;
-}
-
 /** Name of the rehearsal in events and failures. */
 const step = 'rehearsal';
 const atOnce = 4;
