@@ -349,13 +349,20 @@ async function gate(change: ServiceChange): Promise<void> {
   attempt.watcher.changing(service.name);
   let step = 'health';
   try {
-    const healthySince = await passGate(service, attempt, change);
+    const healthySince = await passGate(gatedService(change), attempt, change);
     step = gateStep;
     await change.passed(healthySince);
   } catch (thrown) {
     throw failed(service, step, thrown, attempt);
   }
   if (attempt.backgroundUpdates) attempt.progress.enter('converging');
+}
+
+/** A load balancer that took new members without a reload needs only one good check. Other nodes' drains wait for it. */
+function gatedService({ service, purpose, attempt }: ServiceChange): RenderedService {
+  const { name, health, asks } = service;
+  const isPoolUpdate = purpose === 'facts' && asks !== undefined && !attempt.journal.hasBegunProcess(name);
+  return isPoolUpdate && health ? { ...service, health: { ...health, healthyForMs: 0 } } : service;
 }
 
 /** If the agent itself ended the command, the step hasn't failed. */

@@ -4,6 +4,7 @@ import { throwIfStopped } from '../context/signals.js';
 import { inPlace } from '../drain/guards.js';
 import { OpenRequests } from '../drain/open-requests.js';
 import { peerAvailability } from '../drain/peer-availability.js';
+import { lastAssetsMs } from '../drain/progress.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
@@ -37,7 +38,7 @@ export function announceChange(
 
 /**
  * Call it just before a process may be restarted. If no other instance serves, load balancers hold its requests until
- * `releaseRequests`. They confirm after their health check, so the last pages have that long to load their assets.
+ * `releaseRequests`.
  */
 export async function holdRequests(service: Omit<FutureService, 'drain'>, attempt: Holding): Promise<void> {
   const { host, signals, progress, drains } = attempt;
@@ -54,6 +55,7 @@ export async function holdRequests(service: Omit<FutureService, 'drain'>, attemp
   if (holding.length + silent.length === 0) return drains.phases.enter(name, 'changing');
   progress.event(name, step, 'started', 'load balancers hold requests during the restart');
   if (silent.length > 0) progress.event(name, step, 'warning', `not confirmed by ${listed(silent, 3)}`);
+  await host.clock.sleep(lastAssetsMs, signals.wakes);
   drains.phases.enter(name, 'restarting');
   await host.clock.sleep(lastRequestsMs, signals.wakes);
   throwIfStopped(signals);

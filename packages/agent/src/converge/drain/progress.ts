@@ -1,8 +1,8 @@
 import type { DrainAnswer__Output, DrainQuestion } from '@shoal/common';
 import type { RenderedDrain } from '../model/rendered.js';
 
-/** After a confirmation, nginx's old workers still accept for 100 ms, and the last pages load their assets. */
-const lastRequestsMs = 500;
+/** How long the last pages have to load their assets once the load balancers have confirmed, in milliseconds. */
+export const lastAssetsMs: number = 1500;
 
 /** State of a service that is being drained. */
 export interface DrainSnapshot {
@@ -25,7 +25,7 @@ export function drainProgress(drain: RenderedDrain, snapshot: DrainSnapshot): Dr
   const { elapsedMs, sinceRequestMs, confirmedMs = 0 } = snapshot;
   const silent = sinceRequestMs === undefined || sinceRequestMs >= drain.quietMs;
   const { settleMs, minimumMs = settleMs } = drain;
-  const leastMs = confirmedMs >= lastRequestsMs ? minimumMs : Math.max(settleMs, minimumMs);
+  const leastMs = confirmedMs >= lastAssetsMs ? minimumMs : Math.max(settleMs, minimumMs);
   if (elapsedMs >= leastMs && silent) return 'drained';
   return elapsedMs >= Math.max(drain.timeoutMs, leastMs) ? 'timeout' : 'waiting';
 }
