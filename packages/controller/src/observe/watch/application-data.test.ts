@@ -46,7 +46,6 @@ function obstacle(shop: (revision: number) => object, { others, onB, isOld, unco
     },
   });
   const deps = {
-    changed: new Set(['shop']),
     nodes: {
       ask,
       places: () => places,

@@ -24,7 +24,6 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import { type NodeChange, restoreObstacle, type WatchedInstance } from './after-end.js';
 import { type DataSources, dataObstacle } from './application-data.js';
 import type { NodeQuestions } from './ask-nodes.js';
-import { affectedServices, type GoodUntil } from './baselines.js';
 import { type Instance, inspectInstance, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
 import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membership.js';
@@ -43,8 +42,8 @@ export interface ChangeWatchDeps {
   readonly intended: readonly ChangedBalancer[];
   readonly strictness: Strictness;
   readonly restoresApplications: boolean;
-  /** When services last ran a good revision, if that was before their turn. */
-  readonly goodUntil: GoodUntil;
+  /** When nodes last ran a good revision, if that was before their turn. */
+  readonly goodUntil: ReadonlyMap<string, number>;
   readonly now: () => number;
 }
 
@@ -54,8 +53,6 @@ const mostNodes = 100;
 /** The watch over the services that one rollout changes. It can be rebuilt from the rollout and the agents. */
 export class ChangeWatch {
   readonly revision: number;
-  /** The services whose traffic the rollout can hurt. */
-  readonly affected: readonly string[];
   readonly #deps: ChangeWatchDeps;
   readonly #joins = new PoolJoins();
   readonly #watched = new Map<
@@ -65,7 +62,6 @@ export class ChangeWatch {
 
   constructor(revision: number, deps: ChangeWatchDeps) {
     this.revision = revision;
-    this.affected = affectedServices(deps.changed, deps.topology);
     this.#deps = deps;
   }
 
@@ -184,6 +180,12 @@ export class ChangeWatch {
         : '';
   }
 
+  /** Whether a node is known to have answered without errors just before its turn. */
+  wasServingWell(node: string): boolean {
+    const own = this.#instances().filter((one) => one.node === node && one.before?.requests);
+    return own.length > 0 && own.every((one) => one.goodUntil === one.startedAt && one.before?.errors === 0);
+  }
+
   /** For the decision after the end. */
   watched(): WatchedInstance[] {
     return this.#instances().map(({ node, service, finding, before, after, rules, own }) => ({
@@ -282,7 +284,7 @@ export class ChangeWatch {
         service,
         own,
         rules: gateRules(this.gate(state, node, batch), own?.restarted ?? true, service),
-        goodUntil: goodUntil.get(service)?.get(node) ?? startedAt ?? changedAt,
+        goodUntil: goodUntil.get(node) ?? startedAt ?? changedAt,
         startedAt: startedAt ?? changedAt,
         changedAt,
         restarts: restartsOf(node, service, this.#deps),

@@ -179,11 +179,15 @@ async function askBaselines(
   const { windows } = pooled ?? (await questions.atNodes(service, periods));
   for (const instance of missing) instance.before = windows.get(instance.node);
   // Agents remember five minutes at most, and a series of bad revisions can take longer.
-  const forgotten = missing.filter(
-    ({ before, goodUntil, startedAt }) => before && before.ms < windowMs / 2 && goodUntil < startedAt,
-  );
-  for (const one of forgotten) Object.assign(one, { goodUntil: one.startedAt, before: undefined });
-  await askBaselines(service, forgotten, isPooled, deps);
+  const earlier = missing.filter(({ goodUntil, startedAt }) => goodUntil < startedAt);
+  const forgotten = earlier.filter(({ before }) => before && before.ms < windowMs / 2);
+  // The service may be newer than the last bad revision. Then its last minute is used, unless that has errors.
+  const idle = earlier.filter((one) => one.before?.requests === 0 && !forgotten.includes(one));
+  const emptyWindows = idle.map(({ before }) => before);
+  const again = [...forgotten, ...idle];
+  for (const one of again) Object.assign(one, { goodUntil: one.startedAt, before: undefined });
+  await askBaselines(service, again, isPooled, deps);
+  for (const [index, one] of idle.entries()) if (one.before?.errors !== 0) one.before = emptyWindows[index];
 }
 
 function minuteBefore(node: string, at: number): Period {

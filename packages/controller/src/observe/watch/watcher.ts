@@ -20,7 +20,6 @@ import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { alertMs, nextWatch } from './after-end.js';
 import { NodeQuestions, type Period, type Reading } from './ask-nodes.js';
-import { Baselines, taintedMs } from './baselines.js';
 import { ChangeWatch } from './change-watch.js';
 import { askAboutClients, planRehearsal } from './rehearsal-plan.js';
 import { findSwitchover } from './switchover.js';
@@ -48,6 +47,8 @@ export interface WatcherDeps {
 }
 
 const lookMs = 1000;
+/** A rollback that ended less than this before has left its errors in the traffic, ms. */
+const taintedMs = 70_000;
 
 /** Judges the newest rollout by what clients get, while it runs and for a while after. */
 export class Watcher {
@@ -55,7 +56,8 @@ export class Watcher {
   readonly #questions: NodeQuestions;
   #watch: ChangeWatch | undefined;
   #newest: { readonly revision: number; readonly topology: Topology | undefined } | undefined;
-  readonly #baselines = new Baselines();
+  #goodUntil = new Map<string, number>();
+  #undoneAt = 0;
   /** Revisions that were replaced lately, and until when they may have answered. */
   readonly #replaced = new Map<number, { readonly content: Topology['content']; until: number }>();
   /** The revision at which it has looked. */
@@ -110,24 +112,20 @@ export class Watcher {
 
   /** The watch over a rollout. It must exist before the first offer. Must be called within the queue. */
   async of(state: RolloutState): Promise<ChangeWatch> {
-    const { now } = this.#deps;
-    const replaced = this.#replaced.get(state.from);
-    if (replaced !== undefined) replaced.until = state.endedAt ?? now();
-    if (this.#watch?.revision !== state.revision) this.#watch = await this.#begin(state);
-    const { affected } = this.#watch;
-    if (state.status === 'undoing') this.#baselines.noteBad(affected, state.nodes, now());
-    if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#baselines.noteRestoring(affected, now());
-    return this.#watch;
-  }
-
-  async #begin({ revision, from }: RolloutState): Promise<ChangeWatch> {
     const { nodes, manifests, now } = this.#deps;
+    const { revision, from } = state;
+    if (state.status === 'undoing') this.#noteBad(state);
+    if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
+    const replaced = this.#replaced.get(from);
+    if (replaced !== undefined) replaced.until = state.endedAt ?? now();
+    if (this.#watch?.revision === revision) return this.#watch;
     const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
     const changed = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
     );
     const rehearsals = await this.#rehearsals(old, topology, changed);
-    const own = { questions: this.#questions, old, topology, goodUntil: this.#baselines.begin(now()) };
+    if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
+    const own = { questions: this.#questions, old, topology, goodUntil: new Map(this.#goodUntil) };
     if (old !== undefined) this.#replaced.set(from, { content: old.content, until: now() });
     // The minute before this change can have requests from before the previous one.
     for (const [number, { until }] of this.#replaced)
@@ -135,7 +133,8 @@ export class Watcher {
     const intended = [...this.#replaced.values()].flatMap(({ content }) =>
       changedBalancers(content, topology.content, nodes.places()),
     );
-    return new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
+    this.#watch = new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
+    return this.#watch;
   }
 
   /** The gate for an offer; undefined if it isn't part of the newest rollout. */
@@ -170,6 +169,15 @@ export class Watcher {
     return revision === 0 ? undefined : new Topology(await this.#deps.manifests.content(revision));
   }
 
+  /** Remembers since when nodes have run a bad revision. */
+  #noteBad({ nodes, revision }: RolloutState): void {
+    const watch = this.#watch?.revision === revision ? this.#watch : undefined;
+    for (const { node, startedAt } of nodes)
+      if (startedAt !== null && (!this.#goodUntil.has(node) || watch?.wasServingWell(node)))
+        this.#goodUntil.set(node, startedAt);
+    this.#undoneAt = this.#deps.now();
+  }
+
   async #look(): Promise<void> {
     const { rollouts, queue, wake, now } = this.#deps;
     const state = rollouts.newest;
@@ -199,7 +207,7 @@ export class Watcher {
   }
 
   #store(revision: number, watch: WatchView): Promise<void> {
-    const { rollouts, queue, restore, logger, now } = this.#deps;
+    const { rollouts, queue, restore, logger } = this.#deps;
     return queue.run(async () => {
       const state = rollouts.newest;
       if (state?.revision !== revision || this.#isPaused()) return;
@@ -208,7 +216,7 @@ export class Watcher {
       const reason = `restores revision ${state.from}, because revision ${revision} went bad: ${watch.text}`;
       try {
         const together = { writes: rolloutWrites(state, { ...state, watch }) };
-        this.#baselines.noteBad((await this.of(state)).affected, state.nodes, now());
+        this.#noteBad(state);
         await restore({ from: state.from, revision, reason: reason.slice(0, 1000), together });
       } catch (error) {
         if (state.watch?.status === 'alerted') return;
