@@ -102,8 +102,9 @@ export async function rehearse(
     (isChecked ? await checkBackends(service, old.backends, attempt) : undefined) ??
     (rules.changedAnswers === 'stop' ? closed : undefined);
   if (problem !== undefined) throw new StepFailed(name, step, new StepError(problem));
-  progress.event(name, step, 'done', result.found?.replace(`${step}: `, '') ?? result.gap ?? '');
-  return closed === undefined ? result : { warning: closed.message, ...result };
+  progress.event(name, step, 'done', result.found ?? result.gap ?? '');
+  const found = result.found && { found: `${step}: ${result.found}` };
+  return { ...(closed && { warning: closed.message }), ...result, ...found };
 }
 
 /**

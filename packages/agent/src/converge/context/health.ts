@@ -47,7 +47,7 @@ export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] 
     first ??= answer;
     if (answer.result.healthy) return withWarning(first, answer);
     // Some programs close the connection for a name that they don't know.
-    if (answer.status !== 0 || answer.result.detail.endsWith('ECONNRESET')) continue;
+    if (answer.status !== 0 || answer.errorCode === 'ECONNRESET') continue;
     // It hasn't refused this name, and may be starting. Django would report a request for its address as an error.
     lastHost = headers['host'];
     break;
@@ -62,6 +62,7 @@ export const probeHealth: Probe = async ({ url, timeoutMs, host, forwarded = [] 
 interface Answer {
   /** 0: there was none. */
   readonly status: number;
+  readonly errorCode?: string | undefined;
   readonly result: HealthResult;
 }
 
@@ -97,7 +98,8 @@ function ask(url: string, headers: RequestHeaders, timeoutMs: number): Promise<A
     );
     request.on('close', () => timer.clear());
     request.on('error', (error: NodeJS.ErrnoException) => {
-      resolve({ status: 0, result: { healthy: false, detail: `${name}: ${error.code ?? error.message}` } });
+      const result = { healthy: false, detail: `${name}: ${error.code ?? error.message}` };
+      resolve({ status: 0, errorCode: error.code, result });
     });
   });
 }

@@ -55,7 +55,7 @@ t.test('other answers can be accepted, errors can not', (t) => {
     /with 401, 200 before\. .*--accept \/a, .*gate\.accept/,
   );
   const accepting = { ...rules, accepted: ['/a'] };
-  t.strictSame(judgeRehearsal([compared(200, 401)], accepting), { found: 'rehearsal: GET /a 401' });
+  t.strictSame(judgeRehearsal([compared(200, 401)], accepting), { found: 'GET /a 401' });
   t.match(judgeRehearsal([compared(200, 500)], accepting).problem?.message, /with 500, 200 before$/);
   t.end();
 });
@@ -74,7 +74,7 @@ t.test(
     );
     t.equal(result('shop.example', 401), 'problem');
     const page = compared(200, 503, { after: { status: 503, ms: 1, isMaintenance: true } });
-    t.strictSame(judgeRehearsal([page], rules), { found: 'rehearsal: GET /a maintenance page' });
+    t.strictSame(judgeRehearsal([page], rules), { found: 'GET /a maintenance page' });
     t.end();
   },
 );

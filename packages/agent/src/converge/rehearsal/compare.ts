@@ -107,9 +107,9 @@ export function judgeRehearsal(compared: readonly Compared[], rules: GateRules):
   if (good.length === 0)
     return { gap: `no rehearsed request was served (${listed(replies(all), 3)})`, ...warning };
   const seen = listed(replies(good), 3);
-  if (!good.every(({ after }) => isRedirect(after))) return { found: `rehearsal: ${seen}`, ...warning };
+  if (!good.every(({ after }) => isRedirect(after))) return { found: seen, ...warning };
   const cause = good.some(ignoresHeaders) ? `, because ${untrustedWords}` : '';
-  return { found: `rehearsal: saw only redirects (${seen})${cause}`, ...warning };
+  return { found: `saw only redirects (${seen})${cause}`, ...warning };
 }
 
 const untrustedWords = `the service seems to ignore X-Forwarded-Proto from ${rehearsalAddress}`;

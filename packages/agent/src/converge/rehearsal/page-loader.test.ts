@@ -112,7 +112,7 @@ t.test('harmless changes pass without a warning', async (t) => {
   for (const [name, [old, next]] of Object.entries(table))
     t.equal(
       (await rehearse(old, next, [{}, { path: '/s/a.css' }])).text,
-      'found,rehearsal: GET shop.example/ 200',
+      'found,GET shop.example/ 200',
       name,
     );
 });
