@@ -8,13 +8,14 @@ import type { ObservedService } from '../../observe/model/observed-service.js';
 import { TestSupply } from '../certificates/test-supply.test.support.js';
 import { convergePaths } from '../context/paths.js';
 import type { Converger } from '../converger.js';
-import { createConverger } from '../create-converger.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergerOptions } from '../options.js';
 import { probeAfterReload } from './old-workers.test.support.js';
+import { createRecordedConverger } from './record-actions.test.support.js';
 
 /** What a tap test offers that the harness needs. */
 export interface TestCase {
+  readonly name?: string;
   teardown(callback: () => unknown): void;
 }
 
@@ -77,7 +78,7 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     const node = { name: 'one', site: 'here', address };
     return { node, facts: {}, members, membersFrozen, isRejoining, lease, ...(health && { health }) };
   };
-  const converger = createConverger({
+  const converger = createRecordedConverger(t.name, {
     supervisor: 'process',
     facts,
     logger: createLogger({ name: 'test', level: 'silent' }),
