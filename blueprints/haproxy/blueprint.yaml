@@ -31,7 +31,8 @@ parameters:
     type: boolean
     default: false
     description: >-
-      Also retry an idempotent request after readTimeout, although the first node may still be working on it
+      Also retry an idempotent request after readTimeout, although the first node may still be working on it.
+      A readTimeout that isn't longer than lostTimeout is always retried
   tries:
     type: integer
     minimum: 1

@@ -18,6 +18,7 @@ import {
   programs,
   serving,
 } from './balancers.test.support.js';
+import { Edge } from './routing/edge.test.support.js';
 
 for (const [index, balancer] of balancers.entries()) {
   t.test(
@@ -32,9 +33,7 @@ for (const [index, balancer] of balancers.entries()) {
       const members = [member('lb', own), serving('a', hanging), serving('b', healthy)];
       const host = await startHost(t, { dataDir: dataDirectory(t), address: own, members });
       const params = { listenOn: 'node', listenPort: 8080, readTimeout: '3s', ...fewer[balancer] };
-      await host.converge(
-        manifest(balancer, 1, { ...params, ...(balancer === 'haproxy' && { retryOnTimeout: true }) }),
-      );
+      await host.converge(manifest(balancer, 1, params));
       t.match(await Promise.all([1, 2].map(() => ask(`http://${own}:8080/`))), [
         { status: 200 },
         { status: 200 },
@@ -75,3 +74,42 @@ for (const [index, balancer] of balancers.entries()) {
     },
   );
 }
+
+t.test(
+  'haproxy retries the timeouts that end before a lost host is noticed',
+  { skip: needs(...programs.haproxy) },
+  async (t) => {
+    const [address, own] = ['127.41.71.3', '127.41.71.8'];
+    const begun: string[] = [];
+    const silent = createServer(({ url = '' }) => begun.push(url)).listen(18400, address);
+    await once(silent, 'listening');
+    t.teardown(() => silent.close().closeAllConnections());
+    const edge = await Edge.start(t, 'haproxy', own, [serving('a', address)]);
+    const usual = { service: 'gateway', port: 18400 };
+    const routes = [
+      { path: '/usual', backend: 'usual' },
+      { path: '/short-route', backend: 'usual', readTimeout: '4s' },
+      { path: '/short-backend', backend: 'short' },
+      { path: '/long-route', backend: 'short', readTimeout: '4500ms' },
+    ];
+    const runsWith = async (params: object): Promise<number[]> => {
+      const backends = { usual, short: { ...usual, readTimeout: '1s' } };
+      await edge.apply({
+        tries: 2,
+        readTimeout: '4500ms',
+        backends,
+        sites: [{ hosts: [own], routes }],
+        ...params,
+      });
+      const mark = `/${begun.length}`;
+      for (const { status } of await Promise.all(
+        routes.map(({ path }) => fetch(`http://${own}:8080${path}${mark}`)),
+      ))
+        t.equal(status, 504);
+      return routes.map(({ path }) => begun.filter((url) => url === path + mark).length);
+    };
+    t.same(await runsWith({}), [1, 2, 2, 1]);
+    t.same(await runsWith({ lostTimeout: '5s' }), [2, 2, 2, 2]);
+    t.same(await runsWith({ retryOnTimeout: true }), [2, 2, 2, 2]);
+  },
+);

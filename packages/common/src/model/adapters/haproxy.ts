@@ -1,9 +1,10 @@
 // HAProxy tests its lines one by one, so whatever a map can decide is left to the map.
 
-import { isDuration, parseDuration } from '../../base/config/duration.js';
+import { parseDuration } from '../../base/config/duration.js';
 import { firstOfEach, groupBy } from '../../base/maps.js';
 import { applicationRoutes, type CompiledRoute } from '../routing/routes.js';
-import { type BalancerParams, bytesOf, levelsOf, withSlash } from '../routing/sites.js';
+import { type BalancerParams, bytesOf, levelsOf, type VirtualHost, withSlash } from '../routing/sites.js';
+import { millisecondsOf } from '../routing/timeouts.js';
 import {
   type BalancerModel,
   balancerModel,
@@ -14,7 +15,7 @@ import {
   type PrintedRoute,
 } from './balancer.js';
 import type { Rewrite } from './patterns.js';
-import type { Policy } from './policy.js';
+import { type Policy, readTimeoutOf } from './policy.js';
 
 /** A line has at most 64 words. */
 const networksPerLine = 50;
@@ -25,6 +26,8 @@ const spellingsPerLine = 10;
 export interface HaproxyModel extends BalancerModel, PoolsModel {
   readonly maxBodyBytes: number;
   readonly keepaliveProbes: number;
+  /** For the pools of `service` and `paths`. */
+  readonly hasShortTimeout: true | undefined;
   readonly wildcardLabels: readonly number[];
   readonly redirectsToHttps: boolean;
   readonly sites: readonly SiteModel[];
@@ -63,6 +66,7 @@ interface PoolsModel {
     host?: string | undefined;
     scheme?: string;
     tcp?: number;
+    hasShortTimeout?: true | undefined;
   }[];
   readonly checkers: readonly string[];
   readonly checkedSites: readonly string[];
@@ -74,7 +78,7 @@ interface PoolsModel {
 export function haproxyModel(params: BalancerParams): HaproxyModel {
   const named = nameSites(params);
   const shared = balancerModel(params, named);
-  const routes = named.flatMap((site) => ruledRoutes(site).map((route) => routeModel(site, route)));
+  const routes = named.flatMap((site) => ruledRoutes(site).map((route) => routeModel(site, route, params)));
   const paths = shared.paths
     .toSorted(ascending(({ path, index }) => `${path.length + 10_000} ${index}`))
     .reverse();
@@ -90,6 +94,7 @@ export function haproxyModel(params: BalancerParams): HaproxyModel {
     paths,
     maxBodyBytes: bytesOf(params.maxBodySize ?? '0'),
     keepaliveProbes: keepaliveProbes(params.lostTimeout),
+    hasShortTimeout: isShort(params.readTimeout, params),
     wildcardLabels: [...new Set(wildcardLabels)].sort((one, other) => one - other),
     redirectsToHttps: named.some((site) => site.redirectsToHttps),
     sites: named.map((site) => siteModel(site, params)),
@@ -105,13 +110,38 @@ export function haproxyModel(params: BalancerParams): HaproxyModel {
 const isWildcard = (host: string): boolean => host.includes('*');
 /** No host name has a colon. */
 const keyOf = ({ number, redirectsToHttps }: NamedSite): string => `:${number}${redirectsToHttps ? 's' : ''}`;
-const poolOf = ({ inForce }: CompiledRoute, backend: string): string =>
-  `${inForce.compress ? 'gzip.' : ''}${backend}_pool`;
+
+/**
+ * Whether a read timeout ends before a lost host is noticed, so that it must be retried. Versions of the blueprint without
+ * `retryOnTimeout` retry all timeouts, and their models must stay the same.
+ */
+function isShort(readTimeout: unknown, { lostTimeout, retryOnTimeout }: BalancerParams): true | undefined {
+  const lostMs = (keepaliveProbes(lostTimeout) + 1) * 1000;
+  return (
+    (retryOnTimeout === false && (millisecondsOf(readTimeout) ?? Number.POSITIVE_INFINITY) <= lostMs) ||
+    undefined
+  );
+}
+
+type Pool = PoolsModel['pools'][number];
+
+function plainPool(backend: string, params: BalancerParams): Pool {
+  const readTimeout = params.backends?.[backend]?.readTimeout ?? params.readTimeout;
+  return { name: `${backend}_pool`, backend, hasShortTimeout: isShort(readTimeout, params) };
+}
+
+/** HAProxy sets compression and retries for a whole pool, so a route that differs in them needs another one. */
+function poolOf(site: VirtualHost, route: CompiledRoute, backend: string, params: BalancerParams): Pool {
+  const plain = plainPool(backend, params);
+  const readTimeout = readTimeoutOf(site, route);
+  const hasShortTimeout = readTimeout ? isShort(readTimeout, params) : plain.hasShortTimeout;
+  const prefix = `${route.inForce.compress ? 'gzip.' : ''}${hasShortTimeout === plain.hasShortTimeout ? '' : 'timeout.'}`;
+  return { name: prefix + plain.name, backend, hasShortTimeout };
+}
 
 /** One a second, after a second of silence. With fewer than three, a lost packet or two would end a connection. */
 function keepaliveProbes(lostTimeout: unknown): number {
-  if (typeof lostTimeout !== 'string' || !isDuration(lostTimeout)) return 3;
-  return Math.min(Math.max(Math.ceil(parseDuration(lostTimeout) / 1000), 4), 120) - 1;
+  return Math.min(Math.max(Math.ceil((millisecondsOf(lostTimeout) ?? 0) / 1000), 4), 120) - 1;
 }
 
 function ascending<T>(key: (item: T) => string): (one: T, other: T) => number {
@@ -137,7 +167,8 @@ function ruledRoutes({ routes, uses }: NamedSite): readonly NamedRoute[] {
   return routes.filter(({ route, tag }) => route.backend === undefined || tag !== '');
 }
 
-function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): SiteModel {
+function siteModel(named: NamedSite, params: BalancerParams): SiteModel {
+  const { maxBodySize = '0' } = params;
   const { site, number, uses, spellings, routes } = named;
   const checks = routes.flatMap(({ route, index, tag, policy }) => {
     const isSized = uses.includes('maxBodySize') && !route.headers;
@@ -147,12 +178,12 @@ function siteModel(named: NamedSite, { maxBodySize = '0' }: BalancerParams): Sit
   });
   const key = keyOf(named);
   const hosts = site.hosts.map((host) => `${host.toLowerCase().replace(/^\*\.(.+)/, '$1:below')} ${key}`);
-  const map = [...hosts, ...routeEntries(named)];
+  const map = [...hosts, ...routeEntries(named, params)];
   return { number, key, uses, checks, map, spellings: chunks(spellings, spellingsPerLine) };
 }
 
 /** The checks refuse a route below an earlier one, so the longest match is also the first. */
-function* routeEntries(site: NamedSite): Generator<string> {
+function* routeEntries(site: NamedSite, params: BalancerParams): Generator<string> {
   const ruled = new Set(ruledRoutes(site).map(({ index }) => index));
   let isCovered = false;
   for (const { route, index, tag } of site.routes) {
@@ -161,16 +192,24 @@ function* routeEntries(site: NamedSite): Generator<string> {
     if (!headers && !isCovered) yield `${keyOf(site)}${exact ? `${path}/?` : withSlash(path)} ${name}`;
     isCovered ||= !headers && path === '/' && !exact;
     if (tag !== '') yield `${name}:rules ${tag}`;
-    if (backend !== undefined && ruled.has(index)) yield `${name}:pool ${poolOf(route, backend)}`;
+    if (backend !== undefined && ruled.has(index))
+      yield `${name}:pool ${poolOf(site.site, route, backend, params).name}`;
   }
 }
 
-function routeModel({ number }: NamedSite, { route, index, id, rewrite, split }: NamedRoute): RouteModel {
+function routeModel(
+  { site, number }: NamedSite,
+  { route, index, id, rewrite, split }: NamedRoute,
+  params: BalancerParams,
+): RouteModel {
   const { position, path, exact, backend, splitBy, redirect, redirectStatus, keepPath } = route;
   return {
     ...{ site: number, index, id, position, path, exact, hasHeaders: route.headers !== undefined },
     ...{ rewrite, backend, splitBy, redirect, redirectStatus, keepPath },
-    split: split?.map((share) => ({ pool: poolOf(route, share.backend), upTo: share.upTo })),
+    split: split?.map((share) => ({
+      pool: poolOf(site, route, share.backend, params).name,
+      upTo: share.upTo,
+    })),
   };
 }
 
@@ -192,12 +231,13 @@ function policyModel({ networks, readTimeout, ...policy }: Policy, tag: string):
 }
 
 /** The pools made of `backends`. The prefix "primary." tells the agent that a server that fails its check isn't down. */
-function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: BalancerParams): PoolsModel {
+function poolsModel(params: BalancerParams): PoolsModel {
+  const { sites = [], tcp = [], backends = {}, tlsCertificate } = params;
   const used = sites.flatMap((site) => {
     const host = site.hosts.find((name) => !isWildcard(name)) ?? site.hosts[0]?.replace('*', 'www');
     const scheme = site.tls || tlsCertificate ? 'https' : 'http';
     return applicationRoutes(site).flatMap((route) =>
-      route.shares.map(([backend]) => ({ name: poolOf(route, backend), backend, host, scheme })),
+      route.shares.map(([backend]) => ({ ...poolOf(site, route, backend, params), host, scheme })),
     );
   });
   const checkers = sites
@@ -216,8 +256,8 @@ function poolsModel({ sites = [], tcp = [], backends = {}, tlsCertificate }: Bal
   );
   // Health checks ask like a client of the first virtual host that uses the backend.
   const uses = groupBy(used, ({ backend }) => backend);
-  const httpPools = [...used, ...checkers.map((backend) => ({ name: `${backend}_pool`, backend }))].map(
-    ({ name, backend }) => ({ ...uses.get(backend)?.[0], name, backend }),
+  const httpPools = [...used, ...checkers.map((backend) => plainPool(backend, params))].map(
+    ({ name, backend, hasShortTimeout }) => ({ ...uses.get(backend)?.[0], name, backend, hasShortTimeout }),
   );
   const checked = used.filter(({ backend }) => backends[backend]?.checkPath);
   return {

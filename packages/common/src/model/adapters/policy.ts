@@ -34,10 +34,22 @@ interface Checker {
   readonly copyHeaders: readonly string[];
 }
 
+function ruleLevels(site: VirtualHost, route: CompiledRoute): readonly Rules[] {
+  return route.origin === 'login' ? [] : [route, site];
+}
+
+/** Undefined: that of the route's backend applies. */
+export function readTimeoutOf(site: VirtualHost, route: CompiledRoute): string | undefined {
+  const timed = ruleLevels(site, route).find(
+    (level) => level.readTimeout || (level.stream && route.inForce.stream),
+  );
+  return timed && (timed.readTimeout ?? '1h');
+}
+
 /** `id` and `siteId` name the route and its virtual host in the private file. */
 export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: string, siteId: string): Policy {
-  const { deny, allow, clientCertificates, passwords, hsts, cors, maintenance, stream } = route.inForce;
-  const levels: readonly Rules[] = route.origin === 'login' ? [] : [route, site];
+  const { deny, allow, clientCertificates, passwords, hsts, cors, maintenance } = route.inForce;
+  const levels = ruleLevels(site, route);
   const ownerOf = (level: Rules): string => (level === site ? siteId : id);
   const checker = route.shares.length > 0 ? checkerOf(route.inForce) : undefined;
   const request = levels.flatMap((level) =>
@@ -53,7 +65,6 @@ export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: strin
     response.push(header('Access-Control-Allow-Credentials', cors.credentials ? 'true' : ''));
     response.push(header('Access-Control-Expose-Headers', cors.exposeHeaders?.join(', ')));
   }
-  const timed = levels.find((level) => level.readTimeout || (level.stream && stream));
   const { except, enabled, message = 'We will be back soon.' } = maintenance ?? {};
   const hstsFlags = `${hsts?.subdomains ? '; includeSubDomains' : ''}${hsts?.preload ? '; preload' : ''}`;
   return {
@@ -70,7 +81,7 @@ export function compilePolicy(site: VirtualHost, route: CompiledRoute, id: strin
     hsts: hsts && `max-age=${hsts.days * 86_400}${hstsFlags}`,
     cors: cors && { methods: ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'], ...cors },
     maintenance: enabled ? message : undefined,
-    readTimeout: timed && (timed.readTimeout ?? '1h'),
+    readTimeout: readTimeoutOf(site, route),
   };
 }
 

@@ -58,6 +58,7 @@ const parameters = {
   maxBodySize: text,
   lostTimeout: {},
   readTimeout: {},
+  retryOnTimeout: {},
   holdTimeout: {},
   extraConfig: {},
   service: text,

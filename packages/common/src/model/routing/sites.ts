@@ -119,6 +119,7 @@ export type BalancerParams = Partial<{
   readonly maxBodySize: string;
   readonly lostTimeout: unknown;
   readonly readTimeout: unknown;
+  readonly retryOnTimeout: unknown;
   readonly holdTimeout: unknown;
   readonly extraConfig: unknown;
   readonly service: string;

@@ -28,6 +28,7 @@ export function balancerTimeouts(service: string, params: BalancerParams): Balan
   };
 }
 
-function millisecondsOf(value: unknown): number | undefined {
+/** Undefined if the value is no duration. */
+export function millisecondsOf(value: unknown): number | undefined {
   return typeof value === 'string' && isDuration(value) ? parseDuration(value) : undefined;
 }

@@ -43,7 +43,7 @@ services:
     nodes: [lb1, lb2]
     needs: [gateway]
     # An answer that a gateway owes is asked of another within the time that this client waits for one.
-    params: { service: gateway, port: 8080, listenPort: 8000, readTimeout: 4s, retryOnTimeout: true }
+    params: { service: gateway, port: 8080, listenPort: 8000, readTimeout: 4s }
 `;
 
 /**

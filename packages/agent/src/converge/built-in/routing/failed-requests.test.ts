@@ -50,14 +50,15 @@ async function start(t: Test, balancer: Balancer, network: string) {
   }
   const edge = await Edge.start(t, balancer, `${network}.9`, members);
   const routes = [
-    { path: '/hangs/briefly', readTimeout: '1s' },
+    { path: '/hangs/briefly', readTimeout: '4500ms' },
+    { path: '/hangs/shortly', readTimeout: '300ms' },
     { path: '/closes/compressed', compress: true },
     { path: '/streams/compressed', compress: true },
     { path: '/answers/limited', maxBodySize: '100k' },
   ].map((route) => ({ ...route, backend: 'shop' }));
   const tls = certificateFile(t, 'lb');
   await edge.apply({
-    ...(balancer === 'nginx-lb' && { triesTimeout: '900ms' }),
+    ...(balancer === 'nginx-lb' && { triesTimeout: '4s' }),
     tries: 2,
     maxFails: 0,
     maxBodySize: '3m',
@@ -139,6 +140,11 @@ for (const [index, balancer] of balancers.entries()) {
       t.test(`${protocol}: a request that a backend still works on isn't repeated`, async (t) => {
         const all = await Promise.all([[], small, large].map((body) => send('/hangs/briefly', ...body)));
         t.hasStrict(all, [once(504), once(504), once(504)]);
+      });
+
+      t.test(`${protocol}: after a very short timeout, only a GET is repeated`, async (t) => {
+        const all = await Promise.all([[], small, large].map((body) => send('/hangs/shortly', ...body)));
+        t.hasStrict(all, [{ ...once(504), runs: 2 }, once(504), once(504)]);
       });
 
       t.test(`${protocol}: a client that leaves is no failure of the backend`, async (t) => {
