@@ -24,3 +24,17 @@ export function isReleasedInvalidConfig(message: string): boolean {
 export function isReleasedCauseOf(node: string, cause: string): boolean {
   return cause.startsWith(`${node}:`);
 }
+
+/** Replaces each error of a failed rollback in a failure without codes. */
+export function replaceReleasedRollbackErrors(
+  message: string,
+  replace: (service: string, detail: string) => string,
+): string {
+  const error = /([\w-]+)(\/\S+: )(.*?)(?=; [\w-]+\/\S+: |$)/gs;
+  return message.replace(/(?<=\. Rollback failed: ).*/s, (errors) =>
+    errors.replace(
+      error,
+      (_, service: string, step: string, detail: string) => service + step + replace(service, detail),
+    ),
+  );
+}

@@ -1,5 +1,4 @@
 import {
-  type FailurePart,
   type FailureView,
   isReleasedCauseOf,
   type MaintenanceRunView,
@@ -8,7 +7,7 @@ import {
   type Plan,
   type RolloutNodeView,
   type RolloutView,
-  wordParts,
+  redactFailure,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 
@@ -40,25 +39,15 @@ export function scopedDrains(node: string, services: readonly string[], scope: R
   return services.filter((service) => (service === '*' ? scope.touches(node) : scope.has(node, service)));
 }
 
-function scopedFailure(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
+/** A node's failure without the errors of services outside the scope. */
+export function scopedFailure(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
   const { parts: _, ...uncoded } = failure;
   const { service, rollbackFailure } = failure;
   const shown = scope.has(node, service)
-    ? withoutOthers(node, failure, scope)
+    ? redactFailure(failure, (other) => scope.has(node, other), hidden)
     : { ...uncoded, message: hidden, output: '' };
   if (rollbackFailure === undefined || scope.has(node, rollbackFailure.service)) return shown;
   return { ...shown, rollbackFailure: { ...rollbackFailure, message: hidden } };
-}
-
-/** A failed rollback adds the errors of all services that it concerned. */
-function withoutOthers(node: string, failure: FailureView, scope: ResolvedScope): FailureView {
-  const isOutside = ({ args: { service, detail } }: FailurePart): boolean =>
-    service !== undefined && detail !== undefined && !scope.has(node, service);
-  if (!failure.parts?.some(isOutside)) return failure;
-  const parts = failure.parts.map((part) =>
-    isOutside(part) ? { ...part, args: { ...part.args, detail: hidden } } : part,
-  );
-  return { ...failure, parts, message: wordParts(parts) ?? hidden };
 }
 
 /** A rollout with the progress of all nodes, but only the messages in the scope. */

@@ -1,4 +1,4 @@
-import { type ServiceStatusView, ShoalError } from '@shoal/common';
+import { coded, type ServiceStatusView, ShoalError } from '@shoal/common';
 import t from 'tap';
 import type { EffectiveLicense } from '../../fleet/license/effective-license.js';
 import type { EventDraft } from './event-draft.js';
@@ -147,6 +147,22 @@ t.test('drift, drains and changes that a node rejected', async (t) => {
   ]);
   t.same(rejectionEvents('gw-3', failureKey(failed), failed), []);
   t.same(rejectionEvents('gw-3', failureKey(failed), null), []);
+});
+
+t.test("an event of one service doesn't quote the rollback errors of others", async (t) => {
+  const own = coded(
+    'rollback-failed',
+    { service: 'web', step: 'run', detail: 'no unit' },
+    { message: 'broken' },
+  );
+  const all = coded('rollback-also-failed', { service: 'pay', step: 'conf', detail: 'private' }, own);
+  const textOf = (cause: { message: string }) => {
+    const failure = { service: 'web', step: 'conf', output: '', undone: false, ...cause };
+    return rejectionEvents('gw-3', '', { revision: 8, hash: 'h', failure })[0]?.text.split('(web/conf): ')[1];
+  };
+  const shown = 'broken. Rollback failed: web/run: no unit; pay/conf: see the rollout';
+  t.equal(textOf(all), shown);
+  t.equal(textOf({ message: all.message }), shown, 'from an agent without codes');
 });
 
 t.test('rollouts that begin, end and are retried', async (t) => {

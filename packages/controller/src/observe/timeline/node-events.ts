@@ -1,4 +1,4 @@
-import { type DriftView, type FailureView, listed, plainText } from '@shoal/common';
+import { type DriftView, type FailureView, listed, plainText, redactFailure } from '@shoal/common';
 import type { EventDraft } from './event-draft.js';
 
 /** Means all services of a node. */
@@ -112,7 +112,9 @@ export function failureKey(failed: NodeFailure | null): string {
 export function rejectionEvents(node: string, before: string, failed: NodeFailure | null): EventDraft[] {
   if (failed === null || failureKey(failed) === before) return [];
   const { revision, failure } = failed;
-  const { service, step, message, undone, untouched = false, rollbackFailure } = failure;
+  const { service, step, undone, untouched = false, rollbackFailure } = failure;
+  // Everyone who may see this service can read the event.
+  const { message } = redactFailure(failure, (other) => other === service, 'see the rollout');
   const where = service === '' ? step : `${service}/${step}`;
   const then = undone ? 'was rolled back' : "couldn't be rolled back completely";
   const after = rollbackFailure ? `. The previous version of ${rollbackFailure.service} doesn't work` : '';

@@ -1,5 +1,6 @@
 import { failureReason, isRolloutEnded, plainText, type RolloutView } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import { scopedFailure } from '../../changes/scopes/scoped-views.js';
 import { touchedServices } from '../../fleet/rollout/change-summary.js';
 import { isRejected } from '../../fleet/rollout/notice.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -35,7 +36,7 @@ export class Releases {
     if (isRolloutEnded(state.status) && state.status !== 'failed' && !state.policy.isUndo) return undefined;
     const change = this.#change?.revision === state.revision ? this.#change : await this.#read(state, places);
     this.#change = change;
-    const release = releaseOf(state, change);
+    const release = releaseOf(state, change, scope);
     const { failure } = release;
     const quoted = failure?.node === undefined ? [...release.nodes.keys()] : [failure.node];
     const isShown =
@@ -54,7 +55,11 @@ export class Releases {
   }
 }
 
-function releaseOf(state: RolloutState, { services, bad }: Change): Release {
+function releaseOf(
+  state: RolloutState,
+  { services, bad }: Change,
+  scope: ResolvedScope | undefined,
+): Release {
   const { revision, status, startedAt, endedAt, undone } = state;
   const changed = state.nodes.filter(({ batch }) => batch > 0);
   if (bad?.watch !== undefined && (status === 'running' || status === 'succeeded')) {
@@ -85,7 +90,11 @@ function releaseOf(state: RolloutState, { services, bad }: Change): Release {
     services,
     nodes: new Map(changed.map((one) => [one.node, one.status])),
     failure: failure
-      ? { node, service: failure.service, message: plainText(failureReason(failure)) }
+      ? {
+          node,
+          service: failure.service,
+          message: plainText(failureReason(scope ? scopedFailure(node, failure, scope) : failure)),
+        }
       : undefined,
   };
 }
