@@ -127,6 +127,9 @@ t.test('with data and a migration, it is restored if it declares that safe', asy
 t.test('otherwise a file on one node prevents that, and the status says so', async (t) => {
   const reason = 'Not restored: shop has files in /var/lib/shoal-app/shop on web-2';
   t.match(await goesBad(t, 'v4'), reason);
+  // Alerts are checked every two seconds.
+  const isAlerted = async () => (await shoal('status')).includes('shop answers worse');
+  await lab.waitFor(isAlerted, { what: 'the alert', timeoutMs: 30_000 });
   t.match(await shoal('status'), reason);
   t.same(await versions(), ['v4', 'v4']);
 });

@@ -31,6 +31,7 @@ export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
 function causeOf({ switchover, revision, since, details = '' }: Alert): string {
   if (switchover !== undefined) return `Likely cause: ${switchover}`;
   if (revision === null) return details;
+  if (revision.at > since) return `It began again after revision ${revision.revision} was rolled out there`;
   return `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
 }
 

@@ -27,6 +27,7 @@ function createWorld() {
     events: [] as AlertEvent[],
     isReceiverUp: true,
     checks: 0,
+    newerRollouts: [] as (typeof rollout)[],
     store: new MemoryStore(),
   };
   const times = { startedAt: begin - 120_000, endedAt: begin - 60_000 };
@@ -62,7 +63,7 @@ function createWorld() {
       stats: { latest: () => [] },
       conditions: async () => certificateProblems(world.certificates, world.now),
       nodes: { views: () => world.nodes },
-      rollouts: { list: async () => [{ ...rollout, nodes }] },
+      rollouts: { list: async () => [...world.newerRollouts, { ...rollout, nodes }] },
       store: world.store,
       timeline: { add: (event) => world.events.push(event) },
       logger: createLogger({ name: 'test', level: 'silent' }),
@@ -122,6 +123,27 @@ t.test('an alert is shown, sent after 30 s, and followed by "resolved", also aft
     { kind: 'alert', severity: 'critical', service: 'web', node: null, at: begin, parts: notice?.parts },
     { kind: 'alert-resolved', severity: 'info', service: 'web', text: /^Resolved: Service web: 20 %/ },
   ]);
+});
+
+t.test('errors that return after a newer revision point to that one', async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  const textAfter = async (ms: number, rows: RecentTraffic[]) => {
+    Object.assign(world, { rows, now: world.now + ms });
+    await checked();
+    return alerts.notices().map(noticeText).join();
+  };
+  await textAfter(0, failing);
+  const nodes = rollout.nodes.map((node) => ({
+    ...node,
+    node: 'web2',
+    startedAt: begin + 1000,
+    endedAt: null,
+  }));
+  world.newerRollouts = [{ ...rollout, revision: 4, from: 3, nodes }];
+  t.match(await textAfter(2000, failing), /Revision 2 was rolled out .* diff 1 2$/, 'not while they last');
+  await textAfter(20_000, working);
+  t.match(await textAfter(2000, failing), /It began again after revision 4 was rolled out there.* diff 3 4$/);
 });
 
 t.test('an alert is only shown while its problem lasts, and returns as the same one', async (t) => {

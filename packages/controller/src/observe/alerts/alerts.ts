@@ -244,16 +244,25 @@ export class Alerts {
     return this.#logs.quiet;
   }
 
-  /** Adds the revision that may have caused a new alert. */
+  /** Adds the revision that may have caused a new alert, or the return of one. */
   async #withRevisions(before: readonly Alert[], after: readonly Alert[]): Promise<readonly Alert[]> {
-    const known = new Set(before.map(idOf));
-    if (after.every((alert) => known.has(idOf(alert)))) return after;
+    const known = new Map(before.map((alert) => [idOf(alert), alert]));
+    const begins = (alert: Alert): boolean => {
+      const old = known.get(idOf(alert));
+      return old === undefined || (alert.seenAt > old.seenAt && !isCurrent(old, this.#checkedAt));
+    };
+    if (!after.some(begins)) return after;
     const rollouts = await this.#deps.rollouts.list(recentRollouts).catch((thrown: unknown) => {
       this.#deps.logger.warn({ err: thrown }, 'rollouts not read');
       return [];
     });
     return after.map((alert) =>
-      known.has(idOf(alert)) ? alert : { ...alert, revision: recentRevision(rollouts, alert) },
+      begins(alert)
+        ? {
+            ...alert,
+            revision: recentRevision(rollouts, { ...alert, since: alert.seenAt }) ?? alert.revision,
+          }
+        : alert,
     );
   }
 
