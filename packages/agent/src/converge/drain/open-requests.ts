@@ -121,10 +121,12 @@ export class OpenRequests {
     );
     if (ports.size === 0) return undefined;
     this.problem = '';
-    this.#lister ??= connectionLister(run, [...ports], process?.container);
-    try {
+    this.#lister ??= connectionLister(run, [...ports], process?.container).then((list) => {
       const foreign = this.#foreignHosts(ports);
-      return (await (await this.#lister)()).filter(({ host }) => !foreign.has(host));
+      return async () => (await list()).filter(({ host }) => !foreign.has(host));
+    });
+    try {
+      return await (await this.#lister)();
     } catch (thrown) {
       this.#lister = undefined;
       this.problem = messageOf(thrown);
