@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { coded } from '@shoal/common';
 import { commandEnvironment } from '../host/command.js';
 import { mirrorOf } from '../host/mirrored-file.js';
 import { isAlive, type ProcessIdentity, parseStat } from '../host/proc-stat.js';
@@ -22,10 +23,10 @@ const noteAndBecome =
 export async function prepareLaunch(spec: ProcessSpec): Promise<void> {
   const program = spec.command?.[0];
   if (program === undefined) {
-    throw new StepError(`service ${spec.service} has no command for the process supervisor`);
+    throw new StepError(coded('command-undefined', { service: spec.service }));
   }
   await mkdir(spec.directory, { recursive: true, mode: 0o700 });
-  if (!isInstalled(program)) throw new StepError(`${program} isn't installed`);
+  if (!isInstalled(program)) throw new StepError(coded('program-missing', { program }));
 }
 
 /** For a path, or a name to find in a service's PATH. */

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import { doubledWait, type Redactor } from '@shoal/common';
+import { coded, doubledWait, type Redactor } from '@shoal/common';
 import type { Clock } from '../host/clock.js';
 import { killGroup } from '../host/command.js';
 import { mirrorOf } from '../host/mirrored-file.js';
@@ -204,12 +204,13 @@ export class SupervisedProcess {
 
   async #launch(spec: ProcessSpec, givenUp?: AbortSignal): Promise<void> {
     await prepareLaunch(spec);
-    if (givenUp?.aborted) throw new StepError('the start was cancelled');
+    if (givenUp?.aborted) throw new StepError(coded('start-cancelled', {}));
     this.#output.reset();
     const child = launch(spec, this.#note, this.#output.descriptor);
     const ended = new AbortController();
     const identity = child.pid === undefined ? undefined : identifyProcess(child.pid);
-    if (identity === undefined) throw new StepError(`${spec.command?.[0]} couldn't be started`);
+    if (identity === undefined)
+      throw new StepError(coded('start-failed', { program: spec.command?.[0] ?? '' }));
     const running: Running = { identity, startedAt: this.#clock.now(), ended, ending: '' };
     child.on('exit', (code, signal) => {
       running.ending = signal === null ? `it exited with ${code}` : `it was terminated by ${signal}`;
@@ -233,7 +234,10 @@ export class SupervisedProcess {
     await this.#endGroup(running.identity);
     this.#listener.processChanged(this.#service);
     const name = spec.command?.[0] ?? 'the process';
-    throw new StepError(`${name} didn't stay up: ${running.ending}`, this.#output.recent());
+    throw new StepError(
+      coded('program-ended', { program: name, detail: running.ending }),
+      this.#output.recent(),
+    );
   }
 
   /** The process exited by itself: terminates what it left, and restarts it after a wait. */

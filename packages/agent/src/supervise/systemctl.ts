@@ -1,5 +1,5 @@
 import { uptime } from 'node:os';
-import { usualStopMs } from '@shoal/common';
+import { coded, usualStopMs } from '@shoal/common';
 import { type CommandOptions, failureOf, isReal, type RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
 import { askUnit, systemdSocket, type WantedProperties } from './systemd-bus.js';
@@ -78,10 +78,10 @@ async function askSystemctl(run: RunCommand, unit: string): Promise<UnitState> {
   const result = await run(['systemctl', 'show', '--property', propertyList, '--', unit], {
     timeoutMs: askTimeoutMs,
   });
-  if (result.missing) throw new StepError('this host has no systemd (systemctl was not found)');
+  if (result.missing) throw new StepError(coded('systemd-missing', {}));
   const failure = failureOf('systemctl show', result, askTimeoutMs);
   if (failure !== undefined)
-    throw new StepError(`systemd can't show the state of ${unit}: ${failure}`, result.lines);
+    throw new StepError(coded('unit-state-unknown', { unit, detail: failure }), result.lines);
   return parseUnit(result.lines);
 }
 
@@ -119,7 +119,10 @@ export async function changeUnit(
   const result = await run(['systemctl', verb, '--', unit], { timeoutMs, ...listeners });
   const failure = failureOf(`systemctl ${verb} ${unit}`, result, timeoutMs);
   if (failure === undefined) return;
-  throw new StepError(failure, [...result.lines, ...(await journalOf(run, unit))]);
+  throw new StepError(coded('command-failed', { detail: failure }), [
+    ...result.lines,
+    ...(await journalOf(run, unit)),
+  ]);
 }
 
 /** A socket on which systemd listens for a service that it starts on the first connection. */

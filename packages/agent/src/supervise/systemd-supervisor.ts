@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import type { RunCommand } from '../host/command.js';
 import { StepError } from '../host/step-error.js';
 import { containerOutput } from './container-output.js';
@@ -119,7 +120,7 @@ export async function reloadUnits(run: RunCommand): Promise<void> {
 
 function unitOf(spec: ProcessSpec): string {
   if (spec.unit !== undefined) return spec.unit;
-  throw new StepError(`service ${spec.service} has no unit for the systemd supervisor`);
+  throw new StepError(coded('unit-undefined', { service: spec.service }));
 }
 
 function stateName(state: UnitActivity): ProcessStatus['state'] {

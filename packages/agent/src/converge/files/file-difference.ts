@@ -1,5 +1,6 @@
 import type { Stats } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { wholeLines } from '../../host/whole-lines.js';
 import type { RenderedFile } from '../model/rendered.js';
@@ -25,7 +26,7 @@ export async function contentDifference(
     return hidden ? `${size}; content not shown: ${hidden}` : `${size}\n${await diff(step, '')}`;
   }
   if (stat.isSymbolicLink()) return `${step.path} is a symbolic link, expected a file`;
-  if (!stat.isFile()) throw new StepError(`${step.path} exists and isn't a file`);
+  if (!stat.isFile()) throw new StepError(coded('not-a-file', { path: step.path }));
   const wanted = Buffer.from(step.content);
   if (stat.size > mostBytes) return `${step.path}: content differs (${stat.size} -> ${wanted.length} bytes)`;
   const found = await readFile(step.path);

@@ -1,5 +1,6 @@
 import { constants, type Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import type { RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -65,7 +66,7 @@ async function idOf(database: string, kind: string, name: string, ask: RunComman
   const result = await ask(['getent', database, name], { timeoutMs: 10_000 });
   const id = Number(result.lines[0]?.split(':')[2]);
   if (result.code === 0 && Number.isInteger(id)) return id;
-  throw new StepError(`${kind} "${name}" doesn't exist on this host`, result.missing ? result.lines : []);
+  throw new StepError(coded('account-missing', { kind, name }), result.missing ? result.lines : []);
 }
 
 /** Describes differences in mode and ownership; empty if none. */

@@ -1,6 +1,6 @@
 import { link, lutimes, readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { sha256, syncDirectory, writeFileAtomic } from '@shoal/common';
+import { coded, sha256, syncDirectory, writeFileAtomic } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { statOf } from './disk.js';
 import { writeStaged } from './write-staged.js';
@@ -79,9 +79,7 @@ export async function forgetReplacement({ staged, backup }: Replacement): Promis
 export async function needDirectory(path: string): Promise<void> {
   const directory = dirname(path);
   if ((await statOf(directory)) !== undefined) return;
-  throw new StepError(
-    `directory ${directory} doesn't exist. Create it with a directory step before this one`,
-  );
+  throw new StepError(coded('directory-missing', { directory }));
 }
 
 async function restoreBackup(backup: string, path: string): Promise<void> {

@@ -1,5 +1,6 @@
 import { readlink } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedStep } from '../model/rendered.js';
 import { statOf } from './disk.js';
@@ -38,7 +39,7 @@ async function refuseUnsafeMount(path: string, guard: PathGuard): Promise<void> 
   const real = await resolveDirectory(path, path);
   for (const found of [path, real]) await refuseUnsafe(found, guard);
   if (isWithin(await resolveDirectory(guard.dataDir, path), real))
-    throw new StepError(`unsafe path: ${path} contains the agent's own data directory ${guard.dataDir}`);
+    throw new StepError(coded('path-contains-agent-data', { path, directory: guard.dataDir }));
 }
 
 /** The paths that a step writes or reads as the agent's user. */
@@ -55,10 +56,10 @@ async function refuseUnsafe(path: string, { dataDir, own, shared = own }: PathGu
   for (const found of new Set([path, real])) {
     const reached = found === path ? path : `${path} resolves to ${found}, which`;
     const tree = kernelTrees.find((root) => isWithin(found, root));
-    if (tree !== undefined) throw new StepError(`unsafe path: ${reached} is in ${tree}`);
+    if (tree !== undefined) throw new StepError(coded('path-protected', { path: reached, directory: tree }));
     const within = [dataDir, data].some((directory) => isWithin(found, directory));
     if (within && !free.some((directory) => isWithin(found, directory))) {
-      throw new StepError(`unsafe path: ${reached} is in the agent's own data directory ${dataDir}`);
+      throw new StepError(coded('path-in-agent-data', { path: reached, directory: dataDir }));
     }
   }
 }
@@ -82,11 +83,9 @@ export async function resolveDirectory(directory: string, path: string): Promise
       continue;
     }
     if (stat.uid !== 0 && stat.uid !== own) {
-      throw new StepError(
-        `unsafe path: ${path} goes through the link ${next}, which belongs to another user (id ${stat.uid})`,
-      );
+      throw new StepError(coded('path-foreign-link', { path, link: next, id: stat.uid }));
     }
-    if (++links > mostLinks) throw new StepError(`unsafe path: ${path} goes through too many links`);
+    if (++links > mostLinks) throw new StepError(coded('path-link-loop', { path }));
     for (let above = at; above !== '/'; above = dirname(above))
       if ((await statOf(markerOf(above))) !== undefined) archives.add(above);
     const target = await readlink(next);
@@ -95,7 +94,7 @@ export async function resolveDirectory(directory: string, path: string): Promise
   }
   const left = [...archives].find((archive) => !isWithin(at, archive));
   if (left === undefined) return at;
-  throw new StepError(`unsafe path: ${path} goes through a link that leads out of the archive in ${left}`);
+  throw new StepError(coded('path-leaves-archive', { path, directory: left }));
 }
 
 /** Whether a path is a directory or below it. */

@@ -142,6 +142,7 @@ t.test('too few requests before a change set no limit for its latency', (t) => {
 t.test('the reason is one sentence with both figures', (t) => {
   const reason = (before: TrafficWindow | undefined, after: TrafficWindow): string => {
     const judgment = judge(before, after, rules);
+    if (judgment.verdict === 'fail') return judgment.failure.message;
     return judgment.verdict === 'watch' ? 'watch' : judgment.reason;
   };
   t.equal(
@@ -238,7 +239,7 @@ function tryAgain(times: number, share: (attempt: number) => number, rules: Gate
         tried.failed(now);
         serve(4000, 0);
       }
-      return judgment.verdict === 'fail' ? judgment.reason : judgment.verdict;
+      return judgment.verdict === 'fail' ? judgment.failure.message : judgment.verdict;
     }
   });
 }

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { diskSpace, formatBytes, spareBytes } from '@shoal/common';
+import { coded, diskSpace, formatBytes, spareBytes } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
 
@@ -9,9 +9,7 @@ const slowAfterMs = 2 * 60_000;
 
 /** The error for an image that doesn't fit. */
 export function noRoom(image: string, reason: string): StepError {
-  return new StepError(
-    `not enough disk space for image ${image}: ${reason}. Free up space, or use a smaller image`,
-  );
+  return new StepError(coded('image-no-space', { image, detail: reason }));
 }
 
 /** Throws unless the directories can take these numbers of bytes, and leave the reserve for services. */

@@ -2,6 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import {
   archivePath,
+  coded,
   formatBytes,
   formatImageReference,
   type ImageArchive,
@@ -51,7 +52,11 @@ export function archiveOf({ pin, reference }: RenderedImage): ImageArchive | und
   if (archive !== undefined) return archive;
   const others = pin.archives.map(({ architecture }) => architecture).join(', ');
   throw new StepError(
-    `the controller has image ${formatImageReference(reference)} only for ${others}, but this host is ${ownArchitecture}. Add its archive for ${ownArchitecture}: shoal image add FILE`,
+    coded('image-architecture-missing', {
+      image: formatImageReference(reference),
+      found: others,
+      expected: ownArchitecture,
+    }),
   );
 }
 
@@ -151,7 +156,11 @@ async function adopt(
   if (fits) return;
   if (isNew && Number(tags) <= (source.includes('@') ? 0 : 1)) await removeImage(id, ask);
   throw new StepError(
-    `image ${formatImageReference(reference)} is built for ${platform}, but this host is linux/${ownArchitecture}`,
+    coded('image-platform-differs', {
+      image: formatImageReference(reference),
+      found: `${platform}`,
+      expected: ownArchitecture,
+    }),
   );
 }
 
@@ -163,7 +172,7 @@ async function podmanPull(args: readonly string[], fetch: Fetch, signal: AbortSi
   const { ask, output: onLine, downloads: directory, temporary } = fetch;
   const options = { timeoutMs: pullMs, signal, onLine, directory, environment: { TMPDIR: temporary } };
   const id = await podman(['pull', ...args], ask, options);
-  if (id === '') throw new TransientError(`podman was terminated while it pulled image ${fetch.image}`);
+  if (id === '') throw new TransientError(coded('image-pull-terminated', { image: fetch.image }));
   return `sha256:${id}`;
 }
 
@@ -178,8 +187,7 @@ async function pull(step: RenderedImage, fetch: Fetch): Promise<void> {
 
 async function load(archive: ImageArchive, fetch: Fetch): Promise<void> {
   const { image, downloads, temporary, store, packages, output } = fetch;
-  if (packages === undefined)
-    throw new StepError(`image ${image} is on the controller, but this host has none`);
+  if (packages === undefined) throw new StepError(coded('image-needs-controller', { image }));
   const { bytes, unpackedBytes = bytes } = archive;
   const path = archivePath(downloads, archive.sha256);
   const had = (await statOf(path))?.size ?? 0;
@@ -195,7 +203,7 @@ async function load(archive: ImageArchive, fetch: Fetch): Promise<void> {
       // A relative path, because a colon in it would start a name.
       const id = await podmanPull([`docker-archive:${basename(path)}`], fetch, signal);
       if (id !== archive.id)
-        throw new StepError(`the archive of image ${image} has the id ${id}, expected ${archive.id}`);
+        throw new StepError(coded('image-id-differs', { image, found: id, expected: archive.id }));
     });
   } catch (thrown) {
     if (!StepError.of(thrown).transient && !fetch.signal.aborted) await rm(path, { force: true });

@@ -1,4 +1,4 @@
-import { imageArchitecture } from '@shoal/common';
+import { coded, imageArchitecture } from '@shoal/common';
 import { type CommandOptions, type CommandResult, failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 
@@ -29,7 +29,7 @@ export async function podman(
   const failure = failureOf('podman', result, options.timeoutMs ?? timeoutMs);
   if (failure !== undefined) throw new PodmanError(failure, result);
   // podman exits with 0 when it is terminated.
-  if (options.signal?.aborted) throw new StepError('podman was stopped');
+  if (options.signal?.aborted) throw new StepError(coded('podman-stopped', {}));
   return output.trim();
 }
 
@@ -38,20 +38,20 @@ export class PodmanError extends StepError {
   readonly result: CommandResult;
 
   constructor(message: string, result: CommandResult) {
-    super(message, result.lines);
+    super(coded('command-failed', { detail: message }), result.lines);
     this.result = result;
   }
 }
 
 /** Rejects with a StepError if podman is missing or too old. */
 export async function requirePodman(run: RunCommand): Promise<void> {
-  const needed = `Containers need podman ${oldest.major}.${oldest.minor} or later, as in Debian 12 and Ubuntu 24.04`;
+  const needed = `${oldest.major}.${oldest.minor}`;
   const text = await podman(['--version'], run).catch((error: PodmanError) => {
-    throw error.result?.missing ? new StepError(`podman isn't installed. ${needed}`) : error;
+    throw error.result?.missing ? new StepError(coded('podman-missing', { needed })) : error;
   });
   const [version = '', major, minor] = /(\d+)\.(\d+)\S*/.exec(text) ?? [];
   if ((Number(major) - oldest.major || Number(minor) - oldest.minor) < 0)
-    throw new StepError(`podman ${version} is too old. ${needed}`);
+    throw new StepError(coded('podman-too-old', { version, needed }));
 }
 
 /** False if podman isn't installed. */

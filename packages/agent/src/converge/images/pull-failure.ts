@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import type { CommandResult } from '../../host/command.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import { noRoom } from './disk-guard.js';
@@ -39,12 +40,12 @@ export function pullFailure(
   const at = lines.findLastIndex((line) => line.startsWith('Error: '));
   const last = lines.slice(at < 0 ? -1 : at);
   const text = last.join('\n');
-  const failed = `pulling image ${image} failed`;
+  const failed = coded('image-pull-failed', { image });
+  const because = (detail: string) => coded('detail', { detail }, failed);
   if (/no space left|quota exceeded/i.test(text)) return noRoom(image, 'the disk is full');
-  if (timedOut) return new TransientError(`${failed}: it took too long`, last);
-  if (/\bEOF\b/.test(text)) return new TransientError(`${failed}: the download was cut short`, last);
-  if (away.test(text))
-    return new TransientError(`${failed}: the registry is unreachable or overloaded`, last);
+  if (timedOut) return new TransientError(because('it took too long'), last);
+  if (/\bEOF\b/.test(text)) return new TransientError(because('the download was cut short'), last);
+  if (away.test(text)) return new TransientError(because('the registry is unreachable or overloaded'), last);
   const [, cause] = lasting.find(([words]) => words.test(text)) ?? [];
-  return new StepError(cause === undefined ? failed : `${failed}: ${cause}`, last);
+  return new StepError(cause === undefined ? failed : because(cause), last);
 }

@@ -20,6 +20,16 @@ export const failureTexts = {
   'answers-changed': '{detail}',
   'answers-broken': '{detail}',
 
+  // The controller's watch
+  'requests-stopped':
+    'it answered no request in {time}, while the other backends did; it had {before} in the minute before the change',
+  'keeps-crashing': 'it has crashed {times} times since the change',
+  'last-exit': '{cause} ({exit})',
+  'became-unhealthy': 'it is unhealthy: {detail}',
+  'not-verified': 'not verified: {detail}',
+  'seen-by-balancers': '{balancers} saw: {cause}',
+  'cause-unclear': '{cause}; but {detail}',
+
   // Guards and tasks
   'restart-refused': 'the restart was refused, because {detail}. Bring another node back first',
   'task-refused': '{detail}',
@@ -120,6 +130,39 @@ export const failureTexts = {
   'wait-timeout': 'timed out after {timeout}: {detail}',
   'command-failed': '{detail}',
   other: '{detail}',
+
+  // Files, images and processes
+  'account-missing': '{kind} "{name}" doesn\'t exist on this host',
+  'directory-missing': "directory {directory} doesn't exist. Create it with a directory step before this one",
+  'path-contains-agent-data': "unsafe path: {path} contains the agent's own data directory {directory}",
+  'path-protected': 'unsafe path: {path} is in {directory}',
+  'path-in-agent-data': "unsafe path: {path} is in the agent's own data directory {directory}",
+  'path-foreign-link':
+    'unsafe path: {path} goes through the link {link}, which belongs to another user (id {id})',
+  'path-link-loop': 'unsafe path: {path} goes through too many links',
+  'path-leaves-archive':
+    'unsafe path: {path} goes through a link that leads out of the archive in {directory}',
+  'image-no-space':
+    'not enough disk space for image {image}: {detail}. Free up space, or use a smaller image',
+  'image-architecture-missing':
+    'the controller has image {image} only for {found}, but this host is {expected}. Add its archive for {expected}: shoal image add FILE',
+  'image-platform-differs': 'image {image} is built for {found}, but this host is linux/{expected}',
+  'image-pull-terminated': 'podman was terminated while it pulled image {image}',
+  'image-needs-controller': 'image {image} is on the controller, but this host has none',
+  'image-id-differs': 'the archive of image {image} has the id {found}, expected {expected}',
+  'podman-stopped': 'podman was stopped',
+  'podman-missing':
+    "podman isn't installed. Containers need podman {needed} or later, as in Debian 12 and Ubuntu 24.04",
+  'podman-too-old':
+    'podman {version} is too old. Containers need podman {needed} or later, as in Debian 12 and Ubuntu 24.04',
+  'image-pull-failed': 'pulling image {image} failed',
+  'command-undefined': 'service {service} has no command for the process supervisor',
+  'start-cancelled': 'the start was cancelled',
+  'start-failed': "{program} couldn't be started",
+  'program-ended': "{program} didn't stay up: {detail}",
+  'systemd-missing': 'this host has no systemd (systemctl was not found)',
+  'unit-state-unknown': "systemd can't show the state of {unit}: {detail}",
+  'unit-undefined': 'service {service} has no unit for the systemd supervisor',
 
   // Additions to any cause
   detail: '{cause}: {detail}',

@@ -27,9 +27,7 @@ interface Symptom {
 /** What `persistentFaults` finds. Texts are sentences with the figures. */
 export interface PersistentFaults {
   /** It fails the change. */
-  readonly problem: string | undefined;
-  /** The problem with its codes. */
-  readonly failure?: CodedText;
+  readonly failure: CodedText | undefined;
   /** Requests hang, but the rules only warn about broken answers. */
   readonly warning: string | undefined;
   /** There are first signs, so more requests are worth waiting for. */
@@ -65,10 +63,8 @@ export function persistentFaults(
   ].filter((one) => hasRisen(one, { bad: total(one.bySecond), all: one.all }));
   const stops = ({ kind }: Symptom): boolean => kind === 'failed' || rules.brokenAnswers === 'stop';
   const found = symptoms.filter((one) => isPersistent(one, after.ms / 1000));
-  const failure = found.find(stops)?.failure;
   return {
-    problem: failure?.message,
-    ...(failure && { failure }),
+    failure: found.find(stops)?.failure,
     warning: found.find((one) => !stops(one))?.failure.message,
     isSuspected: symptoms.some((one) => isSuspected(one, after.ms / 1000)),
   };

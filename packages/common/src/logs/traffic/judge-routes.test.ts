@@ -47,7 +47,9 @@ t.test('many rare pages that are all refused count together', (t) => {
     Object.fromEntries(Array.from({ length: 50 }, (_, page) => [`GET /page-${page}`, answers]));
   t.match(judge(traffic(60, pages([4])), traffic(10, pages([0, 1])), rules), {
     verdict: 'fail',
-    reason: /^50 of 50 requests for pages that were served before were answered with 404 .* --accept \/,/,
+    failure: {
+      message: /^50 of 50 requests for pages that were served before were answered with 404 .* --accept \/,/,
+    },
   });
   t.end();
 });
@@ -63,7 +65,6 @@ t.test('a refusal names flag and key, either of which accepts it; older clusters
   ];
   t.strictSame(judge(shop, after, rules), {
     verdict: 'fail',
-    reason: text,
     failure: { message: text, parts },
   });
   t.match(judge(shop, after, gateRules({ observeMs: 10_000 })), { verdict: 'pass', warning: text });

@@ -66,7 +66,7 @@ export function gateRules(
 export type Judgment = (
   | { readonly verdict: 'watch' }
   | { readonly verdict: 'pass'; readonly reason: string }
-  | { readonly verdict: 'fail'; readonly reason: string; readonly failure: CodedText }
+  | { readonly verdict: 'fail'; readonly failure: CodedText }
 ) & { readonly warning?: string };
 
 /** Seconds added to the allowed latency, for the noise of services that answer in less than a millisecond. */
@@ -119,7 +119,7 @@ export function judge(before: TrafficWindow | undefined, after: TrafficWindow, r
 }
 
 function fail(failure: CodedText): Judgment {
-  return { verdict: 'fail', reason: failure.message, failure };
+  return { verdict: 'fail', failure };
 }
 
 /** Ends a warning about answers that a visitor can't use. */

@@ -1,5 +1,7 @@
 import {
   type ChangedBalancer,
+  type CodedText,
+  coded,
   type EvidenceView,
   type FailureView,
   type GatePolicy,
@@ -118,7 +120,10 @@ export class ChangeWatch {
     );
     const node = state.nodes.find((one) => one.node === bad?.node);
     // Only one: failed nodes are restored at once, the others in turns.
-    if (bad && node) nodes.set(node.node, { failure: this.#failure(node, bad.service, bad.finding.text) });
+    if (bad && node) {
+      const { text: message, parts = [] } = bad.finding;
+      nodes.set(node.node, { failure: this.#failure(node, bad.service, { message, parts }) });
+    }
     const [first] = troubled;
     return first === undefined ? { nodes } : { nodes, doubt: { node: first.node, service: first.service } };
   }
@@ -141,7 +146,7 @@ export class ChangeWatch {
     const missing = evidence.find(({ verified }) => !verified);
     const mustVerify = this.#isOn(state) && topology.content.spec.rollout?.gate?.unverified === 'fail';
     if (missing === undefined || !mustVerify) return { evidence };
-    return { failure: this.#failure(node, missing.service, `not verified: ${missing.text}`) };
+    return { failure: this.#failure(node, missing.service, coded('not-verified', { detail: missing.text })) };
   }
 
   /** Looks at the changed services once. */
@@ -306,9 +311,9 @@ export class ChangeWatch {
     return ShoalError.is(compiled) ? undefined : (compiled?.manifest.services ?? []);
   }
 
-  #failure({ node, previous }: RolloutNode, service: string, message: string): FailureView {
+  #failure({ node, previous }: RolloutNode, service: string, cause: CodedText): FailureView {
     const lastingSteps = this.#lastingOn(node);
-    const failure = { service, step: 'gate', message, output: '', undone: previous > 0 };
+    const failure = { service, step: 'gate', ...cause, output: '', undone: previous > 0 };
     return lastingSteps.length === 0 ? failure : { ...failure, lastingSteps };
   }
 

@@ -1,4 +1,4 @@
-import { gateRules, type ManifestService, type TrafficWindow, type WatchView } from '@shoal/common';
+import { coded, gateRules, type ManifestService, type TrafficWindow, type WatchView } from '@shoal/common';
 import t from 'tap';
 import { type NodeChange, nextWatch, restoreObstacle, type WatchedInstance } from './after-end.js';
 import { type Finding, type InstanceSnapshot, nextFinding, trafficProblem } from './finding.js';
@@ -22,8 +22,10 @@ function states(
   });
 }
 
+const errors = coded('requests-failed', { detail: 'errors' });
+
 t.test('a problem counts at once right after a change, and later only if new requests confirm it', (t) => {
-  const problem = 'errors';
+  const problem = errors;
   t.same(states([1, { problem, isFresh: true }]), ['bad']);
   t.same(states([30, { problem }], [33, { problem }], [36, { problem }]), ['suspect', 'suspect', 'bad']);
   t.same(states([30, { problem }], [36, {}], [41, {}]), ['suspect', 'suspect', 'fine']);
@@ -31,7 +33,7 @@ t.test('a problem counts at once right after a change, and later only if new req
 });
 
 t.test('errors from a time when something else was broken are never blamed on the change', (t) => {
-  const [problem, cause] = ['errors', 'the database is down'];
+  const [problem, cause] = [errors, 'the database is down'];
   const looks = states([1, { problem, cause, isFresh: true }], [9, { problem, isFresh: true }], [20, {}]);
   t.same(looks, ['doubt', 'suspect', 'fine']);
   t.end();
@@ -39,7 +41,8 @@ t.test('errors from a time when something else was broken are never blamed on th
 
 t.test('requests that stop arriving are a problem only while other backends get theirs', (t) => {
   const problem = (after: TrafficWindow, others: number) =>
-    trafficProblem(traffic(60, 600), after, rules, { before: traffic(60, 600), after: traffic(5, others) });
+    trafficProblem(traffic(60, 600), after, rules, { before: traffic(60, 600), after: traffic(5, others) })
+      ?.message;
   t.match(problem(traffic(15, 0), 100), 'it answered no request in 15s, while the other backends did');
   t.equal(problem(traffic(15, 0), 0), undefined, 'the clients went home');
   t.equal(problem(traffic(15, 0), 2), undefined, 'most of them did');
@@ -153,7 +156,7 @@ t.test('an alert is withdrawn when a switchover explains it, and the watch passe
   const look = (finding: Finding) => [
     { node: 'n', service: 'app', finding, hasBaseline: true, isBusy: true },
   ];
-  const seen = { problem: 'errors', cause: 'db on a has restarted', after: undefined, isFresh: false };
+  const seen = { problem: errors, cause: 'db on a has restarted', after: undefined, isFresh: false };
   const excused = nextFinding({ state: 'bad', since: 0, text: '' }, { ...seen, at: 9000, switchover });
   const alerted = { status: 'alerted', until: 10_000, service: 'app', text: 'errors' } as const;
   const waiting = nextWatch(alerted, 9000, look(excused), () => undefined);

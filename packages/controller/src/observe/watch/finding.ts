@@ -1,4 +1,13 @@
-import { formatDuration, type GateRules, judge, paceOf, type TrafficWindow } from '@shoal/common';
+import {
+  type CodedText,
+  coded,
+  type FailurePart,
+  formatDuration,
+  type GateRules,
+  judge,
+  paceOf,
+  type TrafficWindow,
+} from '@shoal/common';
 
 /** What the watch makes of a changed service on one node. */
 export interface Finding {
@@ -13,6 +22,8 @@ export interface Finding {
   readonly persistentSince?: number | undefined;
   /** What is wrong; empty: nothing. */
   readonly text: string;
+  /** The codes of `text`. */
+  readonly parts?: FailurePart[];
   /** Since when it hasn't been fine. */
   readonly troubleAt?: number;
   /** The cause of a `doubt`, if it is a switchover, whose effects will pass. */
@@ -23,7 +34,7 @@ export interface Finding {
 export interface InstanceSnapshot {
   readonly at: number;
   /** Undefined: none. */
-  readonly problem: string | undefined;
+  readonly problem: CodedText | undefined;
   /** What else could cause that problem; undefined: nothing. */
   readonly cause: string | undefined;
   /** See `findSwitchover`. */
@@ -74,12 +85,12 @@ export function trafficProblem(
   after: TrafficWindow,
   rules: GateRules,
   others?: ControlGroup,
-): string | undefined {
+): CodedText | undefined {
   const judgment = judge(before, after, rules);
-  if (judgment.verdict === 'fail') return judgment.reason;
+  if (judgment.verdict === 'fail') return judgment.failure;
   if (after.ms < starvedMs || !isStarving(before, after, others)) return undefined;
   const time = formatDuration(Math.round(after.ms / 1000) * 1000);
-  return `it answered no request in ${time}, while the other backends did; it had ${before?.requests} in the minute before the change`;
+  return coded('requests-stopped', { time, before: before?.requests ?? 0 });
 }
 
 /** The finding after another look. */
@@ -104,14 +115,15 @@ function nextState(
     const isOpen = state === 'suspect' && at < since + waitMs;
     return isOpen || state === 'fine' ? finding : { state: 'fine', since, text: '' };
   }
-  if (switchover !== undefined)
-    return { state: 'doubt', since, text: `${problem}; but ${switchover}`, troubleAt, switchover };
+  const described = ({ message, parts }: CodedText) => ({ text: message, parts, troubleAt });
+  const doubted = (detail: string) => described(coded('cause-unclear', { detail }, problem));
+  if (switchover !== undefined) return { state: 'doubt', since, ...doubted(switchover), switchover };
   // The requests so far, and what else seems wrong in them, belong to the switchover.
   if (cause !== undefined && finding.switchover === undefined)
-    return { state: 'doubt', since, text: `${problem}; but ${cause}`, troubleAt };
+    return { state: 'doubt', since, ...doubted(cause) };
   const isConfirmed =
     state === 'suspect' || state === 'bad' || (state === 'fine' && (isFresh || isPersistent));
   return isConfirmed
-    ? { state: 'bad', since, text: problem, troubleAt }
-    : { state: 'suspect', since: at + confirmMs, text: problem, troubleAt };
+    ? { state: 'bad', since, ...described(problem) }
+    : { state: 'suspect', since: at + confirmMs, ...described(problem) };
 }

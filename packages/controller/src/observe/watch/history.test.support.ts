@@ -70,7 +70,7 @@ export function play(seed: number, fault: Fault = {}, requestsPerSecond?: number
       traffic(beforeSeconds + Math.min(second, Math.max(ms / 1000, second - 60)), beforeSeconds + second);
     const after = from(finding.since);
     const longer = finding.persistentSince === undefined ? after : from(finding.persistentSince);
-    const persistent = persistentFaults(before, longer, rules).problem;
+    const persistent = persistentFaults(before, longer, rules).failure;
     const problem = trafficProblem(before, after, laterRules(rules)) ?? persistent;
     finding = nextFinding(finding, {
       at: second * 1000,

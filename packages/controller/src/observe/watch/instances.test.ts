@@ -22,6 +22,7 @@ async function look(
   goodUntil: number,
   primary?: Primary,
   state: Partial<Instance> = {},
+  traffic = windowOf,
 ): Promise<{ instance: Instance; asked: number[] }> {
   const asked: number[] = [];
   const topology = { httpPools: () => [], needs: () => ['db'], nodesOf: () => [] };
@@ -39,7 +40,7 @@ async function look(
       atNodes: async () => ({ windows: new Map(), seenBy: '' }),
       atBalancers: async (_topology: unknown, _service: string, periods: readonly Period[]) => {
         asked.push(...periods.map(({ until }) => until));
-        return { windows: new Map(periods.map((one) => [one.node, windowOf(one)])), seenBy: 'lb on edge' };
+        return { windows: new Map(periods.map((one) => [one.node, traffic(one)])), seenBy: 'lb on edge' };
       },
     },
     old: topology,
@@ -69,6 +70,10 @@ t.test('after a bad revision, a change is compared with the time before that one
   const { instance, asked } = await look(now - 120_000);
   t.same(asked, [now, now - 120_000]);
   t.match(instance.finding, { state: 'bad', text: '10 % of 200 requests failed' });
+  t.match(instance.finding.parts, [
+    { code: 'requests-failed' },
+    { code: 'seen-by-balancers', args: { balancers: 'lb on edge' } },
+  ]);
 });
 
 t.test(
@@ -76,6 +81,21 @@ t.test(
   async (t) => {
     const { instance } = await look(now - 600_000);
     t.match(instance.finding, { state: 'bad', text: /10 % of 200 requests failed.* 0 % of 600 before/ });
+  },
+);
+
+t.test(
+  'a service that had no requests at that time is compared with its last minute, unless that has errors',
+  async (t) => {
+    const baseline = async (errors: number) => {
+      const traffic = (period: Period): TrafficWindow => ({
+        ...windowOf(period),
+        ...(period.until < turnAt ? { requests: 0 } : { errors }),
+      });
+      return (await look(now - 120_000, undefined, {}, traffic)).instance.before;
+    };
+    t.match(await baseline(0), { requests: 600, errors: 0 });
+    t.match(await baseline(30), { requests: 0, errors: 0 });
   },
 );
 

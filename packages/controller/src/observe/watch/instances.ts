@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  type CodedText,
+  coded,
   type GateRules,
   persistentFaults,
   type ServiceEvidence__Output,
@@ -104,9 +106,12 @@ export async function inspectInstance(
     const others = isOut ? undefined : witnesses(node);
     const rules = rulesNow(instance);
     const longer = moved.some((one) => one.node === node) ? whole?.windows.get(node) : after;
-    const persistent = longer && persistentFaults(before, longer, rules).problem;
+    const persistent = longer && persistentFaults(before, longer, rules).failure;
     const inTraffic = (after && trafficProblem(before, after, rules, others)) ?? persistent;
-    const seen = inTraffic && isPooled ? `${reading.seenBy} saw: ${inTraffic}` : inTraffic;
+    const seen =
+      inTraffic && isPooled
+        ? coded('seen-by-balancers', { balancers: reading.seenBy }, inTraffic)
+        : inTraffic;
     const problem = isOut ? undefined : (seen ?? ailment(instance, at, deps));
     if (problem !== undefined && causes.length < mostExamined) {
       const trouble = {
@@ -241,12 +246,14 @@ function isOutOfUse({ node, service }: Instance, { nodes }: InspectDeps): boolea
   return nodes.connection(node) === null || nodes.measured(node)?.draining?.includes(service) === true;
 }
 
-function ailment(instance: Instance, at: number, deps: InspectDeps): string | undefined {
+function ailment(instance: Instance, at: number, deps: InspectDeps): CodedText | undefined {
   const { health, process, restarts = 0, detail = '', exit, startedAt } = statusOf(instance, deps) ?? {};
   const isUnhealthy = health === 'unhealthy' || process === 'failed';
   instance.unhealthyAt = isUnhealthy ? (instance.unhealthyAt ?? at) : undefined;
   const crashes = restarts - instance.restarts;
-  if (crashes > 1 && at - (startedAt ?? at) < windowMs)
-    return `it has crashed ${crashes} times since the change${exit === undefined ? '' : ` (${exit})`}`;
-  return at - (instance.unhealthyAt ?? at) >= unhealthyMs ? `it is unhealthy: ${detail}` : undefined;
+  if (crashes > 1 && at - (startedAt ?? at) < windowMs) {
+    const crashed = coded('keeps-crashing', { times: crashes });
+    return exit === undefined ? crashed : coded('last-exit', { exit }, crashed);
+  }
+  return at - (instance.unhealthyAt ?? at) >= unhealthyMs ? coded('became-unhealthy', { detail }) : undefined;
 }

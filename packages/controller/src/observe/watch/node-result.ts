@@ -39,8 +39,9 @@ export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   const { service, own, finding } = known;
   const pooled = own?.traffic === 'enough' && !own.reviewMs ? {} : atBalancers(known);
   if (finding.state !== 'fine' || pooled === undefined) return undefined;
-  // Of two views of the same requests, the load balancers' is what clients got.
-  const ownFound = own?.found.filter((text) => pooled.found === undefined || !text.startsWith('traffic: '));
+  // Of two views of the same requests, the load balancers' is what clients got. Agents list their own last.
+  const ownFound =
+    pooled.found !== undefined && own?.traffic === 'enough' ? own.found.slice(0, -1) : own?.found;
   const found = [...(ownFound ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
   const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
   const aboutAnswers = [...(own?.warnings ?? []), pooled.warning].find(Boolean);

@@ -7,7 +7,7 @@
 export interface ServiceEvidence {
   'service'?: (string);
   /**
-   * What shows that the change is good.
+   * What shows that the change is good. If `traffic` is `enough`, the last entry is about that.
    */
   'found'?: (string)[];
   /**
@@ -44,7 +44,7 @@ export interface ServiceEvidence {
 export interface ServiceEvidence__Output {
   'service': (string);
   /**
-   * What shows that the change is good.
+   * What shows that the change is good. If `traffic` is `enough`, the last entry is about that.
    */
   'found': (string)[];
   /**
