@@ -54,7 +54,8 @@ t.test('npm test passes', async (t) => {
   });
   const lines = stdout.trimEnd().split('\n');
   if (code !== 0) console.error(stdout);
-  t.equal(code, 0);
+  const failures = lines.filter((line) => line.startsWith('Failed: '));
+  t.equal(code, 0, failures.join(' ') || 'it exits with 0');
   t.match(lines.at(-1), /^\d{5,} passed, 0 failed, \d+ skipped$/);
   t.ok(lines.length < 100, 'it prints a page or two');
   t.comment(`npm test: ${took(stdout)}; ${lines.slice(-2).join(': ')}; ${lines.length} lines of output`);
