@@ -13,11 +13,13 @@ import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { AttemptProgress } from './attempt-progress.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
+import type { Trigger } from './triggers.js';
 import type { UpdateStages } from './update-stages.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
 export interface AttemptContext {
-  /** Why the attempt runs, and what it has done. */
+  readonly trigger: Trigger;
+  /** What the attempt applies, and what it has done. */
   readonly journal: Journal;
   readonly host: HostAccess;
   readonly signals: AttemptSignals;

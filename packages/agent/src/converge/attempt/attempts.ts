@@ -28,7 +28,7 @@ import { AttemptProgress } from './attempt-progress.js';
 import { AttemptRendering } from './attempt-rendering.js';
 import { BackgroundUpdates } from './background-updates.js';
 import { cleanUpAfter } from './clean-up.js';
-import { type AttemptBegin, confidentialServices, Journal } from './journal.js';
+import { type AttemptBegin, confidentialServices, Journal, triggerOf } from './journal.js';
 import { keepMigrated } from './keep-migrated.js';
 import { keepOutAgain, releaseKeptOut } from './kept-out.js';
 import { limitRollback, mixManifests, runningMix, withKept } from './kept-version.js';
@@ -144,6 +144,7 @@ export class Attempts {
     const journal = await this.#createJournal(join(host.paths.sideAttempts, service.name), begin);
     const attempt = {
       ...this.#contextOf(journal, superseded),
+      trigger: 'in-place' as const,
       backgroundUpdates: undefined,
       tried: new RolledBackIntervals(),
     };
@@ -266,6 +267,7 @@ export class Attempts {
   #contextOf(journal: Journal, superseded: AbortSignal): AttemptContext {
     const { host, drains, tasks, ahead, watcher, traffic, facts, progress, stop, listener } = this.#options;
     return {
+      trigger: triggerOf(journal.begin),
       journal,
       host,
       signals: attemptSignals(stop, superseded),

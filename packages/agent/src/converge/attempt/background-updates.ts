@@ -10,7 +10,8 @@ import { hasNewPrimary, isInForce, isStopped } from '../model/state.js';
 import { isProxyMembersStep } from '../proxy/proxy-steps.js';
 import type { HostRendering, Rendering } from '../render/host-rendering.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { followService, followSteps } from './attempt.js';
+import { followSteps } from './apply-step.js';
+import { followService } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { AttemptRendering } from './attempt-rendering.js';
 import { interrupts } from './disruptive-steps.js';
@@ -179,7 +180,7 @@ export class BackgroundUpdates implements UpdateStages {
     const { all, service } = await this.#render(held.manifest, name);
     if (!all || !service || running.error || service.digest === held.latest(service).digest) return;
     const signals = attemptSignals(attempt.signals, superseded);
-    const follower = { ...attempt, signals, backgroundUpdates: undefined };
+    const follower = { ...attempt, signals, trigger: 'in-place' as const, backgroundUpdates: undefined };
     try {
       if (stage === 'changing') {
         const lists = service.steps.filter(({ id }) => running.proxyLists.has(`${name}/${id}`));

@@ -9,7 +9,7 @@ export interface FutureService {
   readonly process: ProcessSpec;
   /** The files that the process should run with. */
   readonly files: NotifyingFiles;
-  readonly drain: RenderedDrain;
+  readonly drain?: RenderedDrain | undefined;
   readonly asked?: OperatorCommand;
 }
 
@@ -30,15 +30,26 @@ export async function isDisruptive(
 export async function interrupts(
   service: FutureService,
   step: RenderedStep | undefined,
-  { state, supervisor }: Pick<HostAccess, 'state' | 'supervisor'>,
+  host: Pick<HostAccess, 'state' | 'supervisor'>,
 ): Promise<boolean> {
-  const status = await supervisor.status(service.process);
-  if (status.state !== 'running') return false;
-  if (service.drain.on === 'change' || (step !== undefined && mayRestart(step, service.process))) return true;
-  const wanted = wantedOf(service.process, service.files, supervisor.kind);
-  const { action } = decideAction(true, state.current.applied[service.name], wanted, service.asked);
-  const canReload = status.canReload ?? service.process.reloadSignal !== undefined;
-  return action === 'restart' || action === 'stop' || (action === 'reload' && !canReload);
+  const { restarts, needsDrain } = await predict(service, step, host);
+  return restarts || needsDrain;
+}
+
+/** In which way a step interrupts a service, if at all. */
+export async function predict(
+  { name, process, files, drain, asked }: FutureService,
+  step: RenderedStep | undefined,
+  { state, supervisor }: Pick<HostAccess, 'state' | 'supervisor'>,
+): Promise<Record<'restarts' | 'needsDrain', boolean>> {
+  const status = await supervisor.status(process);
+  if (status.state !== 'running') return { restarts: false, needsDrain: false };
+  const wanted = wantedOf(process, files, supervisor.kind);
+  const { action } = decideAction(true, state.current.applied[name], wanted, asked);
+  const canReload = status.canReload ?? process.reloadSignal !== undefined;
+  const isReplaced = action === 'restart' || action === 'stop' || (action === 'reload' && !canReload);
+  const restarts = isReplaced || (step !== undefined && mayRestart(step, process));
+  return { restarts, needsDrain: drain !== undefined && (restarts || drain.on === 'change') };
 }
 
 function mayRestart(step: RenderedStep, process: ProcessSpec): boolean {

@@ -20,6 +20,7 @@ const askMs = 250;
 
 type Draining = Pick<
   AttemptContext,
+  | 'trigger'
   | 'journal'
   | 'host'
   | 'signals'

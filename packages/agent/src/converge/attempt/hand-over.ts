@@ -1,9 +1,8 @@
 import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
-import { guardsOf, inPlace } from '../drain/guards.js';
-import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { type FutureService, isDisruptive } from './disruptive-steps.js';
+import { guardsOf } from '../drain/guards.js';
+import type { RenderedDrain } from '../model/rendered.js';
 import { type StepDeps, undoContext } from './step-context.js';
 
 /** Name of the step in events. */
@@ -41,23 +40,15 @@ export async function handOverRefusal(
   return new StepError(coded('hand-over-refused', { change, detail: reason }), result.lines);
 }
 
-/**
- * Lets the running guards of a service hand over, if the step (undefined: the whole change) interrupts it.
- * Returns whether it does and there are guards.
- */
+/** Lets the running guards of a service hand over. */
 export async function handOverGuards(
-  service: Omit<FutureService, 'drain'>,
-  next: RenderedStep | undefined,
+  service: string,
   change: 'restart' | 'removal',
   attempt: StepDeps,
-): Promise<boolean> {
-  const { host } = attempt;
-  const guards = guardsOf(service.name, host.state.current.services);
-  const drain: RenderedDrain = change === 'removal' ? { ...inPlace, on: 'change' } : inPlace;
-  if (guards.length === 0 || !(await isDisruptive({ ...service, drain }, next, host))) return false;
-  for (const guard of guards) {
-    if ((await host.supervisor.status(guard.process)).state !== 'running') continue;
+): Promise<void> {
+  const { state, supervisor } = attempt.host;
+  for (const guard of guardsOf(service, state.current.services)) {
+    if ((await supervisor.status(guard.process)).state !== 'running') continue;
     await handOver(guard.name, guard.drain ?? {}, change, attempt);
   }
-  return true;
 }

@@ -1,7 +1,6 @@
 import { listed } from '@shoal/common';
 import { followsPhases, holdsRequests } from '../../membership/release-tags.js';
 import { throwIfStopped } from '../context/signals.js';
-import { inPlace } from '../drain/guards.js';
 import { OpenRequests } from '../drain/open-requests.js';
 import { peerAvailability } from '../drain/peer-availability.js';
 import { lastAssetsMs } from '../drain/progress.js';
@@ -9,8 +8,8 @@ import type { TemplateFacts } from '../model/facts.js';
 import { askLevels } from '../model/release-routing.js';
 import { isStopped } from '../model/state.js';
 import type { AttemptContext } from './attempt-context.js';
-import { type FutureService, isDisruptive } from './disruptive-steps.js';
 import { finishRequests } from './finish-requests.js';
+import { hasPhase } from './triggers.js';
 
 /** Name of the step in events. */
 const step = 'hold';
@@ -30,21 +29,19 @@ type Holding = Pick<
 export function announceChange(
   service: string,
   phase: 'draining' | 'changing',
-  { journal, drains, facts }: Pick<Holding, 'journal' | 'drains' | 'facts'>,
+  { trigger, drains, facts }: Pick<AttemptContext, 'trigger' | 'drains' | 'facts'>,
 ): void {
-  if (journal.begin.purpose !== 'manifest' || drains.phases.isHeld(service)) return;
+  if (!hasPhase(trigger, 'announce') || drains.phases.isHeld(service)) return;
   if (facts().members.some(followsPhases)) drains.phases.enter(service, phase);
 }
 
 /**
- * Call it just before a process may be restarted. If no other instance serves, load balancers hold its requests until
+ * Call it just before a process is restarted. If no other instance serves, load balancers hold its requests until
  * `releaseRequests`.
  */
-export async function holdRequests(service: Omit<FutureService, 'drain'>, attempt: Holding): Promise<void> {
+export async function holdRequests(name: string, attempt: Holding): Promise<void> {
   const { host, signals, progress, drains } = attempt;
-  const { name } = service;
-  if (!needsHold(name, attempt) || !(await isDisruptive({ ...service, drain: inPlace }, undefined, host)))
-    return;
+  if (!needsHold(name, attempt)) return;
   drains.phases.enter(name, 'finishing');
   const end = host.clock.elapsed() + confirmMs;
   while (answersTo(name, attempt).silent.length > 0 && host.clock.elapsed() < end) {
@@ -75,9 +72,9 @@ export function releaseRequests(
   progress.event(service, step, 'done', 'gets requests again');
 }
 
-function needsHold(service: string, { journal, host, drains, facts, backgroundUpdates }: Holding): boolean {
+function needsHold(service: string, { journal, host, drains, facts }: Holding): boolean {
   const { members, node } = facts();
-  if (backgroundUpdates === undefined || isStopped(service, host.state.current)) return false;
+  if (isStopped(service, host.state.current)) return false;
   if (drains.phases.isHeld(service) || journal.draining().includes(service)) return false;
   // A hand-over can be reversed if the restart doesn't follow at once.
   const handsOver = host.state.current.services.some(

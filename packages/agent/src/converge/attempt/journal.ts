@@ -22,6 +22,7 @@ import type { Backends } from '../rehearsal/backends.js';
 import type { Rehearsed } from '../rehearsal/compare.js';
 import type { ExecUndo } from '../steps/exec.js';
 import type { UndoRecord } from '../steps/index.js';
+import type { Trigger } from './triggers.js';
 
 /** Why and with what an attempt was started. */
 export interface AttemptBegin {
@@ -52,6 +53,13 @@ export interface AttemptBegin {
   /** How to compare traffic after the change; absent: with the defaults. */
   readonly gate?: GatePolicy;
 }
+
+/** Why an attempt runs. */
+export function triggerOf({ purpose, asked }: Omit<AttemptBegin, 'id'>): Trigger {
+  return asked ? 'restart' : triggerOfPurpose[purpose];
+}
+
+const triggerOfPurpose = { manifest: 'revision', facts: 'members', repair: 'repair' } as const;
 
 /** A step that was started, with the data to undo it. */
 export interface BegunStep {

@@ -4,9 +4,9 @@ import { type ServiceInForce, setApplied } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
 import { keepEditsOfRemoved } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
-import { isDisruptive } from './disruptive-steps.js';
-import { drainService } from './drain.js';
-import { handOver, handOverGuards } from './hand-over.js';
+import { execute } from './execute.js';
+import { guardPhases } from './guard-phases.js';
+import { planOf } from './plan.js';
 import { type StepDeps, undoContext } from './step-context.js';
 
 /** Name of a removal in events and failures. */
@@ -63,13 +63,8 @@ export async function removeService(
 
 /** Drains the service first if other nodes serve it, so that no requests are lost. */
 async function drainFor(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
-  await handOverGuards(service, undefined, 'removal', attempt);
-  const { drain } = service;
-  if (drain === undefined) return;
-  const future = { ...service, drain: { ...drain, on: 'change' as const } };
-  if (!(await isDisruptive(future, undefined, attempt.host))) return;
-  await handOver(service.name, drain, 'removal', attempt);
-  await drainService(service.name, drain, attempt);
+  const target = { ...service, asked: 'stop', change: 'removal' } as const;
+  await execute(planOf('removal', [undefined]), { affects: true }, guardPhases(target, attempt));
 }
 
 /** Journaled like a unit step, so that a rollback restores it. */

@@ -1,10 +1,10 @@
 import { coded, messageOf, sha256, type TaskVerdict__Output } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { Interrupted, throwIfStopped } from '../context/signals.js';
-import type { RenderedTask } from '../model/rendered.js';
+import type { RenderedService, RenderedTask } from '../model/rendered.js';
 import { taskStep } from '../model/task-names.js';
 import type { RunName } from '../tasks/run-files.js';
-import type { ServiceChange } from './service-change.js';
+import type { AttemptContext } from './attempt-context.js';
 import { validateService } from './step-context.js';
 
 const claimEveryMs = 1000;
@@ -18,8 +18,11 @@ const linesOf = (output: string): string[] => output.split('\n').filter((line) =
  * Returns once a task has succeeded for the service's new version, on this node or another. An attempt starts it at
  * most once, also if it is resumed. Throws StepError, Superseded or Interrupted.
  */
-export async function runBeforeRollout(task: RenderedTask, change: ServiceChange): Promise<void> {
-  const { service, attempt } = change;
+export async function runBeforeRollout(
+  task: RenderedTask,
+  service: RenderedService,
+  attempt: AttemptContext,
+): Promise<void> {
   const { journal, host, progress, tasks } = attempt;
   const { name, version } = task;
   const before = host.state.current.services.find((one) => one.name === service.name);
@@ -34,20 +37,20 @@ export async function runBeforeRollout(task: RenderedTask, change: ServiceChange
   const isStarted = (await tasks.look(run)) !== undefined;
   // A program that can't run at all gets a clearer error here.
   if (!isStarted) await validateService(service, step, attempt);
-  const answer = isStarted ? undefined : await claim(run, version, change);
+  const answer = isStarted ? undefined : await claim(run, version, attempt);
   if (answer?.verdict === 'run') await tasks.start(run, 'rollout');
   progress.event(
     service.name,
     step,
     'done',
-    answer?.verdict === 'done' ? answer.text : await follow(run, change),
+    answer?.verdict === 'done' ? answer.text : await follow(run, attempt),
   );
   if (before !== undefined && !task.oldVersionWorks && !answer?.isOutdated)
     await journal.append({ kind: 'migrated', service: service.name, step });
 }
 
-async function claim(run: RunName, version: string, change: ServiceChange): Promise<TaskVerdict__Output> {
-  const { host, signals, progress, tasks } = change.attempt;
+async function claim(run: RunName, version: string, attempt: AttemptContext): Promise<TaskVerdict__Output> {
+  const { host, signals, progress, tasks } = attempt;
   for (let shown = ''; ; ) {
     throwIfStopped(signals);
     const answer = await tasks.claim({ ...run, version }).catch((thrown: unknown) => ({
@@ -67,11 +70,11 @@ async function claim(run: RunName, version: string, change: ServiceChange): Prom
 }
 
 /** Another revision has to wait: a migration must not be cut short. */
-async function follow(name: RunName, change: ServiceChange): Promise<string> {
-  const { host, signals, progress, tasks } = change.attempt;
+async function follow(name: RunName, attempt: AttemptContext): Promise<string> {
+  const { host, signals, progress, tasks } = attempt;
   const step = taskStep(name.task);
   progress.event(name.service, step, 'started', `running the task ${name.task}`);
-  const stream = streamOutput(name, change);
+  const stream = streamOutput(name, attempt);
   let run = await tasks.look(name);
   while (run?.result === 'running') {
     if (signals.stopping.aborted) throw new Interrupted();
@@ -100,7 +103,7 @@ async function follow(name: RunName, change: ServiceChange): Promise<string> {
 }
 
 /** Returns a function that reports a run's new lines, and resolves with whether none are left out. */
-function streamOutput(name: RunName, { attempt }: ServiceChange): () => Promise<boolean> {
+function streamOutput(name: RunName, attempt: AttemptContext): () => Promise<boolean> {
   let [offset, count] = [0, 0];
   return async () => {
     const part = count > mostStreamedLines ? undefined : await attempt.tasks.liveOutput(name, offset);

@@ -1,7 +1,10 @@
 import { withoutSupplied } from '../certificates/supplied.js';
+import { isPreparation } from '../container/preparation.js';
 import type { RenderedService } from '../model/rendered.js';
 import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
+import type { AttemptContext } from './attempt-context.js';
 import type { AttemptBegin } from './journal.js';
+import { triggers } from './triggers.js';
 
 /** Whether the service keeps its present rendering. */
 export function isLater({ name }: RenderedService, { later = [] }: AttemptBegin): boolean {
@@ -27,11 +30,12 @@ export function servicesToApply(
  */
 export function stepsToApply(
   service: RenderedService,
-  begin: AttemptBegin,
-  state: ConvergeState,
+  { trigger, journal, host }: Pick<AttemptContext, 'trigger' | 'journal' | 'host'>,
 ): RenderedService {
-  const drifted = begin.purpose === 'repair' ? begin.drifted?.[service.name] : undefined;
-  if (drifted === undefined || !isInForce(service, state)) return withoutSupplied(service);
+  if (trigger === 'preparation')
+    return { ...service, steps: service.steps.filter((step) => isPreparation(step, service)) };
+  const drifted = triggers[trigger].isUpdate ? undefined : journal.begin.drifted?.[service.name];
+  if (drifted === undefined || !isInForce(service, host.state.current)) return withoutSupplied(service);
   const steps = service.steps.filter(({ id, type }) => type === 'service' || drifted.includes(id));
   return { ...service, steps };
 }

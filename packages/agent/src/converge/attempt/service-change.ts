@@ -1,33 +1,48 @@
-import { formatDuration, gateRules, isIdle, messageOf, type ServiceEvidence__Output } from '@shoal/common';
+import type { ServiceEvidence__Output } from '@shoal/common';
+import { messageOf } from '@shoal/common';
 import { isFetched } from '../ahead/fetch-step.js';
 import { isPreparation } from '../container/preparation.js';
-import { Interrupted, Superseded } from '../context/signals.js';
+import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import type { StepContext } from '../context/step-handler.js';
-import { guardsOf, inPlace } from '../drain/guards.js';
-import type { Purpose } from '../model/outcome.js';
-import type { RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
-import { hasNewPrimary, isInForce } from '../model/state.js';
-import type { RehearsalResult } from '../rehearsal/compare.js';
-import { readyStep } from '../steps/run-step.js';
-import { notifyingFiles } from '../steps/service-action.js';
+import { inPlace } from '../drain/guards.js';
+import type { NotifyingFiles, RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
+import { isInForce, isStopped } from '../model/state.js';
+import { StepFailed } from '../model/step-failed.js';
+import { taskStep } from '../model/task-names.js';
+import { requirePackage } from '../steps/package-lookup.js';
+import { checkStep, readyStep } from '../steps/run-step.js';
+import type { OperatorCommand } from '../steps/service-action.js';
+import { notifyingFiles, wantedOf } from '../steps/service-action.js';
+import { recordClaims } from '../written/claims.js';
+import { canEndHalfway, changeHost } from './apply-step.js';
 import type { AttemptContext } from './attempt-context.js';
-import { awaitDisruption } from './await-disruption.js';
-import { isDisruptive } from './disruptive-steps.js';
-import { drainService, endSurge, undrainService, waitForReturn } from './drain.js';
-import type { BetweenChecks } from './gate.js';
-import { gateSummaryOf } from './gate-summary.js';
-import { handOver, handOverGuards } from './hand-over.js';
-import { announceChange, holdRequests, releaseRequests } from './hold.js';
-import type { OldAnswers } from './journal.js';
-import { type ObservedTraffic, observe, refuseWorse, trafficBefore } from './observe.js';
+import { awaitProxy } from './await-proxy.js';
+import { ChangeGate } from './change-gate.js';
+import { endSurge, undrainService } from './drain.js';
+import type { RunPhase } from './execute.js';
+import { execute } from './execute.js';
+import { forgetIfDrifted } from './forget-if-drifted.js';
+import type { Target } from './guard-phases.js';
+import { guardPhases } from './guard-phases.js';
+import { announceChange } from './hold.js';
+import { gateStep } from './observe.js';
 import { pendingCommand } from './pending-command.js';
-import { noteOldAnswers, rehearsalOf, rehearse } from './rehearse.js';
+import type { ChangeState, Findings, PlannedPhase } from './plan.js';
+import { planOf } from './plan.js';
+import { rehearsalOf } from './rehearse.js';
+import { reportFailure } from './report-failure.js';
 import { restartHelpers } from './restart-helpers.js';
+import { retireTasks } from './retire-tasks.js';
+import { retireUnits } from './retire-units.js';
+import { runBeforeRollout } from './run-task.js';
+import { stepsToApply } from './selection.js';
+import { stepContext } from './step-context.js';
+import { staysDown } from './stopped-by-hand.js';
 import { needsSurge, surgeService } from './surge.js';
-import { TrafficEvidence } from './traffic-evidence.js';
+import type { Phase } from './triggers.js';
+import { triggers } from './triggers.js';
+import type { ValidationCache } from './validation-cache.js';
 
-/** After a reload, old workers may accept connections for this long, milliseconds. */
-const oldWorkersMs = 200;
 /**
  * For a rehearsal, or a restart after an update, if the blueprint has no drain. Clients that don't use the load balancers
  * keep coming, so the wait is short.
@@ -40,314 +55,269 @@ const rehearsalDrain: RenderedDrain = {
   timeoutMs: 8000,
 };
 
-/**
- * The change of one service, and what happens around it: the service is drained before, rehearsed, released,
- * and its traffic is then compared.
- */
-export class ServiceChange implements BetweenChecks {
-  service: RenderedService;
-  readonly attempt: AttemptContext;
-  /** `facts` also if the service only follows the members while the attempt changes another one. */
-  readonly purpose: Purpose;
-  /**
-   * The revision leaves it as it is, but has restarted another service on this node. As a load balancer, it is then as
-   * slow at first as that one.
-   */
-  followsRestart = false;
+/** Before a service's first step, it can follow the members during these phases. */
+const waits: readonly Phase[] = ['fetch', 'availability', 'find-peers', 'surge', 'drain'];
+
+const nothingToDo: Findings = {
+  differs: false,
+  needsFetch: false,
+  affects: false,
+  restarts: false,
+  needsDrain: false,
+};
+
+/** Runs the plan of one service's change. It says what each phase does; `planOf` says when. */
+export class ServiceChange {
+  readonly #attempt: AttemptContext;
+  readonly #validations: ValidationCache;
+  readonly #followsRestart: boolean;
+  readonly #gate: ChangeGate;
+  readonly #fetched = new Set<string>();
+  #service: RenderedService;
+  /** The files that the process should run with. Hashing them is expensive. */
+  #files: NotifyingFiles | undefined;
+  /** How the host differs from the current step. */
+  #difference = '';
   /** Somebody has stopped its process on the host, so only its files change. */
-  isLeftDown = false;
-  readonly #ready = new Set<string>();
-  readonly #evidence: TrafficEvidence;
-  #isDrainDecided = false;
-  #needsSurge: boolean | undefined;
-  #isAllowed = false;
-  #isGuarded = false;
-  #isRestarted = false;
-  #rehearsal: RehearsalResult | undefined;
-  #observed: ObservedTraffic | undefined;
+  #isLeftDown = false;
+
   /**
-   * The old process: when it started (milliseconds since the epoch), and when it was last certainly available
-   * (`Clock.elapsed`).
+   * `followsRestart`: the revision leaves it as it is, but has restarted another service on this node. As a load balancer,
+   * it is then as slow at first as that one.
    */
-  #process: { readonly startedAt: number | null; readonly touchedAt: number } | undefined;
-
-  constructor(service: RenderedService, attempt: AttemptContext, purpose: Purpose) {
-    this.service = service;
-    this.attempt = attempt;
-    this.purpose = purpose;
-    this.#evidence = new TrafficEvidence(service, attempt);
+  constructor(
+    service: RenderedService,
+    attempt: AttemptContext,
+    validations: ValidationCache,
+    followsRestart = false,
+  ) {
+    this.#service = service;
+    this.#attempt = attempt;
+    this.#validations = validations;
+    this.#followsRestart = followsRestart;
+    this.#gate = new ChangeGate(() => this.#service, attempt);
   }
 
-  /** It replaces an expired certificate. Only a refused file stops that, because a rollback would restore the old one. */
-  get isRescue(): boolean {
-    return (
-      this.purpose !== 'manifest' &&
-      this.attempt.supply.replacesExpired(this.service.name, this.service.supplied)
-    );
+  /** Resolves with what shows that the change is good, if there was one. Throws StepFailed, Superseded or Interrupted. */
+  async run(): Promise<ServiceEvidence__Output | undefined> {
+    const { trigger, journal } = this.#attempt;
+    let state: Partial<ChangeState> = {};
+    try {
+      do {
+        const { steps } = stepsToApply(this.#service, this.#attempt);
+        state = await execute(planOf(trigger, steps), state, (...given) => this.#run(...given));
+      } while (state.isOutdated);
+    } finally {
+      this.#gate.close();
+    }
+    return journal.hasBegun(this.#service.name) || this.#gate.wasRefused ? this.#gate.seen() : undefined;
   }
 
-  /** Reports the failure of a rescue as a warning. Throws any other. */
-  tolerate(step: string, thrown: unknown): void {
-    if (!this.isRescue || thrown instanceof Interrupted || thrown instanceof Superseded) throw thrown;
+  async #run(...[planned, found, state]: Parameters<RunPhase>): Promise<void> {
+    const { phase, step } = planned;
+    try {
+      await this.#whileFollowing(phase, async () =>
+        step ? this.#forStep(step, planned, found, state) : this.#forService(planned, found, state),
+      );
+    } catch (thrown) {
+      if (step && canEndHalfway(step) && this.#attempt.signals.superseded.aborted) throw new Superseded();
+      this.#fail(planned, thrown);
+    }
+  }
+
+  #forStep(step: RenderedStep, ...[planned, found, state]: Parameters<RunPhase>): unknown {
+    const [service, attempt] = [this.#service, this.#attempt];
+    switch (planned.phase) {
+      case 'check':
+        found(nothingToDo);
+        return this.#check(step).then(found);
+      case 'fetch':
+        return this.#fetch(step);
+      case 'baseline':
+        return this.#gate.baseline(step);
+      case 'find-peers':
+        return needsSurge(service, attempt).then((needsSurge) => found({ needsSurge }));
+      case 'surge':
+        return surgeService(service, this.#drain() ?? inPlace, attempt);
+      case 'announce':
+        return announceChange(service.name, 'changing', attempt);
+      case 'restart-helpers':
+        return this.#asked === 'restart' && restartHelpers(service, this.#helpers ?? [], attempt);
+      case 'refresh':
+        return this.#refresh().then((isOutdated) => found({ isOutdated }));
+      case 'apply':
+        attempt.progress.event(service.name, step.id, 'started', this.#difference);
+        return changeHost(step, service, attempt, this.#validations).then(() => this.#passed(step));
+      case 'require-package':
+        // Its version may have been unknown until now, or an earlier step has installed it.
+        return step.type === 'package' && step.minVersion && requirePackage(step, this.#context(step));
+      case 'await-proxy':
+        return awaitProxy(step, service, attempt);
+      case 'migrate': {
+        const task = service.tasks?.find(({ name }) => taskStep(name) === step.id);
+        return task && runBeforeRollout(task, service, attempt);
+      }
+      default:
+        return guardPhases(this.#target(), attempt)(planned, found, state);
+    }
+  }
+
+  async #forService(...[{ phase }, found, { done }]: Parameters<RunPhase>): Promise<void> {
+    const [service, attempt] = [this.#service, this.#attempt];
+    switch (phase) {
+      case 'recall-refusal':
+        return this.#gate.recallRefusal();
+      case 'retire':
+        await retireTasks(service, attempt).catch((thrown: unknown) => {
+          throw StepFailed.of(service.name, 'task', thrown);
+        });
+        return retireUnits(service, attempt);
+      case 'assess':
+        return found({ needsGate: this.#needsGate() });
+      case 'health':
+        if (attempt.backgroundUpdates) attempt.progress.enter('gating');
+        return this.#gate.health(done.includes('hand-over-guards'));
+      case 'rehearse':
+        return this.#gate.rehearse();
+      case 'release':
+        await undrainService(service.name, attempt);
+        return endSurge(service.name, attempt);
+      case 'observe':
+        if (service.drain?.handOver === undefined)
+          await attempt.backgroundUpdates?.enter(service.name, 'observed');
+        await this.#gate.observe(this.#followsRestart);
+        return attempt.progress.enter('converging');
+    }
+  }
+
+  /** It replaces an expired certificate. */
+  get #isRescue(): boolean {
+    const { trigger, supply } = this.#attempt;
+    return !triggers[trigger].isRelease && supply.replacesExpired(this.#service.name, this.#service.supplied);
+  }
+
+  /** Throws, except in a rescue. Only a refused file stops that, because a rollback would restore the old certificate. */
+  #fail({ phase, step }: PlannedPhase, thrown: unknown): void {
+    const { progress, signals } = this.#attempt;
+    const name = step?.id ?? stepNames[phase] ?? gateStep;
+    const isRefusedFile = step?.type === 'file' && (phase === 'check' || phase === 'apply');
+    const isEnded = thrown instanceof Interrupted || thrown instanceof Superseded || signals.ending.aborted;
+    if (isEnded || isRefusedFile || !this.#isRescue)
+      throw reportFailure(this.#service, name, thrown, this.#attempt);
     const text = `${messageOf(thrown)}. The new certificate stays, because the old one has expired`;
-    this.attempt.progress.event(this.service.name, step, 'warning', text);
+    progress.event(this.#service.name, name, 'warning', text);
   }
 
-  /** Waits until a step can start, once. An image, a download or a package manager's lock can take many minutes. */
-  async getReady(step: RenderedStep, context: StepContext): Promise<void> {
-    if (this.#ready.has(step.id)) return;
-    this.#ready.add(step.id);
-    if (!isFetched(step) && step.type !== 'package') return readyStep(step, context);
-    const { ahead, journal, backgroundUpdates } = this.attempt;
-    await this.#whileFollowing(async () => {
-      if (isFetched(step) && backgroundUpdates) await ahead.finish(journal.begin.revision, context);
-      await readyStep(step, context);
-    });
+  #context(step: RenderedStep): StepContext {
+    return stepContext(this.#service, step.id, this.#attempt);
   }
 
-  /** Call this before a step changes the host. */
-  async before(step: RenderedStep): Promise<void> {
-    await this.#moveClients(step);
-    if (step.type !== 'service') return;
-    const { name, process } = this.service;
-    const asked = pendingCommand(name, this.attempt.host.state.current, this.attempt.journal.begin);
-    if (this.purpose === 'manifest') announceChange(name, 'changing', this.attempt);
-    await holdRequests({ name, process, files: notifyingFiles(this.service), asked }, this.attempt);
-    if (asked === 'restart' && this.#helpers) await restartHelpers(this.service, this.#helpers, this.attempt);
+  async #check(step: RenderedStep): Promise<Findings> {
+    const { trigger, journal, host, signals, progress } = this.#attempt;
+    const { isRelease, isUpdate } = triggers[trigger];
+    const { name } = this.#service;
+    throwIfStopped(signals);
+    await recordClaims(name, [step], host);
+    const { holds, difference } = await checkStep(step, this.#context(step));
+    const isForReleases = step.type === 'wait' || (step.type === 'exec' && step.check === undefined);
+    if (holds || (isForReleases && !isRelease) || (await this.#leavesDown(step))) {
+      if (isRelease) progress.event(name, step.id, 'unchanged', '');
+      this.#passed(step);
+      return nothingToDo;
+    }
+    await forgetIfDrifted(step, name, host.state);
+    this.#difference = difference;
+    const isReady = this.#fetched.has(step.id) || journal.hasBegun(name, step.id);
+    // A repair works on the files of the running version.
+    const isAside = isPreparation(step, this.#service) || (step.isPreparation && (isRelease || isUpdate));
+    return {
+      differs: true,
+      needsFetch: !isReady && (isFetched(step) || step.type === 'package'),
+      affects: !isAside,
+    };
+  }
+
+  #passed(step: RenderedStep): void {
+    this.#attempt.backgroundUpdates?.passed(this.#service.name, step);
+  }
+
+  /** Whether to skip a step, because it would start what somebody has stopped on the host. */
+  async #leavesDown(step: RenderedStep): Promise<boolean> {
+    const { name, process } = this.#service;
+    if (step.type === 'unit') return staysDown(name, step.unit, this.#attempt);
+    if (step.type !== 'service' || !(await staysDown(name, process.unit, this.#attempt))) return false;
+    this.#isLeftDown = true;
+    // It reads these files when it is started.
+    const { saveApplied, supervisor } = this.#context(step);
+    await saveApplied(wantedOf(process, notifyingFiles(this.#service), supervisor.kind));
+    return true;
+  }
+
+  async #fetch(step: RenderedStep): Promise<void> {
+    const { ahead, journal, backgroundUpdates } = this.#attempt;
+    this.#fetched.add(step.id);
+    if (isFetched(step) && backgroundUpdates) await ahead.finish(journal.begin.revision, this.#context(step));
+    await readyStep(step, this.#context(step));
+  }
+
+  get #asked(): OperatorCommand {
+    const { host, journal } = this.#attempt;
+    return pendingCommand(this.#service.name, host.state.current, journal.begin);
   }
 
   /** Undefined unless it restarts after an update of the host. */
   get #helpers(): readonly string[] | undefined {
-    const { asked } = this.attempt.journal.begin;
-    return asked?.service === this.service.name ? asked.helpers : undefined;
+    const { asked } = this.#attempt.journal.begin;
+    return asked?.service === this.#service.name ? asked.helpers : undefined;
   }
 
-  async #moveClients(step: RenderedStep): Promise<void> {
-    const { name, process } = this.service;
-    if (isPreparation(step, this.service)) return;
-    // A repair works on the files of the running version.
-    if (step.isPreparation && this.purpose !== 'repair') return;
-    await this.#noteProcess(step);
-    await this.#noteTraffic();
-    if (this.purpose === 'manifest') await noteOldAnswers(this.service, this.attempt);
-    if (this.#trustsTraffic) this.#evidence.expect();
-    const drain = this.#drain();
-    const isGuarded = guardsOf(name, this.attempt.host.state.current.services).length > 0;
-    // Hashing the files is only worth it if something may have to wait or hand over.
-    if (drain === undefined && !isGuarded && this.purpose === 'facts') return;
-    const asked = pendingCommand(name, this.attempt.host.state.current, this.attempt.journal.begin);
-    const future = { name, process, files: notifyingFiles(this.service), asked };
-    if (
-      this.purpose !== 'facts' &&
-      !this.#isAllowed &&
-      (await isDisruptive({ ...future, drain: inPlace }, step, this.attempt.host))
-    ) {
-      await this.#whileFollowing(() => awaitDisruption(name, this.attempt));
-      this.#isAllowed = true;
-    }
-    // A guard takes its clients back if the restart doesn't follow soon, so it hands over again just before.
-    const isLast = step.type === 'service';
-    if ((isLast || !this.#isGuarded) && (await handOverGuards(future, step, 'restart', this.attempt)))
-      this.#isGuarded = true;
-    if (isLast && this.#isDrainDecided && drain?.guards !== undefined)
-      await handOver(name, drain, 'restart', this.attempt);
-    if (drain === undefined || this.#isDrainDecided) return;
-    if (!(await isDisruptive({ ...future, drain }, step, this.attempt.host))) return;
-    this.#needsSurge ??= await needsSurge(this.service, this.attempt);
-    const surge = this.#needsSurge ? drain.surge : undefined;
-    // The copy needs the new files, and a reload needs no copy.
-    if (surge && !(isLast && (await isDisruptive({ ...future, drain: inPlace }, step, this.attempt.host))))
-      return;
-    this.#isDrainDecided = true;
-    await handOver(name, drain, 'restart', this.attempt);
-    await this.#whileFollowing(() =>
-      surge
-        ? surgeService(this.service, drain, surge, this.attempt)
-        : drainService(name, drain, this.attempt),
-    );
+  #target(): Target {
+    const { name, process } = this.#service;
+    this.#files ??= notifyingFiles(this.#service);
+    return { name, process, files: this.#files, drain: this.#drain(), asked: this.#asked, change: 'restart' };
   }
 
   /** A service that load balancers are using leaves their pools for any change, so that it can be rehearsed there. */
   #drain(): RenderedDrain | undefined {
-    const { drain } = this.service;
-    const isUrgent = this.purpose === 'facts' && hasNewPrimary(this.service, this.attempt.host.state.current);
-    if (isUrgent && drain?.handOver === undefined) return undefined;
+    const { drain } = this.#service;
     if (this.#helpers) return drain ?? { ...rehearsalDrain, on: 'restart' };
-    const isPooled = this.purpose === 'manifest' && rehearsalOf(this.service, this.attempt)?.drains === true;
+    const isPooled = rehearsalOf(this.#service, this.#attempt)?.drains === true;
     return isPooled ? { ...(drain ?? rehearsalDrain), on: 'change' } : drain;
   }
 
-  /** Until its first step, the service itself can follow the members. Not if it hands over: that could reverse it. */
-  #whileFollowing(wait: () => Promise<void>): Promise<void> {
-    const { journal, backgroundUpdates } = this.attempt;
-    const { name, drain } = this.service;
-    if (backgroundUpdates === undefined || journal.hasBegun(name) || drain?.handOver !== undefined)
-      return wait();
-    return backgroundUpdates.within(name, 'untouched', wait);
+  /** A service that hands over doesn't follow the members meanwhile: that could reverse it. */
+  #whileFollowing(phase: Phase, work: () => Promise<unknown>): Promise<unknown> {
+    const { journal, backgroundUpdates } = this.#attempt;
+    const { name, drain } = this.#service;
+    if (!backgroundUpdates || !waits.includes(phase) || journal.hasBegun(name) || drain?.handOver)
+      return work();
+    return backgroundUpdates.within(name, 'untouched', work);
   }
 
   /** Takes over the members that the service has followed before its first step. Returns whether there are any. */
-  refresh(): boolean {
-    const { journal, backgroundUpdates } = this.attempt;
-    const latest = backgroundUpdates?.latest(this.service) ?? this.service;
-    if (journal.hasBegun(latest.name) || latest.digest === this.service.digest) return false;
-    this.service = latest;
+  async #refresh(): Promise<boolean> {
+    const { journal, backgroundUpdates } = this.#attempt;
+    const latest = backgroundUpdates?.latest(this.#service) ?? this.#service;
+    if (journal.hasBegun(latest.name) || latest.digest === this.#service.digest) return false;
+    [this.#service, this.#files] = [latest, undefined];
     return true;
   }
 
-  /** An earlier attempt has refused and kept its version. So it is judged again, even if nothing changes. */
-  get wasRefused(): boolean {
-    const { kept } = this.attempt.host.state.current;
-    return this.purpose === 'manifest' && kept?.refused.includes(this.service.name) === true;
-  }
-
-  /** If that version stays, it is compared with the one before it, not with itself. */
-  async recallRefusal(): Promise<void> {
-    const { journal, host } = this.attempt;
-    const service = this.service.name;
-    if (!this.wasRefused || !isInForce(this.service, host.state.current)) return;
-    const answers = host.state.current.kept?.answers?.[service] as OldAnswers | undefined;
-    if (answers && rehearsalOf(this.service, this.attempt))
-      await journal.append({ kind: 'answers', service, answers });
-    await this.#noteTraffic();
-  }
-
-  /** A package or service step may stop the process, so this is the last time that it certainly answered. */
-  async #noteProcess(step: RenderedStep): Promise<void> {
-    const { clock, supervisor } = this.attempt.host;
-    const { startedAt } = this.#process ?? (await supervisor.status(this.service.process));
-    const touches = step.type === 'service' || step.type === 'package';
-    const touchedAt = touches ? clock.elapsed() : (this.#process?.touchedAt ?? clock.elapsed());
-    this.#process = { startedAt, touchedAt };
-  }
-
-  /** Records the traffic before the first change, once. */
-  async #noteTraffic(): Promise<void> {
-    const { journal, host, tried } = this.attempt;
-    const service = this.service.name;
-    if (this.purpose === 'manifest' && journal.trafficBefore(service) === undefined) {
-      const before = await trafficBefore(this.service, this.attempt);
-      if (before !== undefined) await journal.append({ kind: 'traffic', service, before });
+  #needsGate(): boolean {
+    const { trigger, journal, host, progress } = this.#attempt;
+    const { name, steps } = this.#service;
+    const state = host.state.current;
+    if (!journal.hasBegun(name) && isInForce(this.#service, state) && !this.#gate.wasRefused) return false;
+    if (this.#isLeftDown || isStopped(name, state)) {
+      progress.event(name, 'health', 'output', 'not checked, because it is stopped');
+      return false;
     }
-    tried.begins(service, host.clock.now());
-  }
-
-  /** Whether good requests can take the place of `healthyFor` after a reload. */
-  get #trustsTraffic(): boolean {
-    return this.purpose === 'manifest' && this.service.health?.provedByTraffic === true;
-  }
-
-  /** Throws StepFailed if the service's traffic is already certain to be worse. */
-  async whileHealthy(since: number, ms: number): Promise<boolean> {
-    const { name } = this.service;
-    if (this.purpose === 'manifest') refuseWorse(name, this.attempt, since);
-    if (this.attempt.drains.phases.isHeld(name)) {
-      // Held requests don't wait for `healthyFor`, but a version that fails its rehearsal must not get them.
-      await this.#rehearseEarly(since);
-      releaseRequests(name, this.attempt);
-    }
-    // A new process has to show that it stays up, which requests can't prove.
-    if (this.#trustsTraffic && (await this.#fateOfProcess()) === 'kept') {
-      this.#evidence.collect(since);
-      await this.#rehearseEarly(since);
-      if (this.#isRehearsed) return true;
-    }
-    const rules = gateRules(this.attempt.journal.begin.gate);
-    await this.#evidence.wait(ms, rules);
-    return this.#evidence.proof(rules) !== undefined;
-  }
-
-  async #rehearseEarly(healthySince: number): Promise<void> {
-    const { host, signals, journal } = this.attempt;
-    if (this.#rehearsal !== undefined || journal.oldAnswers(this.service.name) === undefined) return;
-    await host.clock.sleep(Math.max(0, healthySince + oldWorkersMs - host.clock.elapsed()), signals.wakes);
-    this.#rehearsal = await rehearse(this.service, this.attempt);
-  }
-
-  /** Whether a rehearsal after a reload has passed, and no requests are expected that could show more. */
-  get #isRehearsed(): boolean {
-    const { journal } = this.attempt;
-    const before = journal.trafficBefore(this.service.name);
-    return (
-      this.#rehearsal?.found !== undefined &&
-      before !== undefined &&
-      isIdle(before, gateRules(journal.begin.gate))
-    );
-  }
-
-  /** The service changed and has been healthy since then. Throws StepError if its traffic got worse. */
-  async passed(healthySince: number | undefined): Promise<void> {
-    const isReplaced = (await this.#fateOfProcess()) === 'replaced';
-    if (isReplaced) this.#reportGap(healthySince);
-    const isRestarted = isReplaced || this.#wasDown;
-    this.#isRestarted = isRestarted;
-    const isRehearsed = this.#isRehearsed && !isReplaced;
-    if (this.purpose === 'manifest') this.#rehearsal ??= await rehearse(this.service, this.attempt);
-    const { journal, drains, backgroundUpdates } = this.attempt;
-    const { name, drain } = this.service;
-    const wasDrained = journal.draining().includes(name) || (this.wasRefused && drains.has(name));
-    if (this.wasRefused) drains.trust(name);
-    await this.over();
-    // For changed members and repairs there is nothing to compare: the configuration is the same.
-    if (this.purpose !== 'manifest') return;
-    if (drain?.handOver === undefined) await backgroundUpdates?.enter(name, 'observed');
-    if (wasDrained) await waitForReturn(this.service, this.attempt);
-    const change = {
-      isRestarted: isRestarted || this.followsRestart,
-      isRehearsed,
-      usedSince: wasDrained ? undefined : healthySince,
-      evidence: this.#evidence,
-    };
-    this.#observed = await observe(this.service, this.attempt, change);
-  }
-
-  /** What was seen of a change that passed. */
-  seen(): ServiceEvidence__Output {
-    const seen = {
-      isRestarted: this.#isRestarted,
-      rehearsal: this.#rehearsal ?? {},
-      observed: this.#observed,
-    };
-    return gateSummaryOf(this.service, seen, this.attempt);
-  }
-
-  /** The node had the service, but no process of it: it had crashed, or was stopped. The new one is slow at first. */
-  get #wasDown(): boolean {
-    const { services } = this.attempt.host.state.current;
-    return this.#process?.startedAt === null && services.some(({ name }) => name === this.service.name);
-  }
-
-  /** What became of the old process; undefined if there was none, or is none now. */
-  async #fateOfProcess(): Promise<'kept' | 'replaced' | undefined> {
-    const before = this.#process?.startedAt ?? null;
-    if (before === null) return undefined;
-    const { startedAt } = await this.attempt.host.supervisor.status(this.service.process);
-    if (startedAt === null) return undefined;
-    // systemd computes start times from two clocks, so they can differ by a millisecond.
-    return Math.abs(startedAt - before) >= 100 ? 'replaced' : 'kept';
-  }
-
-  /** Reports how long a service that was restarted without draining may have been unavailable. */
-  #reportGap(healthySince: number | undefined): void {
-    const { name } = this.service;
-    const { drains, progress } = this.attempt;
-    const before = this.#process;
-    if (before === undefined || healthySince === undefined || drains.has(name) || this.#isGuarded) return;
-    const gap = formatDuration(Math.max(0, healthySince - before.touchedAt));
-    const text = `restarted without draining; unavailable for at most ${gap}`;
-    progress.event(name, 'health', 'output', text);
-  }
-
-  /** The service's change is complete. */
-  async over(): Promise<void> {
-    // A follower drains nothing, and must not end the drain of a rollback.
-    if (this.attempt.backgroundUpdates === undefined) return;
-    await undrainService(this.service.name, this.attempt);
-    await endSurge(this.service.name, this.attempt);
-  }
-
-  /** The change has ended, whatever its result. */
-  close(): void {
-    this.#evidence.close();
+    const changed = steps.filter(({ id }) => journal.hasBegun(name, id));
+    const isUnnoticed = changed.length > 0 && changed.every((step) => step.type === 'file' && !step.notify);
+    // A rescued service may only be healthy once its peers have their certificates.
+    return !(triggers[trigger].isUpdate && isUnnoticed) && !this.#isRescue;
   }
 }
+
+/** What events and failures call the phases of the whole service. The others are the gate's. */
+const stepNames: Partial<Record<Phase, string>> = { retire: 'remove', health: 'health' };

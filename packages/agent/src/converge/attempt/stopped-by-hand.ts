@@ -1,6 +1,6 @@
 import { wasStoppedByHand } from '../../supervise/revive.js';
-import type { Purpose } from '../model/outcome.js';
 import type { AttemptContext } from './attempt-context.js';
+import { triggers } from './triggers.js';
 
 /**
  * Whether a unit of a service must stay down, because somebody stopped it on the host. With `drift: report`, only a
@@ -9,10 +9,9 @@ import type { AttemptContext } from './attempt-context.js';
 export async function staysDown(
   service: string,
   unit: string | undefined,
-  purpose: Purpose,
-  { journal, host }: Pick<AttemptContext, 'journal' | 'host'>,
+  { trigger, journal, host }: Pick<AttemptContext, 'trigger' | 'journal' | 'host'>,
 ): Promise<boolean> {
-  if (purpose === 'manifest' || unit === undefined || host.supervisor.kind !== 'systemd') return false;
+  if (triggers[trigger].isRelease || unit === undefined || host.supervisor.kind !== 'systemd') return false;
   const { manifest, drifted = {} } = journal.begin;
   const isMeant = ({ name }: { readonly name: string }): boolean => name === service;
   if (Object.hasOwn(drifted, service) || manifest.services.find(isMeant)?.drift === 'repair') return false;

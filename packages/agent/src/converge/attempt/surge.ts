@@ -2,7 +2,7 @@ import { coded, type SurgePorts } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
 import type { AttemptContext } from './attempt-context.js';
-import { drainService, isServedElsewhere } from './drain.js';
+import { isServedElsewhere } from './drain.js';
 import { passGate } from './gate.js';
 import { rehearse } from './rehearse.js';
 import { validateService } from './step-context.js';
@@ -15,31 +15,28 @@ export async function needsSurge(
   { name, drain }: RenderedService,
   attempt: AttemptContext,
 ): Promise<boolean> {
-  const { drains, backgroundUpdates } = attempt;
-  if (drain?.surge === undefined || backgroundUpdates === undefined || drains.isAsked(name)) return false;
+  if (drain?.surge === undefined || attempt.drains.isAsked(name)) return false;
   return !(await isServedElsewhere(name, drain, attempt));
 }
 
 /**
- * Starts a copy from the new files beside the running process, checks it, and moves the requests there. Throws StepError
+ * Starts a copy from the new files beside the running process, checks it, and announces it. Throws StepError
  * or StepFailed if the copy is refused; it then never got a request. `endSurge` ends it.
  */
 export async function surgeService(
   service: RenderedService,
   drain: RenderedDrain,
-  surge: RenderedSurge,
   attempt: AttemptContext,
 ): Promise<void> {
   const { name } = service;
+  const { surge } = drain;
   // The copy of an earlier agent may be serving.
-  if (!attempt.drains.surges.has(name)) {
-    await validateService(service, step, attempt);
-    await startCopy(service, drain, surge, attempt);
-    await rehearse(service, attempt, (origin) => atCopy(origin, surge));
-    attempt.progress.event(name, step, 'done', `the copy on port ${surge.port} takes over`);
-    attempt.drains.surge(name, surge);
-  }
-  await drainService(name, drain, attempt);
+  if (surge === undefined || attempt.drains.surges.has(name)) return;
+  await validateService(service, step, attempt);
+  await startCopy(service, drain, surge, attempt);
+  await rehearse(service, attempt, (origin) => atCopy(origin, surge));
+  attempt.progress.event(name, step, 'done', `the copy on port ${surge.port} takes over`);
+  attempt.drains.surge(name, surge);
 }
 
 async function startCopy(

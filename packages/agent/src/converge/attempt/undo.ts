@@ -10,13 +10,11 @@ import { undoStep } from '../steps/run-step.js';
 import type { ServiceUndo } from '../steps/service.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 import type { AttemptContext } from './attempt-context.js';
-import { isDisruptive } from './disruptive-steps.js';
-import { drainService, endSurge, undrainService, uninterrupted } from './drain.js';
+import { endSurge, undrainService } from './drain.js';
 import { forgetIfRestarted } from './forget-if-drifted.js';
 import { passGate } from './gate.js';
 import { guardRollback } from './guard-rollback.js';
-import { handOver, handOverGuards } from './hand-over.js';
-import { holdRequests } from './hold.js';
+import { handOver } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
 import { undoContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
@@ -37,18 +35,16 @@ export async function undoAttempt(
   const { journal, host, progress, backgroundUpdates } = attempt;
   if (backgroundUpdates) progress.enter('undoing');
   const problems: StepFailed['failure'][] = [];
+  const failed = (service: string, step: string, thrown: unknown): void => {
+    const problem = new StepFailed(service, step, thrown).failure;
+    const { message, output } = problem;
+    problems.push(problem);
+    progress.event(service, step, 'failed', `rollback failed: ${message}${output && `\n${output}`}`);
+  };
   /** Reports the text that `act` resolves with, or its error. */
   const tried = async (service: string, step: string, act: () => Promise<unknown>) => {
-    try {
-      const text = await act();
-      if (typeof text === 'string') progress.event(service, step, 'undone', text);
-    } catch (thrown) {
-      const problem = new StepFailed(service, step, thrown).failure;
-      const { message, output } = problem;
-      problems.push(problem);
-      const text = `rollback failed: ${message}${output === '' ? '' : `\n${output}`}`;
-      progress.event(service, step, 'failed', text);
-    }
+    const text = await act().catch((thrown: unknown) => failed(service, step, thrown));
+    if (typeof text === 'string') progress.event(service, step, 'undone', text);
   };
   if (journal.failure() === undefined) {
     await tried(failure.service, failure.step, () => journal.append({ kind: 'undoing', failure }));
@@ -63,11 +59,9 @@ export async function undoAttempt(
   const restarted = new Set<string>();
   for (const service of touchedInForce(journal, host)) {
     if (await forgetIfRestarted(service, journal, host).catch(() => false)) restarted.add(service.name);
-    await tried(service.name, 'availability', () => guardRollback(service, attempt));
-    await tried(service.name, 'hand-over', () => handOverGuards(service, undefined, 'restart', attempt));
-    await tried(service.name, 'drain', () => drainAgain(service, attempt));
-    if (journal.hasBegunProcess(service.name))
-      await tried(service.name, 'hold', () => uninterrupted(() => holdRequests(service, attempt)));
+    await tried(service.name, 'availability', () =>
+      guardRollback(service, attempt, (step, thrown) => failed(service.name, step, thrown)),
+    );
   }
   const stopNew = async (begun: BegunStep): Promise<void> => {
     await tried(begun.service, 'hand-over', () => handOverIfNew(begun, attempt));
@@ -93,7 +87,7 @@ export async function undoAttempt(
   for (const service of slowLast) {
     let action: RestoreAction | undefined;
     await tried(service.name, 'service', async () => {
-      action = await restoreProcess(service, journal, host, restarted.has(service.name));
+      action = await restoreProcess(service, attempt, restarted.has(service.name));
       return restoreWords(action);
     });
     await tried(service.name, 'drain', async () => {
@@ -178,15 +172,6 @@ function touchedInForce(journal: Journal, { state }: HostAccess): readonly Servi
   );
 }
 
-/** A service that turned out worse is already released to load balancers, so it has to be drained again. */
-async function drainAgain(service: ServiceInForce, attempt: AttemptContext): Promise<void> {
-  const { drain } = service;
-  if (drain === undefined || attempt.journal.draining().includes(service.name)) return;
-  if (await isDisruptive({ ...service, drain }, undefined, attempt.host)) {
-    await uninterrupted(() => drainService(service.name, drain, attempt));
-  }
-}
-
 /**
  * Releases the service once its old process is healthy. If it stays unhealthy, load balancers notice that
  * themselves.
@@ -218,10 +203,10 @@ function restoreWords(action: RestoreAction): string {
 
 async function restoreProcess(
   service: ServiceInForce,
-  journal: Journal,
-  host: HostAccess,
+  attempt: AttemptContext,
   hasRestarted: boolean,
 ): Promise<RestoreAction> {
+  const { journal, host } = attempt;
   const { state, supervisor } = host;
   if (isStopped(service.name, state.current)) {
     await supervisor.stop(service.process);
@@ -238,10 +223,7 @@ async function restoreProcess(
     removed && service.process.adopted && !isUnitChanged(service, journal)
       ? wanted
       : state.current.applied[service.name];
-  const isDown = await staysDown(service.name, service.process.unit, journal.begin.purpose, {
-    journal,
-    host,
-  });
+  const isDown = await staysDown(service.name, service.process.unit, attempt);
   const action = isDown ? 'stop' : await restoreTo(service, wanted, applied, supervisor);
   await state.remember(setApplied(service.name, wanted));
   return action;

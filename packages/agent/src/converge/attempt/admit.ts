@@ -1,0 +1,112 @@
+import { StepError } from '../../host/step-error.js';
+import { throwIfStopped } from '../context/signals.js';
+import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
+import type { RenderedService } from '../model/rendered.js';
+import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
+import { conflictReport, conflictsStep } from '../render/conflicts.js';
+import type { Rendering } from '../render/host-rendering.js';
+import type { AttemptContext } from './attempt-context.js';
+import type { AttemptRendering } from './attempt-rendering.js';
+import { preflight } from './preflight.js';
+import { reportFailure } from './report-failure.js';
+import type { PackageFinding } from './requirements.js';
+import { checkRequirements } from './requirements.js';
+import type { StepDeps } from './step-context.js';
+import { stepContext } from './step-context.js';
+import { triggers } from './triggers.js';
+import type { ValidationCache } from './validation-cache.js';
+
+/** Checks all services of an attempt before any of them changes. Throws StepFailed. */
+export async function admit(
+  services: readonly RenderedService[],
+  held: AttemptRendering,
+  attempt: AttemptContext,
+  preflight: (service: RenderedService) => Promise<void>,
+): Promise<void> {
+  const { trigger, journal } = attempt;
+  const { isRelease } = triggers[trigger];
+  // A resumed attempt has already passed some checks.
+  const isNew = isRelease && journal.begun().length === 0;
+  if (isRelease) {
+    await checkConflicts(services, held.current, attempt);
+    for (const service of services) await checkPorts(service, services, attempt);
+  }
+  const unmet = isNew ? await findUnmet(services, attempt) : [];
+  // An old program would reject its files with a less helpful message. But a validation may explain a missing package.
+  const outdated = unmet.find(({ installed }) => installed !== null);
+  refuse(outdated, attempt);
+  for (const service of services) await preflight(service);
+  refuse(unmet[0], attempt);
+  if (isNew) for (const service of services) await reportReplaced(service, attempt);
+}
+
+async function checkConflicts(
+  services: readonly RenderedService[],
+  rendering: Rendering,
+  attempt: AttemptContext,
+): Promise<void> {
+  const { journal, host, progress } = attempt;
+  const conflicts = await rendering.conflicts(
+    journal.begin.revision < (host.state.current.running?.revision ?? 0),
+  );
+  for (const service of services) {
+    const { problem, warnings } = conflictReport(service.name, conflicts);
+    if (problem !== undefined) throw reportFailure(service, conflictsStep, new StepError(problem), attempt);
+    for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
+  }
+}
+
+async function checkPorts(
+  service: RenderedService,
+  services: readonly RenderedService[],
+  attempt: AttemptContext,
+): Promise<void> {
+  throwIfStopped(attempt.signals);
+  try {
+    await refuseTakenPorts(service, services, attempt.host.state.current, attempt.host);
+  } catch (thrown) {
+    throw reportFailure(service, portsStep, thrown, attempt);
+  }
+}
+
+async function findUnmet(
+  services: readonly RenderedService[],
+  { host, signals }: AttemptContext,
+): Promise<PackageFinding[]> {
+  const signal = AbortSignal.any([signals.ending, signals.superseded]);
+  const findings = await checkRequirements(services, host, { signal, isDryRun: false });
+  return findings.filter(({ isCertain }) => isCertain);
+}
+
+function refuse(finding: PackageFinding | undefined, attempt: AttemptContext): void {
+  if (finding) throw reportFailure(finding.service, finding.step.id, new StepError(finding.message), attempt);
+}
+
+/** Reports the configuration that the service replaces, and backs up files that would be overwritten. */
+async function reportReplaced(service: RenderedService, attempt: AttemptContext): Promise<void> {
+  throwIfStopped(attempt.signals);
+  try {
+    const replaced = await replacedFiles(service, attempt.host.state.current, attempt.host);
+    if (replaced === undefined) return;
+    await keepCopies(replaced);
+    attempt.progress.event(service.name, replacesStep, 'output', replacedWords(replaced));
+  } catch (thrown) {
+    throw reportFailure(service, replacesStep, thrown, attempt);
+  }
+}
+
+/** Validates the files that would change. */
+export async function runPreflight(
+  service: RenderedService,
+  attempt: StepDeps,
+  validations: ValidationCache,
+): Promise<void> {
+  throwIfStopped(attempt.signals);
+  const context = stepContext(service, 'preflight', attempt);
+  const refused = (step: string, line: string) => attempt.progress.event(service.name, step, 'output', line);
+  try {
+    validations.good(service, await preflight('staged', { ...context, refused }, context));
+  } catch (thrown) {
+    throw reportFailure(service, 'preflight', thrown, attempt);
+  }
+}

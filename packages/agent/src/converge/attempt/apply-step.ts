@@ -1,0 +1,83 @@
+import { coded } from '@shoal/common';
+import { StepError } from '../../host/step-error.js';
+import type { StepContext } from '../context/step-handler.js';
+import type { RenderedService, RenderedStep } from '../model/rendered.js';
+import { isStopped } from '../model/state.js';
+import { applyStep, checkStep, prepareStep } from '../steps/run-step.js';
+import { keepEdits } from '../written/edits.js';
+import type { AttemptContext } from './attempt-context.js';
+import type { StepDeps } from './step-context.js';
+import { stepContext } from './step-context.js';
+import type { ValidationCache } from './validation-cache.js';
+
+/** Journals, applies and verifies a step that differs from the host. */
+export async function changeHost(
+  step: RenderedStep,
+  service: RenderedService,
+  attempt: AttemptContext,
+  validations: ValidationCache,
+): Promise<void> {
+  const { journal, signals, progress, watcher } = attempt;
+  const context = stepContext(service, step.id, attempt);
+  await beginStep(step, context, attempt);
+  if (step.type === 'service') watcher.changing(service.name);
+  const isJudged = validations.isFresh(service, step.id, journal);
+  const signal = canEndHalfway(step) ? AbortSignal.any([context.signal, signals.superseded]) : context.signal;
+  const text = await applyStep(step, { ...context, signal, isJudged });
+  await verify(step, service, attempt);
+  progress.event(service.name, step.id, 'done', text);
+}
+
+/** Applies steps that the service's process doesn't notice. */
+export async function followSteps(
+  steps: readonly RenderedStep[],
+  service: RenderedService,
+  attempt: AttemptContext,
+): Promise<void> {
+  for (const step of steps) {
+    const context = stepContext(service, step.id, attempt);
+    if ((await checkStep(step, context)).holds) continue;
+    await beginStep(step, context, attempt);
+    attempt.progress.event(service.name, step.id, 'done', await applyStep(step, context));
+  }
+}
+
+/** Records how to undo a step, once. */
+async function beginStep(
+  step: RenderedStep,
+  context: StepContext,
+  { journal, host, progress }: StepDeps,
+): Promise<void> {
+  const service = context.service.name;
+  const { id, type, timeoutMs } = step;
+  if (journal.hasBegun(service, id)) return;
+  for (const text of await keepEdits(step, service, host)) progress.event(service, id, 'warning', text);
+  const undo = await prepareStep(step, context);
+  const limit = timeoutMs === undefined ? {} : { timeoutMs };
+  await journal.append({ kind: 'begin', service, step: id, type, undo, ...limit });
+}
+
+/**
+ * Steps that can be undone without a trace stop as soon as another manifest is requested. All others run to
+ * their end.
+ */
+export function canEndHalfway(step: RenderedStep): boolean {
+  const { type } = step;
+  if (type === 'exec') return step.isPreparation === true && step.undo !== undefined;
+  return type === 'download' || type === 'archive' || type === 'image' || type === 'unit';
+}
+
+async function verify(step: RenderedStep, service: RenderedService, attempt: StepDeps): Promise<void> {
+  if (step.type === 'exec' && step.check === undefined) return;
+  // Needs a new context: the old one still has what the process ran with before.
+  const after = await checkStep(step, stepContext(service, step.id, attempt));
+  if (after.holds) return;
+  const { supervisor } = attempt.host;
+  if (
+    step.type === 'service' &&
+    !isStopped(service.name, attempt.host.state.current) &&
+    (await supervisor.status(service.process)).state !== 'running'
+  )
+    throw new StepError(coded('process-ended-at-start', {}), await supervisor.lastOutput(service.process));
+  throw new StepError(coded('still-differs', { detail: after.difference }));
+}
