@@ -57,15 +57,17 @@ function mirrored(secrets: SecretStore): Record<MirroredFile, VersionOf> {
 
 /** Checks each of the agent's files before anything reads it. Afterwards, it is either usable or set aside. */
 export async function recoverFiles(dataDir: string, secrets: SecretStore): Promise<Serials> {
-  const { attempt, run } = convergePaths(dataDir);
+  const { attempt, workers, run } = convergePaths(dataDir);
   // The key never changes. If it is lost, so are the files that it has encrypted.
   await recoverFile(dataFile(dataDir, 'secretsKey'), (text) => parseNodeKey(text).length);
   await secrets.loadKey();
   const serials = new Map<DataFile, number>();
   for (const [file, versionOf] of Object.entries(mirrored(secrets)) as [DataFile, VersionOf][])
     serials.set(file, await recoverFile(dataFile(dataDir, file), versionOf));
-  await recoverFile(journalFiles(attempt).begin, json('manifest'));
-  await recoverFile(journalFiles(attempt).entries, (text) => parseEntries(text, secrets).length);
+  for (const directory of [attempt, ...(await listIfExists(workers)).map((name) => join(workers, name))]) {
+    await recoverFile(journalFiles(directory).begin, json('manifest'));
+    await recoverFile(journalFiles(directory).entries, (text) => parseEntries(text, secrets).length);
+  }
   for (const name of await listIfExists(run)) {
     if (name.endsWith('.pid')) await recoverFile(join(run, name), noteVersion);
     if (name.endsWith('.position')) await checkFile(join(run, name), isWholePosition);

@@ -68,8 +68,8 @@ export interface Converger {
   /** Starts to fetch the downloads and images of a manifest that will be offered soon. Arguments as for `check`. */
   fetchAhead(manifest: Manifest, secrets?: readonly SecretValue[], supply?: CredentialBundle): Promise<void>;
   /**
-   * Repairs the drifted steps of a service (empty: of all) once, whatever its policy. Runs after the current
-   * task and resolves when done. Rejects with `failed_precondition` if it can't start.
+   * Repairs the drifted steps of a service (empty: of all) once, whatever its policy. Runs after the service's
+   * running change, and resolves when done. Rejects with `failed_precondition` if it can't start.
    */
   repair(service: string): Promise<RepairOutcome>;
   /** The running programs that can be adopted, with their configuration. Changes nothing. */

@@ -8,6 +8,7 @@ import type { Supervisor } from '../supervise/supervisor.js';
 import { SecretStore } from '../trust/secrets/secret-store.js';
 import { FetchAhead } from './ahead/fetch-ahead.js';
 import { Attempts } from './attempt/attempts.js';
+import { ObservedChanges } from './attempt/observed-changes.js';
 import { NodeSupply } from './certificates/node-supply.js';
 import { ServiceActions } from './commands/service-actions.js';
 import { ServiceCommands } from './commands/service-commands.js';
@@ -32,18 +33,21 @@ import { HostConverger } from './host-converger.js';
 import { ImageCleanup } from './images/image-cleanup.js';
 import { PodmanActivity } from './images/podman-activity.js';
 import { afterAttempt } from './loop/after-attempt.js';
-import { ChangedFacts } from './loop/changed-facts.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
+import { ServiceUpdates } from './loop/service-updates.js';
 import type { ServiceInForce } from './model/state.js';
 import { isStopped } from './model/state.js';
 import { StateFile } from './model/state-file.js';
 import type { ConvergerOptions } from './options.js';
 import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
+import { RenderingCache } from './render/rendering-cache.js';
 import { ServiceReports } from './reports/service-reports.js';
 import { NodeTasks } from './tasks/node-tasks.js';
 import { reviveService } from './watcher/revive-service.js';
 import { ServiceWatcher } from './watcher/service-watcher.js';
+import { withReloadLock } from './workers/host-locks.js';
+import { Workers } from './workers/workers.js';
 
 const addressesOf: Lookup = async (host) => {
   const found = await lookup(host, { all: true }).catch(() => undefined);
@@ -58,9 +62,9 @@ export function createConverger(options: ConvergerOptions): Converger {
   const { dataDir, facts, sign, listener, logger, traffic = noTraffic } = options;
   const secrets = options.secrets ?? new SecretStore(dataDir);
   const stop = new AgentStop();
-  const { host, watcher } = watchedHost(options, secrets, (): boolean => loop.quiet !== undefined);
+  const { host, watcher } = watchedHost(options, secrets, (name): boolean => !workers.of(name).isReserved);
   const changed = (): void => {
-    loop.supplyChanged();
+    updates.supplyChanged();
     listener.reportChanged();
   };
   const reportChanged = (): void => listener.reportChanged();
@@ -82,35 +86,45 @@ export function createConverger(options: ConvergerOptions): Converger {
     enqueue: (job) => loop.enqueue(job),
     offered: () => loop.lastOffer?.manifest.revision ?? 0,
   });
-  const parts = { ...base, rendering, inForce, drift, drains, tasks, watcher, traffic, progress, ahead };
-  const attempts = new Attempts({
+  const renderings = new RenderingCache(rendering);
+  const workers: Workers = new Workers({
+    clock: host.clock,
+    stopping: stop.stopping,
+    update: (worker, superseded) => updates.update(worker, superseded),
+    becameIdle: () => loop.tidy(),
+  });
+  const parts = {
+    ...base,
+    ...{ rendering, renderings, inForce, workers },
+    ...{ drift, drains, tasks, watcher, traffic, progress, ahead },
+  };
+  const observed = new ObservedChanges(host.state, listener);
+  const attempts = new Attempts({ ...parts, observed, checkDrain: options.checkDrain });
+  const updates: ServiceUpdates = new ServiceUpdates({
     ...parts,
-    checkDrain: options.checkDrain,
-    ended: (purpose, outcome) => {
-      drift.attemptEnded(purpose, outcome);
-      // A load balancer confirms a hold in the gossip, also from a side attempt.
-      if (purpose === 'facts') reportChanged();
-    },
+    attempts,
+    factsDelayMs: options.factsDelayMs ?? 500,
+    retry: options.retry,
+    looked: () => workers.isIdle && loop.tidy(),
   });
   const images = new ImageCleanup({ ...base, stopping: stop.stopping, enqueue: (job) => loop.enqueue(job) });
 
   const loop: ConvergeLoop = new ConvergeLoop({
     ...base,
     attempts,
-    backgroundUpdates: attempts.backgroundUpdates,
+    workers,
+    updates,
     supply: supply.services,
-    changedFacts: new ChangedFacts(parts),
     afterAttempt: (outcome, offered, postponed) =>
       afterAttempt({ ...parts, images }, outcome, offered, postponed),
-    factsDelayMs: options.factsDelayMs ?? 500,
     retry: options.retry,
   });
-  const driftRepair = new DriftRepair({ ...parts, loop, attempts });
-  const driftWatch = new DriftWatch({ ...parts, loop, repair: driftRepair });
+  const driftRepair = new DriftRepair({ ...parts, attempts });
+  const driftWatch = new DriftWatch({ ...parts, repair: driftRepair });
   const follow = new FollowWatch({
     ...base,
     addresses,
-    changed: () => loop.factsChanged(),
+    changed: () => updates.schedule.changed(),
     intervalMs: options.followIntervalMs ?? 10_000,
   });
 
@@ -123,13 +137,14 @@ export function createConverger(options: ConvergerOptions): Converger {
   return new HostConverger({
     ...parts,
     loop,
+    updates,
     driftRepair,
     driftWatch,
     follow,
     check: new ManifestCheck(parts),
     reports: new ServiceReports({ ...forCommands, run: host.run }),
     actions: new ServiceActions({ ...forCommands, host, tasks }),
-    commands: new ServiceCommands({ ...parts, loop, attempts }),
+    commands: new ServiceCommands({ ...parts, attempts }),
     leftovers: new ServiceLeftovers({ host, loop, rendering }),
     operatorDrains: new OperatorDrains({ host, facts, checkDrain: options.checkDrain }),
     stopGraceMs: options.stopGraceMs ?? 10_000,
@@ -140,13 +155,13 @@ export function createConverger(options: ConvergerOptions): Converger {
 function watchedHost(
   options: ConvergerOptions,
   secrets: SecretStore,
-  isIdle: () => boolean,
+  isFree: (service: string) => boolean,
 ): { readonly host: HostAccess; readonly watcher: ServiceWatcher } {
   const { listener, clock = systemClock, run: given = runCommand, probe: probeUrl = probeHealth } = options;
   const paths = convergePaths(options.dataDir, options.supervisor);
   const redactor = (): Redactor => secrets.redactor;
   const podman = new PodmanActivity(
-    wrapping(given, (command, more) => given(command, { ...more, redactor })),
+    withReloadLock(wrapping(given, (command, more) => given(command, { ...more, redactor }))),
   );
   const { run } = podman;
   const probe: Probe = (health) =>
@@ -157,6 +172,7 @@ function watchedHost(
   });
   const stopped = (service: string): boolean => isStopped(service, state.current);
   const revive = async (service: ServiceInForce, isRunning: boolean): Promise<void> => {
+    const isIdle = (): boolean => isFree(service.name);
     // A reboot starts its unit.
     if (stopped(service.name)) {
       const failed = (err: unknown) =>

@@ -29,6 +29,7 @@ import type { OperatorDrains } from './drain/operator-drains.js';
 import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
+import type { ServiceUpdates } from './loop/service-updates.js';
 import type { RepairOutcome } from './model/outcome.js';
 import { isStopped } from './model/state.js';
 import type { HostRendering } from './render/host-rendering.js';
@@ -43,6 +44,7 @@ const healthyWithinMs = 5000;
 export interface ConvergerDeps extends ReportDeps {
   readonly rendering: HostRendering;
   readonly secrets: SecretStore;
+  readonly updates: ServiceUpdates;
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
   readonly check: ManifestCheck;
@@ -85,13 +87,14 @@ export class HostConverger implements Converger {
     drains.ask(state.current.drained);
     drains.stop(state.current.stopped ?? []);
     drains.updateStandby();
-    for (const service of left?.draining() ?? []) drains.begin(service);
-    for (const { service, process, drain } of left?.surges() ?? []) {
-      const hasTakenOver = left?.draining().includes(service);
+    const draining = left.flatMap((journal) => journal.draining());
+    for (const service of draining) drains.begin(service);
+    for (const { service, process, drain } of left.flatMap((journal) => journal.surges())) {
+      const hasTakenOver = draining.includes(service);
       if (hasTakenOver && (await supervisor.status(process)).state === 'running')
         drains.surge(service, drain.surge);
     }
-    const leaving = new Set(left?.removing().map((service) => service.name));
+    const leaving = new Set(left.flatMap((journal) => journal.removing()).map((service) => service.name));
     for (const service of state.current.services) {
       const shouldRun = !leaving.has(service.name) && !isStopped(service.name, state.current);
       if (service.supervised && shouldRun) await supervisor.resume(service.process);
@@ -100,18 +103,19 @@ export class HostConverger implements Converger {
     listener.observedChanged(this.observed());
     listener.backendPorts(state.current.ports);
     listener.reportChanged();
-    loop.run();
+    loop.start();
     driftWatch.start();
     follow.start();
     this.#deps.tasks.watch();
     // A process that has just started may not handle a reload yet.
-    void watcher.allUp(healthyWithinMs, stop.stopping).then(() => loop.followFacts());
+    void watcher.allUp(healthyWithinMs, stop.stopping).then(() => this.#deps.updates.schedule.start());
   }
 
   async stop(): Promise<void> {
     const { host, loop, watcher, drift, driftWatch, follow, stop, stopGraceMs } = this.#deps;
     stop.begin(stopGraceMs);
     const watches = Promise.all([driftWatch.ended(), follow.stop(), this.#deps.tasks.ended()]);
+    this.#deps.updates.schedule.stop();
     await loop.stop();
     stop.done();
     await watches;
@@ -244,6 +248,6 @@ export class HostConverger implements Converger {
 
   factsChanged(): void {
     this.#deps.drains.updateStandby();
-    this.#deps.loop.factsChanged();
+    this.#deps.updates.schedule.changed();
   }
 }

@@ -12,7 +12,7 @@ export interface FetchAheadOptions {
   readonly host: HostAccess;
   readonly secrets: Encryption;
   readonly logger: Logger;
-  /** Runs a job while no attempt does. */
+  /** Runs a job between revisions. */
   readonly enqueue: (job: () => Promise<undefined>) => void;
   /** The revision of the last offer; 0: none. */
   readonly offered: () => number;

@@ -6,7 +6,6 @@ import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
 import { conflictReport, conflictsStep } from '../render/conflicts.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { AttemptContext } from './attempt-context.js';
-import type { AttemptRendering } from './attempt-rendering.js';
 import { preflight } from './preflight.js';
 import { reportFailure } from './report-failure.js';
 import type { PackageFinding } from './requirements.js';
@@ -19,7 +18,7 @@ import type { ValidationCache } from './validation-cache.js';
 /** Checks all services of an attempt before any of them changes. Throws StepFailed. */
 export async function admit(
   services: readonly RenderedService[],
-  held: AttemptRendering,
+  rendering: Rendering,
   attempt: AttemptContext,
   preflight: (service: RenderedService) => Promise<void>,
 ): Promise<void> {
@@ -28,7 +27,7 @@ export async function admit(
   // A resumed attempt has already passed some checks.
   const isNew = isRelease && journal.begun().length === 0;
   if (isRelease) {
-    await checkConflicts(services, held.current, attempt);
+    await checkConflicts(services, rendering, attempt);
     for (const service of services) await checkPorts(service, services, attempt);
   }
   const unmet = isNew ? await findUnmet(services, attempt) : [];

@@ -8,6 +8,7 @@ import { keepEdits } from '../written/edits.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { StepDeps } from './step-context.js';
 import { stepContext } from './step-context.js';
+import { triggers } from './triggers.js';
 import type { ValidationCache } from './validation-cache.js';
 
 /** Journals, applies and verifies a step that differs from the host. */
@@ -17,13 +18,15 @@ export async function changeHost(
   attempt: AttemptContext,
   validations: ValidationCache,
 ): Promise<void> {
-  const { journal, signals, progress, watcher } = attempt;
+  const { trigger, journal, signals, progress, watcher, locks } = attempt;
   const context = stepContext(service, step.id, attempt);
-  await beginStep(step, context, attempt);
-  if (step.type === 'service') watcher.changing(service.name);
-  const isJudged = validations.isFresh(service, step.id, journal);
   const signal = canEndHalfway(step) ? AbortSignal.any([context.signal, signals.superseded]) : context.signal;
-  const text = await applyStep(step, { ...context, signal, isJudged });
+  const apply = async (): Promise<string> => {
+    await beginStep(step, context, attempt);
+    if (step.type === 'service') watcher.changing(service.name);
+    return applyStep(step, { ...context, signal, isJudged: validations.isFresh(service, step.id, journal) });
+  };
+  const text = await locks.forStep(step.type, apply, { ...triggers[trigger], signals });
   await verify(step, service, attempt);
   progress.event(service.name, step.id, 'done', text);
 }

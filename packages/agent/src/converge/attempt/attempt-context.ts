@@ -8,13 +8,16 @@ import type { Drains } from '../drain/drains.js';
 import type { CheckDrain } from '../drain/progress.js';
 import type { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { TemplateFacts } from '../model/facts.js';
+import type { Rendering } from '../render/host-rendering.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import type { HostLocks } from '../workers/host-locks.js';
+import type { Reservations } from '../workers/reservations.js';
 import type { AttemptProgress } from './attempt-progress.js';
+import type { AttemptRendering } from './attempt-rendering.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
 import type { Trigger } from './triggers.js';
-import type { UpdateStages } from './update-stages.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
 export interface AttemptContext {
@@ -25,9 +28,12 @@ export interface AttemptContext {
   readonly signals: AttemptSignals;
   readonly progress: AttemptProgress;
   /** Ignores a service while it changes; the gate reports its health instead. */
-  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch' | 'replace'>;
-  /** Undefined while a service only follows the members, beside the loop's own work. */
-  readonly backgroundUpdates: UpdateStages | undefined;
+  readonly watcher: Pick<ServiceWatcher, 'changing' | 'gateSaw' | 'introduce' | 'watch'>;
+  readonly workers: Reservations;
+  readonly locks: HostLocks;
+  readonly rendering: AttemptRendering;
+  /** What the running revision applies, if there is one. It may be another attempt. */
+  readonly revision: () => Rendering | undefined;
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;

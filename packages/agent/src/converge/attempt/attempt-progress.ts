@@ -13,8 +13,8 @@ export class AttemptProgress {
     this.#manifest = { revision, hash };
   }
 
-  enter(phase: Exclude<Phase, 'idle'>): void {
-    this.#progress.enter(phase, this.#manifest.hash);
+  enter(phase: Phase): void {
+    this.#progress.enter(this, phase);
   }
 
   event(service: string, step: string, kind: StepEventKind, text: string): void {

@@ -1,86 +1,95 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
-import { withoutSupplied } from '../certificates/supplied.js';
+import { throwIfStopped } from '../context/signals.js';
 import type { RenderedService } from '../model/rendered.js';
-import { hasNewPrimary, isInForce } from '../model/state.js';
-import { StepFailed } from '../model/step-failed.js';
+import { isInForce } from '../model/state.js';
+import type { Rendering } from '../render/host-rendering.js';
 import { admit, runPreflight } from './admit.js';
 import type { AttemptContext } from './attempt-context.js';
-import type { AttemptRendering } from './attempt-rendering.js';
 import { serviceInForce } from './new-state.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
-import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
+import { isInScope, servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
-import type { UpdateStages } from './update-stages.js';
 import { ValidationCache } from './validation-cache.js';
 
+/** How long a revision waits for the worker of a service that it doesn't change, in milliseconds. */
+const busyMs = 5000;
+
 /**
- * Applies the rendered services to the host: first the preflight of all, then the steps and gate of each
- * service. Throws StepFailed or Superseded (the caller rolls back) or Interrupted (the next agent resumes).
+ * Applies the rendered services to the host: first the checks of all, then the removals, then the change of each, in the
+ * manifest's order. Throws StepFailed or Superseded (the caller rolls back) or Interrupted (the next agent resumes).
  * Safe to run again with a journal that has entries. Returns what shows that the changes are good.
  */
 export async function runAttempt(
-  held: AttemptRendering,
+  all: Rendering,
   attempt: AttemptContext,
-  backgroundUpdates: UpdateStages,
 ): Promise<ServiceEvidence__Output[]> {
-  const { journal, host, progress } = attempt;
-  const { begin } = journal;
+  const { journal, host, workers, watcher } = attempt;
   const before = host.state.current;
-  const removed = servicesToRemove(held.current.services, before, host.supervisor.kind);
-  const services = servicesToApply(held.current.services, begin, before);
-  const validations = new ValidationCache(host.clock);
-  // In side attempts, the failure of one service neither holds up nor undoes the others.
-  if (begin.purpose === 'facts' && services.length > 1) backgroundUpdates.factsChanged();
-
-  progress.enter('converging');
-  await admit(services, held, attempt, (service) =>
-    backgroundUpdates.within(service.name, 'locked', () =>
-      runPreflight(stepsToApply(held.latest(service), attempt), attempt, validations),
-    ),
+  const services = servicesToApply(all.services, journal.begin, before);
+  const removed = servicesToRemove(all.services, before, host.supervisor.kind).filter(({ name }) =>
+    isInScope(name, journal.begin),
   );
+  const validations = new ValidationCache(host.clock);
+
+  await admit(services, all, attempt, (planned) => validate(planned, attempt, validations));
+  for (const { name } of removed) if (!hasWorker(name, attempt)) await workers.reserve(name);
   for (const service of services.filter(({ name }) => removed.some((old) => old.name === name))) {
-    await backgroundUpdates.enter(service.name, 'changing');
     await new ServiceChange(service, { ...attempt, trigger: 'preparation' }, validations).run();
     await noteOldAnswers(service, attempt);
   }
-  for (const service of removed) {
-    const isReplaced = held.current.services.some(({ name }) => name === service.name);
-    await removeService(service, attempt, isReplaced);
+  for (const old of removed) {
+    const isReplaced = all.services.some(({ name }) => name === old.name);
+    await removeService(old, attempt, isReplaced);
   }
   const evidence: ServiceEvidence__Output[] = [];
   for (const planned of services) {
-    await backgroundUpdates.enter(planned.name, 'changing');
-    const service = held.latest(planned);
+    const { name } = planned;
+    const isBorrowed = !hasWorker(name, attempt);
+    if (isBorrowed && !(await borrow(name, attempt))) continue;
     const followsRestart = isInForce(planned, before) && evidence.some(({ restarted }) => restarted);
-    const isUrgent =
-      attempt.trigger === 'members' && hasNewPrimary(service, before) && !service.drain?.handOver;
-    const trigger = isUrgent ? 'primary' : attempt.trigger;
-    const seen = await new ServiceChange(service, { ...attempt, trigger }, validations, followsRestart).run();
+    const seen = await new ServiceChange(planned, attempt, validations, followsRestart).run();
+    const service = attempt.rendering.latest(planned);
     if (seen) evidence.push(seen);
-    if (planned === services.at(-1)) break;
-    await backgroundUpdates.enter(service.name, 'changed');
-    // A later service may need this one, through a load balancer on this node.
-    attempt.watcher.introduce(serviceInForce(service));
+    if (isBorrowed && !seen && isInForce(service, host.state.current)) workers.release(name);
+    else if (planned !== services.at(-1)) {
+      workers.unlock(name, 'new');
+      // A later service may need this one, through a load balancer on this node.
+      watcher.introduce(serviceInForce(service));
+    }
   }
   return evidence;
 }
 
-/**
- * Updates a service to changed facts. If it rejects its files, it stays as it is, and that error is returned. Throws like
- * `runAttempt`.
- */
-export async function followService(
-  service: RenderedService,
+function hasWorker(service: string, { journal, workers }: AttemptContext): boolean {
+  return journal.begin.service === service || workers.has(service);
+}
+
+/** A revision also checks the services that it doesn't change, but leaves out those in a long change of their own. */
+async function borrow(service: string, { host, workers, signals }: AttemptContext): Promise<boolean> {
+  if (await workers.reserve(service, AbortSignal.abort())) return true;
+  const timeout = new AbortController();
+  void host.clock.sleep(busyMs, AbortSignal.any([timeout.signal, signals.wakes])).then(() => timeout.abort());
+  const isReserved = await workers.reserve(service, timeout.signal);
+  timeout.abort();
+  throwIfStopped(signals);
+  return isReserved;
+}
+
+async function validate(
+  planned: RenderedService,
   attempt: AttemptContext,
-): Promise<StepFailed | undefined> {
-  const validations = new ValidationCache(attempt.host.clock);
-  try {
-    await runPreflight(withoutSupplied(service), attempt, validations);
-  } catch (thrown) {
-    if (thrown instanceof StepFailed) return thrown;
-    throw thrown;
-  }
-  await new ServiceChange(service, attempt, validations).run();
-  return undefined;
+  validations: ValidationCache,
+): Promise<void> {
+  const { journal, workers, rendering } = attempt;
+  const { name } = planned;
+  const isBorrowed = !hasWorker(name, attempt);
+  if (isBorrowed && !(await workers.reserve(name, AbortSignal.abort()))) return;
+  await workers.whileLocked(name, async () => {
+    const service = journal.hasBegun(name) ? planned : await rendering.refresh(planned);
+    await runPreflight(stepsToApply(service, attempt), attempt, validations);
+  });
+  if (!isBorrowed) return;
+  await workers.lock(name);
+  workers.release(name);
 }

@@ -26,6 +26,8 @@ export async function awaitProxy(
     .apply(wait, { ...stepContext(service, id, attempt), output: () => {} })
     .catch((thrown: unknown) => {
       if (!(thrown instanceof StepError)) throw thrown;
-      throw new StepError(coded('proxy-not-ready', { detail: proxyProblem(proxy, thrown.message) }));
+      throw new StepError(
+        coded('proxy-not-ready', { detail: proxyProblem(proxy, thrown.parts[0]?.args?.['detail'] ?? '') }),
+      );
     });
 }

@@ -1,7 +1,8 @@
 import type { ProcessSpec } from '../../supervise/supervisor.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { NotifyingFiles, RenderedDrain, RenderedStep } from '../model/rendered.js';
-import { decideAction, type OperatorCommand, wantedOf } from '../steps/service-action.js';
+import type { NotifyingFiles, RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
+import { hasNewPrimary, isStopped } from '../model/state.js';
+import { decideAction, notifyingFiles, type OperatorCommand, wantedOf } from '../steps/service-action.js';
 
 /** What predicting the effect of a change on a service's process needs. */
 export interface FutureService {
@@ -27,13 +28,30 @@ export async function isDisruptive(
 }
 
 /** The same, also for a service that isn't in force yet. */
-export async function interrupts(
+async function interrupts(
   service: FutureService,
   step: RenderedStep | undefined,
   host: Pick<HostAccess, 'state' | 'supervisor'>,
 ): Promise<boolean> {
   const { restarts, needsDrain } = await predict(service, step, host);
   return restarts || needsDrain;
+}
+
+/**
+ * Whether a service can take an update while another change of it waits. A restart needs no drain and no turn if the
+ * service is new, or can't serve without it. `isObserved`: its traffic is being judged.
+ */
+export async function fitsInPlace(
+  service: RenderedService,
+  host: HostAccess,
+  isObserved = false,
+): Promise<boolean> {
+  const state = host.state.current;
+  const asked = isStopped(service.name, state) ? 'stop' : undefined;
+  const isUrgent = hasNewPrimary(service, state) && service.drain?.handOver === undefined;
+  const isNew = state.services.every(({ name }) => name !== service.name);
+  if ((isUrgent || isNew) && !isObserved && asked === undefined) return true;
+  return !(await interrupts({ ...service, files: notifyingFiles(service), asked }, undefined, host));
 }
 
 /** In which way a step interrupts a service, if at all. */

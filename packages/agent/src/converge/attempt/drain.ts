@@ -29,7 +29,7 @@ type Draining = Pick<
   | 'traffic'
   | 'facts'
   | 'checkDrain'
-  | 'backgroundUpdates'
+  | 'revision'
 >;
 
 /**
@@ -119,7 +119,6 @@ async function waitForLastRequest(
 function isFollowedHere(service: string, { drains, host, journal, facts }: Draining): boolean {
   if (drains.surges.has(service)) return true;
   return (
-    journal.begin.purpose !== 'facts' &&
     journal.failure() === undefined &&
     elsewhereNow(service, facts) === 'serves' &&
     host.state.current.services.some(
@@ -131,11 +130,11 @@ function isFollowedHere(service: string, { drains, host, journal, facts }: Drain
   );
 }
 
-/** A load balancer on this node records its pools in the state, or in the attempt if that has changed it. */
-function isPooledHere(service: string, port: number, { host, backgroundUpdates, facts }: Draining): boolean {
+/** A load balancer on this node records its pools in the state, or in the revision if that has changed it. */
+function isPooledHere(service: string, port: number, { host, revision, facts }: Draining): boolean {
   const id = backendId({ host: facts().node.address, port });
   const { pools } = host.state.current;
-  return [pools, backgroundUpdates?.rendering?.pools ?? pools].every(
+  return [pools, revision()?.pools ?? pools].every(
     (all) => Object.hasOwn(all, service) && all[service]?.map(backendId).includes(id),
   );
 }

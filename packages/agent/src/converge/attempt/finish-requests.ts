@@ -29,7 +29,7 @@ export async function finishRequests(
       return;
     }
     // A deadline is extended only once, and a second copy or a rollback may have to wait too.
-    if (isFirst) drains.needTime(2 * limitMs);
+    if (isFirst) drains.needTime(service, 2 * limitMs);
     if (begun >= reportAt) {
       progress.event(service, step, 'output', `waiting for ${awaited}`);
       reportAt = begun + reportMs;

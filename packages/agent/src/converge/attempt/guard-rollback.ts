@@ -21,7 +21,7 @@ export async function guardRollback(
 ): Promise<void> {
   const { journal, host, progress, trigger } = attempt;
   const { name } = old;
-  const running = attempt.backgroundUpdates?.rendering?.services.find((one) => one.name === name) ?? old;
+  const running = attempt.rendering.current?.services.find((one) => one.name === name) ?? old;
   const { handOver: _, ...drain } = old.drain ?? inPlace;
   const handOver = running.drain?.handOver;
   const target = { ...old, drain: { ...drain, ...(handOver && { handOver }) }, undone: running };

@@ -31,6 +31,10 @@ export interface AttemptBegin {
   /** In milliseconds since the epoch; absent in files of earlier versions. */
   readonly at?: number;
   readonly purpose: Purpose;
+  /** Absent: it follows from the other fields. */
+  readonly trigger?: Trigger;
+  /** The service whose worker runs the attempt. Absent for revisions, and in files before version 0.4. */
+  readonly service?: string;
   /** The steps to repair, by service; only for repairs. */
   readonly drifted?: Readonly<Record<string, readonly string[]>>;
   /** For a repair: what an operator wants of a service's process. */
@@ -55,8 +59,8 @@ export interface AttemptBegin {
 }
 
 /** Why an attempt runs. */
-export function triggerOf({ purpose, asked }: Omit<AttemptBegin, 'id'>): Trigger {
-  return asked ? 'restart' : triggerOfPurpose[purpose];
+export function triggerOf({ trigger, purpose, asked }: Omit<AttemptBegin, 'id'>): Trigger {
+  return trigger ?? (asked ? 'restart' : triggerOfPurpose[purpose]);
 }
 
 const triggerOfPurpose = { manifest: 'revision', facts: 'members', repair: 'repair' } as const;
@@ -218,6 +222,11 @@ export class Journal {
 
   hasBegun(service: string, step?: string): boolean {
     return this.begun().some((entry) => entry.service === service && (step ?? entry.step) === entry.step);
+  }
+
+  /** Whether the attempt has begun to change or remove the service. */
+  hasTouched(service: string): boolean {
+    return this.hasBegun(service) || this.removing().some(({ name }) => name === service);
   }
 
   /** Whether the service's process may have been started, reloaded or stopped. */

@@ -15,7 +15,7 @@ export async function keepMigrated(
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, drains, watcher, backgroundUpdates } = attempt;
+  const { journal, host, drains, watcher, workers } = attempt;
   const saved = () => {
     const { by } = host.state.current.kept ?? {};
     return by?.attempt === journal.begin.id ? by.services : undefined;
@@ -24,10 +24,8 @@ export async function keepMigrated(
   const names = saved() ?? [];
   await forgetSteps(journal.release(names)).catch(() => {});
   drains.distrust();
-  for (const service of host.state.current.services.filter(({ name }) => names.includes(name))) {
-    await watcher.replace(service);
-    await backgroundUpdates?.enter(service.name, 'restored');
-  }
+  await watcher.watch(host.state.current.services, (name) => names.includes(name));
+  for (const name of names) workers.unlock(name, 'old');
 }
 
 async function putInForce(
@@ -35,7 +33,7 @@ async function putInForce(
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, backgroundUpdates } = attempt;
+  const { journal, host, workers } = attempt;
   const { id, manifest, hash, revision, attempt: number = 0 } = journal.begin;
   const migrated: string[] = [];
   for (const { service } of journal.migrated())
@@ -47,8 +45,8 @@ async function putInForce(
   const last = failure.service || (order.findLast((name) => journal.hasBegun(name)) ?? '');
   const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
   const names = union(passed, migrated);
-  for (const name of names) await backgroundUpdates?.enter(name, 'locked');
-  const all = backgroundUpdates?.rendering ?? (await rendering.render(manifest));
+  for (const name of names) await workers.lock(name);
+  const all = attempt.rendering.current ?? (await rendering.render(manifest));
   const services = all.services.filter(({ name }) => names.includes(name));
   for (const service of services.filter(({ name }) => name === last)) {
     await retireTasks(service, attempt).catch(() => {});
@@ -56,7 +54,7 @@ async function putInForce(
   }
   // A new rendering may differ from the files.
   const inForce = services.map((one) =>
-    serviceInForce(backgroundUpdates?.rendering ? one : { ...one, digest: '' }),
+    serviceInForce(attempt.rendering.current ? one : { ...one, digest: '' }),
   );
   await host.state.remember((before) => {
     const stillRefused = before.kept?.refused.filter((name) => !names.includes(name));
@@ -70,7 +68,10 @@ async function putInForce(
       ...runningMix(mixManifests(manifest, before.manifest, names)),
       services: [...new Map([...before.services, ...inForce].map((one) => [one.name, one])).values()],
       written: withWritten(before.written ?? {}, services, attempt.redactor()),
-      pools: { ...before.pools, ...all.pools },
+      pools: {
+        ...before.pools,
+        ...(attempt.rendering.current ? attempt.rendering.poolsIn(before) : all.pools),
+      },
       evidence: [],
       kept,
       // Without it, the controller could take the new hash for a success.

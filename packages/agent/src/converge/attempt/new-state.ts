@@ -1,38 +1,71 @@
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
+import { isInForce } from '../model/state.js';
 import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { hostsLinesOf } from '../steps/hosts-lines.js';
 import { notifyingFiles } from '../steps/service-action.js';
 import type { AttemptBegin } from './journal.js';
-import { isLater } from './selection.js';
 
-/** What changes in the state when an attempt succeeds. `rendering`: what it applied. */
+type Fields = Partial<Omit<ConvergeState, 'format'>>;
+
+/** What changes in the state when an attempt succeeds. `applied`: those of the rendered services that it has put in force. */
 export function newState(
   begin: AttemptBegin,
-  { services, pools, ports, sizes, proxies }: Rendering,
+  rendering: Rendering,
+  applied: readonly RenderedService[],
   before: ConvergeState,
-): Partial<Omit<ConvergeState, 'format'>> {
-  const known = ({ name }: RenderedService) => before.services.find((old) => old.name === name);
+): Fields {
+  const isWorker = begin.service !== undefined;
+  const services = (isWorker ? before : rendering).services.flatMap(({ name }) => {
+    const service = applied.find((one) => one.name === name);
+    return service ? serviceInForce(service) : (before.services.find((old) => old.name === name) ?? []);
+  });
   const stopped = before.stopped?.filter((name) => services.some((one) => one.name === name));
-  const keptOut = before.keptOut?.filter((name) => stopped?.includes(name));
+  const keptOut = before.keptOut?.filter(
+    (name) => stopped?.includes(name) || (isWorker && name !== begin.service),
+  );
   return {
-    running: { hash: begin.hash, revision: begin.revision },
-    ...(begin.purpose === 'manifest' ? { failed: null, kept: undefined } : {}),
-    ...(before.isLost && { isLost: false }),
-    manifest: begin.manifest,
-    services: services.flatMap((service) =>
-      isLater(service, begin) ? (known(service) ?? []) : serviceInForce(service),
-    ),
+    ...(isWorker ? afterChange(begin, rendering, { ...before, services }) : afterRevision(begin, rendering)),
+    ...(!isWorker && before.isLost && { isLost: false }),
+    services,
     ...(stopped && { stopped }),
     ...(keptOut && { keptOut }),
     ...(keptOut?.length === 0 && !!before.keptOut?.length && { failed: null }),
-    pools,
-    ports,
-    sizes,
-    proxies,
-    endedAttempt: begin.id,
+    ...markEnded(begin, before),
   };
+}
+
+function afterRevision(
+  { hash, revision, manifest, purpose }: AttemptBegin,
+  { pools, ports, sizes, proxies }: Rendering,
+): Fields {
+  const resolved = purpose === 'manifest' && { failed: null, kept: undefined };
+  return { running: { hash, revision }, manifest, pools, ports, sizes, proxies, ...resolved };
+}
+
+/** What all services share is only recorded from a rendering that no revision has overtaken. */
+function afterChange(
+  { hash }: AttemptBegin,
+  { services, pools, ports, sizes, proxies }: Rendering,
+  state: ConvergeState,
+): Fields {
+  if (hash !== state.running?.hash) return {};
+  return { ports, sizes, proxies, ...(services.every((one) => isInForce(one, state)) && { pools }) };
+}
+
+/** Records that the attempt's outcome is in the state, so that the next agent doesn't resume it. */
+export function markEnded(
+  { id, service }: AttemptBegin,
+  { endedChanges = {}, services }: ConvergeState,
+): Fields {
+  if (service === undefined) return { endedAttempt: id };
+  const others = Object.entries(endedChanges).filter(([name]) => services.some((one) => one.name === name));
+  return { endedChanges: Object.fromEntries([...others, [service, id]]) };
+}
+
+export function hasEnded({ id }: AttemptBegin, { endedAttempt, endedChanges = {} }: ConvergeState): boolean {
+  return id === endedAttempt || Object.values(endedChanges).includes(id);
 }
 
 /** What the state keeps of a service. */

@@ -132,18 +132,19 @@ export async function observe(
     | 'traffic'
     | 'observed'
     | 'watcher'
-    | 'backgroundUpdates'
+    | 'workers'
+    | 'rendering'
   >,
   { isRestarted, usedSince, evidence, isRehearsed }: HealthyChange,
 ): Promise<ObservedTraffic | undefined> {
-  const { journal, host, signals, progress, drains, observed, watcher, backgroundUpdates } = attempt;
+  const { journal, host, signals, progress, drains, observed, watcher, workers, rendering } = attempt;
   const { clock, supervisor } = host;
   const { name } = service;
   const rules = gateRules(journal.begin.gate, isRestarted, name);
   const before = journal.trafficBefore(name);
   if (rules.observeMs === 0 || before === undefined || drains.has(name)) return undefined;
   if (isRehearsed && rules.adapts) return { text: 'too few requests to compare', isEnough: false };
-  observed.follow(service);
+  observed.follow(service, journal.begin.manifest);
   watcher.introduce(serviceInForce(service));
   const time = formatDuration(Math.round(rules.observeMs));
   progress.event(name, gateStep, 'started', `watching traffic for ${rules.adapts ? 'about ' : ''}${time}`);
@@ -157,11 +158,11 @@ export async function observe(
   const check = async () => {
     await requireSameProcess(service, host, first);
     // Its health check may name the digest of a file with the members.
-    return healthOf(backgroundUpdates?.latest(service) ?? service, host);
+    return healthOf(rendering.latest(service), host);
   };
   for (;;) {
     throwIfStopped(signals);
-    const health = await (backgroundUpdates?.within(name, 'locked', check) ?? check());
+    const health = await workers.whileLocked(name, check);
     unhealthyChecks = health.healthy ? 0 : unhealthyChecks + 1;
     if (unhealthyChecks > 1) throw new StepError(coded('no-longer-healthy', { detail: health.detail }));
     const judgment = judgeSince(since, name, before, attempt, rules);

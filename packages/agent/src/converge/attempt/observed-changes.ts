@@ -28,27 +28,32 @@ function logPolicyOf(service: string, manifest: Manifest | null): Pick<ObservedS
 export class ObservedChanges {
   readonly #state: Pick<StateFile, 'current'>;
   readonly #listener: Pick<ConvergeListener, 'observedChanged'>;
-  readonly #manifest: Manifest;
   readonly #changed = new Map<string, ObservedService>();
 
-  /** `manifest`: the one that the attempt applies. */
-  constructor(
-    state: Pick<StateFile, 'current'>,
-    listener: Pick<ConvergeListener, 'observedChanged'>,
-    manifest: Manifest,
-  ) {
-    this.#manifest = manifest;
+  constructor(state: Pick<StateFile, 'current'>, listener: Pick<ConvergeListener, 'observedChanged'>) {
     this.#state = state;
     this.#listener = listener;
   }
 
-  /** Reads the changed service's logs from now on, until the attempt has ended. */
-  follow({ name, logs, metrics }: Pick<RenderedService, 'name' | 'logs' | 'metrics'>): void {
-    const inForce = observedServices(this.#state.current);
-    const known = inForce.find(({ service }) => service === name);
+  /** Reads the changed service's logs from now on. `manifest`: the one that its attempt applies. */
+  follow(
+    { name, logs, metrics }: Pick<RenderedService, 'name' | 'logs' | 'metrics'>,
+    manifest: Manifest,
+  ): void {
+    const known = this.#state.current.services.find((one) => one.name === name);
     if (JSON.stringify(known?.logs) === JSON.stringify(logs)) return;
-    this.#changed.set(name, { service: name, logs, metrics, ...logPolicyOf(name, this.#manifest) });
-    const others = inForce.filter(({ service }) => !this.#changed.has(service));
+    this.#changed.set(name, { service: name, logs, metrics, ...logPolicyOf(name, manifest) });
+    this.#publish();
+  }
+
+  /** The attempt of these services has ended. */
+  ended(services: readonly string[]): void {
+    for (const name of services) this.#changed.delete(name);
+    this.#publish();
+  }
+
+  #publish(): void {
+    const others = observedServices(this.#state.current).filter(({ service }) => !this.#changed.has(service));
     this.#listener.observedChanged([...others, ...this.#changed.values()]);
   }
 }

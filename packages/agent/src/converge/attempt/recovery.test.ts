@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '@shoal/common';
@@ -260,9 +261,8 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     },
     secrets: noEncryption,
     logger: createLogger({ name: 'test', level: 'silent' }),
-    factsDelayMs: 500,
-    backgroundUpdates: { during: (task) => task(), factsChanged: () => {} },
-    supply: { hasExpired: () => false },
+    workers: { of: () => assert.fail('no journal is left'), idle: async () => {} },
+    supply: { withExpired: () => [] },
     attempts: {
       begin: async () => {
         await going;
@@ -270,10 +270,11 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
       },
       resume: () => Promise.reject(new Error('not asked for')),
     },
-    changedFacts: { effectOn: async () => ({ isDue: false, later: [] }) },
+    updates: { complete: async () => {}, replaceExpired: async () => {} },
     afterAttempt: async (outcome) => void settled.push(outcome),
   });
   const manifest = manifestOf(1);
+  loop.start();
   loop.offer({ manifest, hash: 'h', retryFailed: false, attempt: 1 });
   loop.offer({ manifest, hash: 'i', retryFailed: false, attempt: 2 });
   t.equal(loop.awaits, 'i', 'what comes next is known while something else is under way');

@@ -23,15 +23,15 @@ export async function removeService(
   attempt: AttemptContext,
   isReplaced: boolean,
 ): Promise<void> {
-  const { journal, host, signals, progress, watcher, backgroundUpdates } = attempt;
+  const { journal, host, signals, progress, watcher, workers } = attempt;
   const { state, supervisor } = host;
   const { name, process, supervised, units } = service;
   throwIfStopped(signals);
   try {
     // Its steps could make it join its peers again.
-    if (service.drain?.handOver !== undefined) await backgroundUpdates?.enter(name, 'locked');
+    if (service.drain?.handOver !== undefined) await workers.lock(name);
     if (!process.adopted) await drainFor(service, attempt);
-    await backgroundUpdates?.enter(name, 'locked');
+    await workers.lock(name);
     const text = process.adopted
       ? `releasing ${process.unit}`
       : `stopping ${process.unit ?? name}, which this node no longer needs`;

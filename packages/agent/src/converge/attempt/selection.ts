@@ -1,27 +1,58 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Manifest } from '@shoal/common';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { RenderedService } from '../model/rendered.js';
 import { type ConvergeState, isInForce, type ServiceInForce } from '../model/state.js';
-import type { AttemptContext } from './attempt-context.js';
-import type { AttemptBegin } from './journal.js';
+import type { AttemptBegin, Journal } from './journal.js';
+import type { Trigger } from './triggers.js';
 import { triggers } from './triggers.js';
 
-/** Whether the service keeps its present rendering. */
-export function isLater({ name }: RenderedService, { later = [] }: AttemptBegin): boolean {
-  return later.includes(name);
+/** Whether the attempt may change the service. */
+export function isInScope(name: string, { service = name, later = [] }: Omit<AttemptBegin, 'id'>): boolean {
+  return service === name && !later.includes(name);
 }
 
-/** The services that an attempt works on: all for a new manifest, otherwise those that changed or drifted. */
+/** Whether two manifests differ in a service. */
+export function isChangedBetween(
+  before: Manifest | null,
+  after: Manifest | undefined,
+  service: string,
+): boolean {
+  const [old, next] = [before, after].map((one) => one?.services.find(({ name }) => name === service));
+  return !isDeepStrictEqual(old, next);
+}
+
+/**
+ * The services that a revision must have from its start to its end: those that it changes, and those that an earlier
+ * failure has left unsettled.
+ */
+export function servicesToReserve(manifest: Manifest, state: ConvergeState): string[] {
+  const { failed, kept, keptOut = [] } = state;
+  const isHalfUndone = failed?.failure.undone === false && kept === undefined;
+  const unsettled = [...(kept?.refused ?? []), ...keptOut];
+  return [...new Set([...state.services, ...manifest.services].map(({ name }) => name))].filter(
+    (name) =>
+      isHalfUndone ||
+      state.manifest === null ||
+      unsettled.includes(name) ||
+      isChangedBetween(state.manifest, manifest, name),
+  );
+}
+
+/** The services that an attempt works on. Before version 0.4, an update or repair covered all that differed. */
 export function servicesToApply(
   services: readonly RenderedService[],
   begin: AttemptBegin,
   state: ConvergeState,
 ): readonly RenderedService[] {
-  if (begin.purpose === 'manifest') return services.filter((service) => !isLater(service, begin));
-  return services.filter(
-    (service) =>
-      (!isInForce(service, state) && !isLater(service, begin)) || begin.drifted?.[service.name] !== undefined,
-  );
+  const isMeant = (service: RenderedService): boolean =>
+    begin.service !== undefined ||
+    begin.purpose === 'manifest' ||
+    !isInForce(service, state) ||
+    Object.hasOwn(begin.drifted ?? {}, service.name);
+  return services.filter((service) => isInScope(service.name, begin) && isMeant(service));
 }
 
 /**
@@ -30,7 +61,7 @@ export function servicesToApply(
  */
 export function stepsToApply(
   service: RenderedService,
-  { trigger, journal, host }: Pick<AttemptContext, 'trigger' | 'journal' | 'host'>,
+  { trigger, journal, host }: { trigger: Trigger; journal: Journal; host: HostAccess },
 ): RenderedService {
   if (trigger === 'preparation')
     return { ...service, steps: service.steps.filter((step) => isPreparation(step, service)) };

@@ -80,6 +80,8 @@ export class ServiceChange {
   #difference = '';
   /** Somebody has stopped its process on the host, so only its files change. */
   #isLeftDown = false;
+  /** The service has been unlocked since it was last rendered. */
+  #hasWaited = true;
 
   /**
    * `followsRestart`: the revision leaves it as it is, but has restarted another service on this node. As a load balancer,
@@ -100,7 +102,9 @@ export class ServiceChange {
 
   /** Resolves with what shows that the change is good, if there was one. Throws StepFailed, Superseded or Interrupted. */
   async run(): Promise<ServiceEvidence__Output | undefined> {
-    const { trigger, journal } = this.#attempt;
+    const { trigger, journal, workers } = this.#attempt;
+    await workers.lock(this.#service.name);
+    await this.#refresh();
     let state: Partial<ChangeState> = {};
     try {
       do {
@@ -175,7 +179,7 @@ export class ServiceChange {
       case 'assess':
         return found({ needsGate: this.#needsGate() });
       case 'health':
-        if (attempt.backgroundUpdates) attempt.progress.enter('gating');
+        attempt.progress.enter('gating');
         return this.#gate.health(done.includes('hand-over-guards'));
       case 'rehearse':
         return this.#gate.rehearse();
@@ -183,9 +187,10 @@ export class ServiceChange {
         await undrainService(service.name, attempt);
         return endSurge(service.name, attempt);
       case 'observe':
-        if (service.drain?.handOver === undefined)
-          await attempt.backgroundUpdates?.enter(service.name, 'observed');
+        attempt.workers.observed = service.name;
+        if (service.drain?.handOver === undefined) attempt.workers.unlock(service.name, 'new');
         await this.#gate.observe(this.#followsRestart);
+        attempt.workers.observed = undefined;
         return attempt.progress.enter('converging');
     }
   }
@@ -238,7 +243,7 @@ export class ServiceChange {
   }
 
   #passed(step: RenderedStep): void {
-    this.#attempt.backgroundUpdates?.passed(this.#service.name, step);
+    this.#attempt.workers.passed(this.#service.name, step.id);
   }
 
   /** Whether to skip a step, because it would start what somebody has stopped on the host. */
@@ -254,10 +259,14 @@ export class ServiceChange {
   }
 
   async #fetch(step: RenderedStep): Promise<void> {
-    const { ahead, journal, backgroundUpdates } = this.#attempt;
+    const { trigger, ahead, journal, locks, signals, revision } = this.#attempt;
+    const context = this.#context(step);
     this.#fetched.add(step.id);
-    if (isFetched(step) && backgroundUpdates) await ahead.finish(journal.begin.revision, this.#context(step));
-    await readyStep(step, this.#context(step));
+    // What was fetched ahead belongs to the running revision.
+    if (isFetched(step) && (triggers[trigger].isRelease || !revision()))
+      await ahead.finish(journal.begin.revision, context);
+    const ready = (): Promise<void> => readyStep(step, context);
+    await (step.type === 'image' ? locks.forStep('image', ready, { signals }) : ready());
   }
 
   get #asked(): OperatorCommand {
@@ -287,18 +296,23 @@ export class ServiceChange {
 
   /** A service that hands over doesn't follow the members meanwhile: that could reverse it. */
   #whileFollowing(phase: Phase, work: () => Promise<unknown>): Promise<unknown> {
-    const { journal, backgroundUpdates } = this.#attempt;
+    const { journal, workers } = this.#attempt;
     const { name, drain } = this.#service;
-    if (!backgroundUpdates || !waits.includes(phase) || journal.hasBegun(name) || drain?.handOver)
-      return work();
-    return backgroundUpdates.within(name, 'untouched', work);
+    if (!waits.includes(phase) || journal.hasTouched(name) || drain?.handOver) return work();
+    this.#hasWaited = true;
+    return workers.whileUnlocked(name, work);
   }
 
   /** Takes over the members that the service has followed before its first step. Returns whether there are any. */
   async #refresh(): Promise<boolean> {
-    const { journal, backgroundUpdates } = this.#attempt;
-    const latest = backgroundUpdates?.latest(this.#service) ?? this.#service;
-    if (journal.hasBegun(latest.name) || latest.digest === this.#service.digest) return false;
+    const { journal, workers, rendering } = this.#attempt;
+    const { name, digest } = this.#service;
+    if (!this.#hasWaited || !workers.has(name)) return false;
+    this.#hasWaited = false;
+    const latest = journal.hasBegun(name)
+      ? rendering.latest(this.#service)
+      : await rendering.refresh(this.#service);
+    if (latest.digest === digest) return false;
     [this.#service, this.#files] = [latest, undefined];
     return true;
   }

@@ -20,7 +20,9 @@ export type Trigger =
   | 'certificate'
   /** A restart or reload that an operator or an update of the host has asked for. */
   | 'restart'
-  /** Drifted steps are repaired, or an operator starts or stops the service. */
+  /** An operator stops the service. If that fails, it runs again. */
+  | 'stop'
+  /** Drifted steps are repaired, or an operator starts the service. */
   | 'repair';
 
 /** One part of a service's change. `planOf` has their order. */
@@ -48,6 +50,8 @@ export interface TriggerRules {
   readonly isRelease?: true;
   /** It follows the cluster. Nobody waits for its result, and the next update must not wait for an unhealthy service. */
   readonly isUpdate?: true;
+  /** Its steps count toward the limit of parallel steps. Urgent changes don't wait for that. */
+  readonly needsSlot?: true;
 }
 
 /** Which phases apply to each trigger. */
@@ -55,17 +59,22 @@ export const triggers: Readonly<Record<Trigger, TriggerRules>> = {
   revision: {
     phases: [...steps, 'availability', ...moveClients, ...gate, ...install, ...compare],
     isRelease: true,
+    needsSlot: true,
   },
   preparation: { phases: steps, isRelease: true },
   removal: { phases: drain },
   rollback: { phases: ['availability', ...drain, 'hold'] },
   pool: { phases: [...steps, ...moveClients, ...gate], isUpdate: true },
   'in-place': { phases: [...steps, ...handOverGuards, 'assess', 'health'], isUpdate: true },
-  members: { phases: [...steps, ...moveClients, ...gate], isUpdate: true },
+  members: { phases: [...steps, ...moveClients, ...gate], isUpdate: true, needsSlot: true },
   primary: { phases: [...steps, ...handOverGuards, 'hold', ...gate], isUpdate: true },
   certificate: { phases: [...steps, ...moveClients, 'baseline', 'release'], isUpdate: true },
-  restart: { phases: [...steps, 'availability', ...moveClients, 'restart-helpers', ...gate] },
-  repair: { phases: [...steps, 'availability', ...moveClients, ...gate] },
+  restart: {
+    phases: [...steps, 'availability', ...moveClients, 'restart-helpers', ...gate],
+    needsSlot: true,
+  },
+  stop: { phases: [...steps, ...moveClients, ...gate], needsSlot: true },
+  repair: { phases: [...steps, 'availability', ...moveClients, ...gate], needsSlot: true },
 };
 
 export function hasPhase(trigger: Trigger, phase: Phase): boolean {

@@ -18,6 +18,7 @@ import { handOver } from './hand-over.js';
 import type { BegunStep, Journal } from './journal.js';
 import { undoContext } from './step-context.js';
 import { staysDown } from './stopped-by-hand.js';
+import { hasPhase } from './triggers.js';
 import { type RestoredService, verifyRollback } from './verify-rollback.js';
 
 /**
@@ -32,8 +33,8 @@ export async function undoAttempt(
   attempt: AttemptContext,
   replaced?: AbortSignal,
 ): Promise<Failure> {
-  const { journal, host, progress, backgroundUpdates } = attempt;
-  if (backgroundUpdates) progress.enter('undoing');
+  const { journal, host, progress, workers } = attempt;
+  progress.enter('undoing');
   const problems: StepFailed['failure'][] = [];
   const failed = (service: string, step: string, thrown: unknown): void => {
     const problem = new StepFailed(service, step, thrown).failure;
@@ -70,10 +71,13 @@ export async function undoAttempt(
   // Changed load balancers can't follow the members until they are restored. So long stops come before or after.
   const slow = serviceSteps(journal).filter(({ undo }) => stopsSlowly(undo as ServiceUndo));
   for (const begun of slow) {
-    await backgroundUpdates?.enter(begun.service, 'locked');
+    await workers.lock(begun.service);
     await stopNew(begun);
   }
-  await backgroundUpdates?.leaveAttempt();
+  for (const name of workers.names) {
+    if (journal.hasTouched(name) || workers.isJoined(name)) await workers.lock(name);
+    if (!journal.hasTouched(name)) workers.unlock(name, 'old');
+  }
   for (const begun of serviceSteps(journal))
     if (!stopsSlowly(begun.undo as ServiceUndo)) await stopNew(begun);
   for (const begun of journal.begun().toReversed()) {
@@ -91,14 +95,15 @@ export async function undoAttempt(
       return restoreWords(action);
     });
     await tried(service.name, 'drain', async () => {
-      const gate = await releaseService(service, attempt);
+      const gated = action === 'reload' ? afterReload(service) : service;
+      const gate = await releaseService(gated, attempt);
       if (gate instanceof StepError && replaced === undefined)
         progress.event(service.name, 'health', 'output', `with the previous files: ${gate.message}`);
       // An agent before this one may have restored the process a moment ago.
       const isReloaded = action !== 'none' || journal.timesResumed() > 0;
-      if (action !== undefined && action !== 'stop') restored.push({ service, isReloaded, gate });
+      if (action !== undefined && action !== 'stop') restored.push({ service: gated, isReloaded, gate });
     });
-    await backgroundUpdates?.enter(service.name, 'restored');
+    workers.unlock(service.name, 'old');
   }
   for (const begun of serviceSteps(journal)) {
     await tried(begun.service, begun.step, () => reloadIfOverwritten(begun, attempt));
@@ -115,6 +120,12 @@ export async function undoAttempt(
       ...(lastingSteps.length > 0 && { lastingSteps }),
     };
   return withFailedRollback(failure, problems, rollbackFailure);
+}
+
+/** If requests can take the place of `healthyFor`, they have already proved the previous files. */
+function afterReload(service: ServiceInForce): ServiceInForce {
+  const { health } = service;
+  return health?.provedByTraffic ? { ...service, health: { ...health, healthyForMs: 0 } } : service;
 }
 
 function stopsSlowly({ process }: { readonly process: ProcessSpec }): boolean {
@@ -156,7 +167,9 @@ async function reloadIfOverwritten(begun: BegunStep, { host, journal }: AttemptC
 }
 
 async function undoBegun(begun: BegunStep, attempt: AttemptContext): Promise<string> {
-  const text = await undoStep(begun, undoContext(begun.service, begun.step, attempt));
+  const text = await attempt.locks.forStep(begun.type, () =>
+    undoStep(begun, undoContext(begun.service, begun.step, attempt)),
+  );
   // Without this entry the next agent undoes the step again, which is safe. A full disk must not stop the
   // rollback.
   const { service, step } = begun;
@@ -166,10 +179,7 @@ async function undoBegun(begun: BegunStep, attempt: AttemptContext): Promise<str
 
 /** Services in force that the attempt changed or removed. */
 function touchedInForce(journal: Journal, { state }: HostAccess): readonly ServiceInForce[] {
-  const removed = new Set(journal.removing().map((service) => service.name));
-  return state.current.services.filter(
-    ({ name, supervised }) => supervised && (removed.has(name) || journal.hasBegun(name)),
-  );
+  return state.current.services.filter(({ name, supervised }) => supervised && journal.hasTouched(name));
 }
 
 /**
@@ -180,8 +190,9 @@ async function releaseService(
   service: ServiceInForce,
   attempt: AttemptContext,
 ): Promise<RestoredService['gate']> {
-  if (!attempt.journal.draining().includes(service.name) && !attempt.drains.phases.isHeld(service.name))
-    return undefined;
+  const isOut =
+    attempt.journal.draining().includes(service.name) || attempt.drains.phases.isHeld(service.name);
+  if (!isOut || !hasPhase(attempt.trigger, 'release')) return undefined;
   let gate: RestoredService['gate'];
   try {
     if (!isStopped(service.name, attempt.host.state.current)) await passGate(service, attempt);

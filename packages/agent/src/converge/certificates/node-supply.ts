@@ -28,10 +28,8 @@ export class NodeSupply {
   readonly #options: NodeSupplyOptions;
   readonly #parts: ServiceSupplyOptions;
   readonly #published: PublishedWatch;
-  /** What the running attempt applies. */
-  #applying: readonly RenderedService[] = [];
-  /** A rollback failed, so files on the host may name any certificate. */
-  #isHalfUndone = false;
+  /** The rollback of these services failed, so their files may name any certificate. */
+  readonly #halfUndone = new Set<string>();
 
   constructor(options: NodeSupplyOptions) {
     const { host } = options;
@@ -80,27 +78,20 @@ export class NodeSupply {
     return keeper.borrowing(certificates, () => check({ certificates, ca }));
   }
 
-  /** An attempt is about to apply this rendering. */
-  applying(services: readonly RenderedService[]): void {
-    this.#applying = services;
-  }
-
-  attemptEnded(purpose: Purpose, outcome: Outcome): void {
-    this.applied(this.#applying, purpose, outcome);
-    this.#applying = [];
-  }
-
   /** An attempt with these services has ended. */
   applied(services: readonly RenderedService[], purpose: Purpose, outcome: Outcome): void {
     this.#watchPublished();
     if (outcome.kind === 'done') {
-      this.#isHalfUndone = false;
-      if (purpose === 'manifest') this.#parts.selector.retryNow();
+      for (const { name } of services) this.#halfUndone.delete(name);
+      if (purpose === 'manifest') {
+        this.#halfUndone.clear();
+        this.#parts.selector.retryNow();
+      }
       // Candidates that had to wait are next.
       if (this.#hasWaiting()) this.#options.changed();
     }
     if (outcome.kind !== 'failed') return;
-    this.#isHalfUndone ||= !outcome.failure.undone;
+    if (!outcome.failure.undone) this.#halfUndone.add(outcome.failure.service);
     // A new manifest or a repair can fail for reasons of its own.
     if (purpose !== 'facts') return;
     const versions = services.find(({ name }) => name === outcome.failure.service)?.supplied;
@@ -111,7 +102,7 @@ export class NodeSupply {
   async tidy(): Promise<void> {
     const { manifest, services } = this.#options.host.state.current;
     // Without a state, services of an earlier agent may be running with the files.
-    if (manifest === null || this.#isHalfUndone) return;
+    if (manifest === null || this.#halfUndone.size > 0) return;
     const used = services.flatMap(({ supplied }) => Object.entries(supplied?.certificates ?? {}));
     const crls = services.flatMap(({ supplied }) => supplied?.trust?.crl ?? []).map(crlFileName);
     await this.#parts.keeper

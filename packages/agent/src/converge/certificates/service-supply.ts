@@ -102,10 +102,10 @@ export class ServiceSupply {
     return tried.length > 0;
   }
 
-  /** Whether a service in force has an expired or revoked certificate. */
-  hasExpired(): boolean {
+  /** The services in force that have an expired or revoked certificate. */
+  withExpired(): readonly ServiceInForce[] {
     const { services } = this.#options.host.state.current;
-    return services.some(({ supplied }) => this.#expired(supplied).length > 0);
+    return services.filter(({ supplied }) => this.#expired(supplied).length > 0);
   }
 
   /** Whether these versions replace an expired or revoked certificate of the service with a valid one. */

@@ -3,14 +3,14 @@ import { StepError } from '../../host/step-error.js';
 import type { Attempts } from '../attempt/attempts.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Drains } from '../drain/drains.js';
-import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { Outcome } from '../model/outcome.js';
-import { isStopped } from '../model/state.js';
+import { isStopped, setStopped } from '../model/state.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import type { Workers } from '../workers/workers.js';
 
 export interface ServiceCommandsOptions {
   readonly host: HostAccess;
-  readonly loop: ConvergeLoop;
+  readonly workers: Workers;
   readonly attempts: Attempts;
   readonly drains: Drains;
   readonly watcher: ServiceWatcher;
@@ -36,13 +36,13 @@ export class ServiceCommands {
   }
 
   /**
-   * Runs after everything that is already waiting. `helpers`: see `AttemptBegin.asked`. Throws StepError, or ShoalError if
+   * Runs after the service's earlier changes. `helpers`: see `AttemptBegin.asked`. Throws StepError, or ShoalError if
    * it is interrupted.
    */
   async run(service: string, command: ServiceCommand, helpers?: readonly string[]): Promise<void> {
-    const outcome = await this.#options.loop.runJob((superseded) =>
-      this.#attempt(service, command, superseded, helpers),
-    );
+    const outcome = await this.#options.workers
+      .of(service)
+      .run((superseded) => this.#attempt(service, command, superseded, helpers));
     if (outcome?.kind === 'done') return;
     if (outcome?.kind !== 'failed')
       throw new ShoalError('service-request-failed', `the ${command} was interrupted`);
@@ -73,9 +73,17 @@ export class ServiceCommands {
       command === 'restart' || command === 'reload'
         ? { asked: { service, command, ...(helpers && { helpers }) } }
         : {};
-    const begin = { purpose: 'repair', ...running, manifest, drifted: { [service]: [] }, ...asked } as const;
+    const begin = {
+      purpose: 'repair',
+      service,
+      ...running,
+      manifest,
+      drifted: { [service]: [] },
+      ...asked,
+      ...(command === 'stop' && { trigger: command }),
+    } as const;
     const outcome = await attempts.begin(begin, superseded);
-    // The next agent finishes an interrupted stop.
+    // It may have failed before it had a journal. The next agent finishes an interrupted stop.
     if (command === 'stop' && outcome.kind !== 'done' && outcome.kind !== 'interrupted')
       await this.#mark(service, false);
     return outcome;
@@ -83,9 +91,7 @@ export class ServiceCommands {
 
   async #mark(service: string, isToStop: boolean): Promise<void> {
     const { host, drains } = this.#options;
-    const others = (host.state.current.stopped ?? []).filter((name) => name !== service);
-    const stopped = isToStop ? [...others, service] : others;
-    await host.state.update({ stopped });
-    drains.stop(stopped);
+    await host.state.update(setStopped(service, isToStop));
+    drains.stop(host.state.current.stopped ?? []);
   }
 }

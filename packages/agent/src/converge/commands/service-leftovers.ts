@@ -46,7 +46,7 @@ export class ServiceLeftovers {
     });
   }
 
-  /** Deletes these of the list, or none if one of them isn't deletable. No attempt runs meanwhile. */
+  /** Deletes these of the list, or none if one of them isn't deletable. No revision is applied meanwhile. */
   async purge(service: string, names: readonly string[]): Promise<void> {
     const { host, loop } = this.#options;
     await loop.runJob(async () => {
@@ -58,7 +58,7 @@ export class ServiceLeftovers {
         await this.#delete(chosen);
         await removeIfEmpty(host.paths.service(service));
       } finally {
-        await forgetMissingClaims(host, false);
+        await forgetMissingClaims(host, false, [service]);
       }
       return undefined;
     });

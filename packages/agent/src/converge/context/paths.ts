@@ -6,10 +6,10 @@ import type { PathGuard } from '../files/safe-path.js';
 /** Where the converger keeps its own files, below the agent's data directory. */
 export interface ConvergePaths {
   readonly state: string;
-  /** The current attempt: journal and backups. */
+  /** The journal and backups of the revision that is being applied. */
   readonly attempt: string;
-  /** The same for side attempts, by service. */
-  readonly sideAttempts: string;
+  /** The same for the changes of single services. Version 0.3 looks here too, if an upgrade returns to it. */
+  readonly workers: string;
   /** The last attempt whose rollback failed in part, or that lost files kept from resuming; kept for people. */
   readonly unfinished: string;
   /** Staged copies of dry runs, for files whose directory doesn't exist yet. */
@@ -39,7 +39,7 @@ export function convergePaths(dataDir: string, supervisor: SupervisorKind = 'pro
   return {
     state: dataFile(dataDir, 'state'),
     attempt: join(own, 'attempt'),
-    sideAttempts: join(own, 'side-attempts'),
+    workers: join(own, 'side-attempts'),
     unfinished: join(own, 'unfinished'),
     dryRun: join(own, 'dry-run'),
     images: join(own, 'images'),

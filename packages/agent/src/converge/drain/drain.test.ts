@@ -84,10 +84,10 @@ t.test('attempts and operators drain independently of each other', (t) => {
   t.strictSame(drains.names, ['*']);
   t.ok(drains.isAsked('anything'));
   drains.ask([]);
-  drains.endAll();
+  drains.forget('api');
   t.strictSame(drains.names, []);
   const before = changes;
-  drains.endAll();
+  drains.forget('api');
   drains.end('web');
   t.equal(changes, before, 'nothing to tell');
   t.end();

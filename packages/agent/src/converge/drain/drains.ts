@@ -18,7 +18,7 @@ export class Drains {
   #standby: readonly string[] = [];
   #asked: readonly string[] = [];
   #stopped: readonly string[] = [];
-  #extraTimeMs = 0;
+  readonly #extraTimeMs = new Map<string, number>();
 
   /** `changed` is called when the tag changes. `findStandby`: the refused services to drain now. */
   constructor(changed: () => void, findStandby: () => readonly string[] = () => []) {
@@ -101,22 +101,19 @@ export class Drains {
 
   /** By how much the controller should extend the running attempt's deadline. */
   get extraTimeMs(): number {
-    return this.#extraTimeMs;
+    return [...this.#extraTimeMs.values()].reduce((sum, ms) => sum + ms, 0);
   }
 
-  needTime(ms: number): void {
-    this.#extraTimeMs += ms;
+  needTime(service: string, ms: number): void {
+    this.#extraTimeMs.set(service, (this.#extraTimeMs.get(service) ?? 0) + ms);
     this.#changed();
   }
 
-  /** No attempt is running. */
-  endAll(): void {
-    this.#extraTimeMs = 0;
-    this.phases.clear();
-    this.distrust();
-    for (const service of this.#surges.keys()) this.surge(service, undefined);
-    if (this.#changing.size === 0) return;
-    this.#changing.clear();
-    this.#changed();
+  /** The service's attempt has ended. */
+  forget(service: string): void {
+    this.#extraTimeMs.delete(service);
+    this.phases.end(service);
+    if (this.#surges.has(service)) this.surge(service, undefined);
+    this.end(service);
   }
 }

@@ -3,7 +3,7 @@ import { isHolding, type ReleasePhase } from '../../membership/release-tags.js';
 /** A client that keeps asking for an old asset must not keep a drain from becoming quiet. Milliseconds. */
 const longestDrainingMs = 10_000;
 
-/** The phases that this node announces for the services of the running attempt. */
+/** The phases that this node announces for the services that are changing. */
 export class ReleasePhases {
   readonly #phases = new Map<string, { readonly phase: ReleasePhase }>();
   readonly #changed: () => void;
@@ -31,9 +31,7 @@ export class ReleasePhases {
     setTimeout(expire, longestDrainingMs).unref();
   }
 
-  clear(): void {
-    if (this.#phases.size === 0) return;
-    this.#phases.clear();
-    this.#changed();
+  end(service: string): void {
+    if (this.#phases.delete(service)) this.#changed();
   }
 }

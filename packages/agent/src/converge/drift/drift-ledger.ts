@@ -38,7 +38,7 @@ interface History {
 export class DriftLedger {
   #tracked: readonly TrackedDrift[] = [];
   readonly #histories = new Map<string, History>();
-  #repairing: ReadonlySet<string> = new Set();
+  readonly #repairing = new Set<string>();
   readonly #confirmMs: number;
 
   /** `confirmMs`: how long drift must last before it is reported. */
@@ -93,13 +93,12 @@ export class DriftLedger {
   }
 
   /** A repair of these steps is waiting or running. */
-  repairing(steps: readonly StepName[]): void {
-    this.#repairing = new Set(steps.map(keyOf));
+  repairing(steps: readonly StepName[], isRunning: boolean): void {
+    for (const step of steps) this.#repairing[isRunning ? 'add' : 'delete'](keyOf(step));
   }
 
   /** The steps were repaired. A repair by an operator isn't counted and resets the step's history. */
   repaired(steps: readonly StepName[], by: 'policy' | 'operator', now: number): void {
-    this.#repairing = new Set();
     const keys = new Set(steps.map(keyOf));
     this.#tracked = this.#tracked.filter((drift) => !keys.has(keyOf(drift)));
     for (const key of keys) {
@@ -114,7 +113,6 @@ export class DriftLedger {
 
   /** The repair of these steps failed and was rolled back. */
   failed(steps: readonly StepName[], message: string, now: number): void {
-    this.#repairing = new Set();
     for (const step of steps) {
       const history = this.#historyOf(keyOf(step), now);
       history.failures += 1;
@@ -127,7 +125,6 @@ export class DriftLedger {
   clear(): void {
     this.#tracked = [];
     this.#histories.clear();
-    this.#repairing = new Set();
   }
 
   /** Confirmed drift, for the report. */

@@ -2,14 +2,14 @@ import type { Logger } from '@shoal/common';
 import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
 import { disruptionOf } from '../drain/instances.js';
-import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import { backfillHostsLines } from '../steps/hosts-lines.js';
+import type { Workers } from '../workers/workers.js';
 import type { TrackedDrift } from './drift-ledger.js';
 import type { DriftRecord } from './drift-record.js';
-import { byService, type DriftRepair } from './drift-repair.js';
+import type { DriftRepair } from './drift-repair.js';
 import { mayRepairNow } from './repair-turn.js';
 
 export interface DriftWatchOptions {
@@ -17,7 +17,7 @@ export interface DriftWatchOptions {
   readonly drift: DriftRecord;
   readonly repair: DriftRepair;
   readonly inForce: RenderedInForce;
-  readonly loop: ConvergeLoop;
+  readonly workers: Workers;
   readonly facts: () => TemplateFacts;
   readonly stop: AgentStop;
   readonly logger: Logger;
@@ -66,23 +66,30 @@ export class DriftWatch {
   }
 
   async #look(): Promise<void> {
-    const { host, drift, repair, inForce, loop, stop } = this.#options;
-    const before = loop.quiet;
-    if (before === undefined) return;
+    const { host, drift, repair, inForce, workers, stop } = this.#options;
+    const before = new Map(host.state.current.services.map(({ name }) => [name, workers.of(name).quiet]));
+    // An attempt may cause differences.
+    const isQuiet = (name: string): boolean =>
+      before.get(name) !== undefined && before.get(name) === workers.of(name).quiet;
     const now = host.clock.now();
     const thorough = now - this.#thoroughAt >= thoroughMs;
     if (thorough) this.#thoroughAt = now;
     const { suspected } = drift;
-    const services = await inForce.services();
-    await backfillHostsLines(host.state, services);
-    const found = await drift.find(services, thorough ? 'all' : suspected);
-    // An attempt may have caused these differences, or the agent cut off checks while stopping.
-    if (loop.quiet !== before || stop.stopping.aborted) return;
-    drift.remember(found, services);
+    const checked = (await inForce.services()).filter(({ name }) => isQuiet(name));
+    await backfillHostsLines(host.state, checked);
+    const found = await drift.find(checked, thorough ? 'all' : suspected);
+    // The agent cuts off checks while it stops.
+    if (stop.stopping.aborted) return;
+    const services = checked.filter(({ name }) => isQuiet(name));
+    drift.remember(
+      found.filter(({ service }) => isQuiet(service)),
+      services,
+    );
     this.#noteNodes();
-    for (const steps of byService(drift.due())) {
-      const service = services.find(({ name }) => name === steps[0]?.service);
-      if (service !== undefined && this.#mayRepair(service, steps)) repair.byPolicy(steps);
+    const due = drift.due();
+    for (const service of services) {
+      const steps = due.filter((step) => step.service === service.name);
+      if (steps.length > 0 && this.#mayRepair(service, steps)) repair.byPolicy(service.name, steps);
     }
     drift.publish();
   }

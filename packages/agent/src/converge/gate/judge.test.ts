@@ -174,9 +174,9 @@ t.test('time in which something was tried and taken back is left out of the minu
   t.strictSame(good(1_000_000), [[940, 1000]], 'nothing was');
   tried.begins('web', 1_000_500);
   tried.begins('web', 1_002_000);
-  tried.failed(1_010_300);
+  tried.failed(['web'], 1_010_300);
   tried.begins('api', 1_010_300);
-  tried.succeeded(1_010_400, false);
+  tried.succeeded(['api'], 1_010_400, false);
   // What was logged late belongs to it as well.
   t.strictSame(good(1_012_000), [[940, 1000]]);
   t.strictSame(good(1_030_000), [
@@ -186,16 +186,16 @@ t.test('time in which something was tried and taken back is left out of the minu
   t.strictSame(good(1_100_000), [[1040, 1100]]);
   // Another revision serves from 1100 on, and is undone at 1130 since other nodes failed.
   tried.begins('web', 1_100_000);
-  tried.succeeded(1_103_000, false);
+  tried.succeeded(['web'], 1_103_000, false);
   tried.begins('web', 1_125_000);
-  tried.succeeded(1_130_000, true);
+  tried.succeeded(['web'], 1_130_000, true);
   t.strictSame(good(1_135_000), [
     [1131, 1135],
     [1044, 1100],
   ]);
   t.strictSame(tried.goodTime('other', 5000), [{ from: 0, until: 5000 }], 'a host that was just started');
   tried.begins('web', 0);
-  tried.failed(2_000_000);
+  tried.failed(['web'], 2_000_000);
   t.strictSame(good(2_000_500), [], 'an agent that came back in the midst of it knows no good time');
   t.end();
 });
@@ -236,7 +236,7 @@ function tryAgain(times: number, share: (attempt: number) => number, rules: Gate
       if (judgment.verdict === 'fail') {
         // Its undoing takes time, too.
         serve(3000, share(attempt));
-        tried.failed(now);
+        tried.failed(['web'], now);
         serve(4000, 0);
       }
       return judgment.verdict === 'fail' ? judgment.failure.message : judgment.verdict;

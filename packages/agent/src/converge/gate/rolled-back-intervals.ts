@@ -27,22 +27,26 @@ export class RolledBackIntervals {
     if (!this.#begun.has(service)) this.#begun.set(service, at);
   }
 
-  /** The attempt was rolled back. */
-  failed(at: number): void {
-    for (const [service, from] of this.#begun) this.#add(service, { from, until: at });
-    this.#begun.clear();
+  /** The attempt of these services was rolled back. */
+  failed(services: readonly string[], at: number): void {
+    for (const [service, from] of this.#take(services)) this.#add(service, { from, until: at });
   }
 
   /**
    * The attempt succeeded. `isRollback`: it restored an earlier revision, so the previous configuration counts
    * as rolled back.
    */
-  succeeded(at: number, isRollback: boolean): void {
-    for (const [service, from] of this.#begun) {
+  succeeded(services: readonly string[], at: number, isRollback: boolean): void {
+    for (const [service, from] of this.#take(services)) {
       if (isRollback) this.#add(service, { from: this.#changed.get(service) ?? from, until: at });
       this.#changed.set(service, from);
     }
-    this.#begun.clear();
+  }
+
+  #take(services: readonly string[]): [string, number][] {
+    const begun = [...this.#begun].filter(([service]) => services.includes(service));
+    for (const [service] of begun) this.#begun.delete(service);
+    return begun;
   }
 
   #add(service: string, interval: Interval): void {

@@ -69,7 +69,7 @@ export function imagesOf(
   return {
     directory,
     keep: (name) =>
-      state.update({ images: withFetched(state.current.images ?? [], service, name, clock.now()) }),
+      state.update(({ images = [] }) => ({ images: withFetched(images, service, name, clock.now()) })),
   };
 }
 

@@ -8,7 +8,7 @@ import { removeImage } from './podman.js';
 
 export interface ImageCleanupOptions {
   readonly host: Pick<HostAccess, 'state' | 'clock' | 'run' | 'paths'>;
-  /** Runs a job while no attempt does, and calls `update` afterwards. */
+  /** Runs a job between revisions, and calls `update` afterwards. */
   readonly enqueue: (job: () => Promise<undefined>) => void;
   /** Aborts when the agent stops. */
   readonly stopping: AbortSignal;
@@ -65,7 +65,7 @@ export class ImageCleanup {
     });
   }
 
-  /** Only one, so that changes of members don't wait for long. */
+  /** Only one, so that a revision doesn't wait for long. */
   async #removeOne(): Promise<undefined> {
     const { host, logger, stopping } = this.#options;
     const {

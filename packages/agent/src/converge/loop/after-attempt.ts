@@ -1,15 +1,14 @@
 import { formatDuration, type Logger, type Manifest, redactTexts } from '@shoal/common';
 import type { SecretStore } from '../../trust/secrets/secret-store.js';
-import { observedServices } from '../attempt/observed-changes.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
+import type { AgentStop } from '../context/agent-stop.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import type { Progress } from '../context/progress.js';
-import type { Drains } from '../drain/drains.js';
 import type { ImageCleanup } from '../images/image-cleanup.js';
 import type { Outcome } from '../model/outcome.js';
-import type { NodeTasks } from '../tasks/node-tasks.js';
-import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import type { RenderingCache } from '../render/rendering-cache.js';
+import type { Workers } from '../workers/workers.js';
 import { forgetMissingClaims } from '../written/claims.js';
 import { deleteSecretFiles } from '../written/delete-secrets.js';
 import type { ScheduledRetry } from './retry-schedule.js';
@@ -18,17 +17,17 @@ interface Deps {
   readonly host: HostAccess;
   readonly secrets: SecretStore;
   readonly supply: NodeSupply;
-  readonly drains: Drains;
-  readonly tasks: NodeTasks;
+  readonly workers: Workers;
+  readonly renderings: RenderingCache;
   readonly images: ImageCleanup;
-  readonly watcher: ServiceWatcher;
   readonly progress: Progress;
   readonly listener: ConvergeListener;
+  readonly stop: AgentStop;
   readonly logger: Logger;
 }
 
 /**
- * Brings everything that depends on the services in force up to date after an attempt, and reports it. `outcome`:
+ * Deletes what the services in force no longer need after a task of the loop, and reports the result. `outcome`:
  * undefined if there was nothing to do. `offered`: the last offered manifest. `postponed`: what will be retried.
  */
 export async function afterAttempt(
@@ -37,26 +36,18 @@ export async function afterAttempt(
   offered: Manifest | undefined,
   postponed: ScheduledRetry | undefined,
 ): Promise<void> {
-  const { host, secrets, supply, drains, images, watcher, progress, listener, logger } = deps;
-  progress.end();
+  const { host, supply, workers, renderings, images, progress, listener } = deps;
+  progress.endRevision();
   if (outcome?.kind === 'interrupted') return;
-  drains.endAll();
-  drains.stop(host.state.current.stopped ?? []);
-  deps.tasks.watch();
   if (!host.state.current.isLost) await deleteSecrets(deps, offered);
   if (outcome?.kind === 'done') await forgetMissingClaims(host, true);
-  if (outcome?.kind === 'failed') {
-    logger.warn(redactTexts(outcome.failure, secrets.redactor), 'applying the configuration failed');
-  }
   if (outcome?.kind === 'postponed' && postponed !== undefined) reportRetry(deps, postponed);
-  const { services, running } = host.state.current;
-  if (outcome?.kind === 'done') logger.info(running, 'configuration applied');
-  await supply.tidy();
-  if (outcome !== undefined) {
-    await watcher.watch(services);
-    listener.observedChanged(observedServices(host.state.current));
-  }
-  await images.update(postponed !== undefined);
+  // A worker may use files that aren't in force yet. The last one to finish asks for another task.
+  if (workers.isIdle && !deps.stop.stopping.aborted)
+    await renderings.pause(async () => {
+      await supply.tidy();
+      await images.update(postponed !== undefined);
+    });
   listener.reportChanged();
 }
 

@@ -1,19 +1,17 @@
-import { Backoff, type BackoffLimits, hasCode, type Logger, type Manifest } from '@shoal/common';
+import type { BackoffLimits, Logger, Manifest } from '@shoal/common';
 import type { Attempts } from '../attempt/attempts.js';
-import type { BackgroundUpdates } from '../attempt/background-updates.js';
-import { cleanUpAfter } from '../attempt/clean-up.js';
-import { confidentialServices, Journal } from '../attempt/journal.js';
-import { dropSideAttempts } from '../attempt/side-attempt.js';
+import { unexpectedFailure } from '../attempt/conclude.js';
+import type { Journal } from '../attempt/journal.js';
+import { openLeftJournals } from '../attempt/left-journals.js';
 import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
-import { neverSuperseded } from '../context/signals.js';
 import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
-import { StepFailed } from '../model/step-failed.js';
-import type { ChangedFacts } from './changed-facts.js';
-import { FactsSchedule } from './facts-schedule.js';
+import type { Job } from '../workers/service-worker.js';
+import type { Workers } from '../workers/workers.js';
 import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
 import { RetrySchedule, type ScheduledRetry } from './retry-schedule.js';
+import type { ServiceUpdates } from './service-updates.js';
 
 export interface LoopOptions {
   readonly host: Pick<HostAccess, 'state' | 'paths' | 'clock'>;
@@ -21,48 +19,33 @@ export interface LoopOptions {
   readonly logger: Logger;
   /** Waits between retries after temporary failures. Default: 5 s to 2 minutes. */
   readonly retry?: BackoffLimits | undefined;
-  /** How long to collect changed facts, in milliseconds. */
-  readonly factsDelayMs: number;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
-  readonly backgroundUpdates: Pick<BackgroundUpdates, 'during' | 'factsChanged'>;
-  readonly supply: Pick<ServiceSupply, 'hasExpired'>;
-  readonly changedFacts: Pick<ChangedFacts, 'effectOn'>;
+  readonly workers: Pick<Workers, 'of' | 'idle'>;
+  readonly updates: Pick<ServiceUpdates, 'complete' | 'replaceExpired'>;
+  readonly supply: Pick<ServiceSupply, 'withExpired'>;
   readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: ScheduledRetry) => Promise<void>;
 }
 
-/** A task of another part. `superseded` aborts when another manifest is requested. */
-export type Job = (superseded: AbortSignal) => Promise<Outcome | undefined>;
-
-/** How often to check a service that is waiting for its turn to restart, in milliseconds. */
-const turnIntervalMs = 1000;
-const fullDiskRetryMs = 10_000;
-/** Waits between failed updates to changed facts, in milliseconds. They get long, because one may restart a service. */
-const factsRetry: BackoffLimits = { first: 5000, longest: 600_000 };
-/** How long to collect changed certificates, in milliseconds. */
-const supplyDelayMs = 100;
-
 /**
- * Runs one task at a time: first an unfinished attempt of an earlier agent, then the latest offer, a due
- * retry, changed facts, and finally other jobs. `BackgroundUpdates` applies the facts that change during a task.
+ * Runs what concerns the whole node, one task at a time: first an unfinished revision of an earlier agent, then the
+ * latest offer, a due retry, and finally cleanups. Everything else is for the workers.
  */
 export class ConvergeLoop {
   readonly #options: LoopOptions;
   /** Holds an offer that will be retried. */
   readonly #retrySchedule: RetrySchedule;
-  readonly #factsSchedule: FactsSchedule;
-  readonly #factsBackoff: Backoff;
-  /** An attempt of an earlier agent. */
+  /** The attempts of an earlier agent. */
+  #left: Journal[] = [];
   #unfinished: Journal | undefined;
   #offer: PendingOffer | undefined;
   #lastOffer: PendingOffer | undefined;
-  #factsDue = false;
   /**
    * A manifest was just applied, but members may have changed meanwhile, so it has to be rendered once more.
    */
   #completes = false;
   #jobs: Job[] = [];
-  #works = 0;
   #processedAttempt = 0;
+  #isStarted = false;
   #stopped = false;
   #working: Promise<void> | undefined;
   /**
@@ -72,38 +55,36 @@ export class ConvergeLoop {
 
   constructor(options: LoopOptions) {
     this.#options = options;
-    this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.run(), options.retry);
-    this.#factsBackoff = new Backoff(options.retry ?? factsRetry);
-    this.#factsSchedule = new FactsSchedule(options.factsDelayMs, () => {
-      this.#factsDue = true;
-      options.backgroundUpdates.factsChanged();
-      this.run();
-    });
+    this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.#run(), options.retry);
   }
 
-  /** Reads an unfinished attempt of an earlier agent; `run` resumes it. */
-  async open(): Promise<Journal | undefined> {
-    const { host, secrets, logger } = this.#options;
-    const { state, paths } = host;
-    await dropSideAttempts(host, secrets, logger);
-    const journal = await Journal.open(paths.attempt, (begin) => ({
-      encryption: secrets,
-      services: confidentialServices(begin.manifest, state.current.services),
-    }));
-    if (journal === undefined) return undefined;
-    if (journal.begin.id === state.current.endedAttempt) {
-      await cleanUpAfter(journal, logger);
-      return undefined;
+  /** Reads the unfinished attempts of an earlier agent. */
+  async open(): Promise<readonly Journal[]> {
+    this.#left = await openLeftJournals(this.#options);
+    this.#unfinished = this.#left.find(({ begin }) => begin.service === undefined);
+    return this.#left;
+  }
+
+  /** Resumes those attempts, and then takes offers. */
+  start(): void {
+    const { workers, attempts, logger } = this.#options;
+    for (const journal of this.#left) {
+      const { service } = journal.begin;
+      if (service === undefined) continue;
+      void workers
+        .of(service)
+        .run((superseded) => attempts.resume(journal, superseded))
+        .catch((err: unknown) => logger.error({ err, service }, 'resuming failed unexpectedly'));
     }
-    this.#unfinished = journal;
-    return journal;
+    this.#isStarted = true;
+    this.#run();
   }
 
   offer(offer: PendingOffer): void {
     this.#offer = offer;
     this.#lastOffer = offer;
     this.#supersede();
-    this.run();
+    this.#run();
   }
 
   /** The last offer since the agent started. */
@@ -120,25 +101,15 @@ export class ConvergeLoop {
     this.#currentTask?.superseded.abort(offer.hash);
   }
 
-  /** Starts to follow members and lease. One change is assumed, because the agent was away. */
-  followFacts(): void {
-    this.#factsSchedule.start();
-  }
-
-  /** Members or lease changed. They are compared with what is in force after a short delay. */
-  factsChanged(): void {
-    this.#factsSchedule.changed();
-  }
-
-  /** Certificates or challenges changed. Somebody may be waiting for them, and they don't flap like members. */
-  supplyChanged(): void {
-    this.#factsSchedule.lookIn(Math.min(supplyDelayMs, this.#options.factsDelayMs));
+  /** Has `afterAttempt` called soon. */
+  tidy(): void {
+    if (this.#jobs.length === 0) this.enqueue(async () => undefined);
   }
 
   /** Runs the job when nothing else is left to do. */
   enqueue(job: Job): void {
     this.#jobs.push(job);
-    this.run();
+    this.#run();
   }
 
   /** Like `enqueue`, and resolves with the job's result. */
@@ -177,46 +148,34 @@ export class ConvergeLoop {
     return this.#retrySchedule.current;
   }
 
-  /** Changes after every task; undefined while one is running. */
-  get quiet(): number | undefined {
-    return this.#working === undefined ? this.#works : undefined;
-  }
-
-  /** Starts nothing new, and resolves when the current task has ended. */
+  /** Starts nothing new, and resolves when the current task and all workers have ended. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#factsSchedule.stop();
     this.#retrySchedule.clear();
     await this.#working;
     this.#retrySchedule.clear();
-    await this.#unfinished?.close();
+    await this.#options.workers.idle();
+    for (const journal of this.#left) await journal.close();
   }
 
   /** Works until nothing is left to do. */
-  run(): void {
-    if (this.#working !== undefined || this.#stopped) return;
-    this.#works += 1;
+  #run(): void {
+    if (this.#working !== undefined || !this.#isStarted || this.#stopped) return;
     this.#working = this.#work().finally(() => {
       this.#working = undefined;
-      if (this.#unfinished || this.#offer || this.#factsDue || this.#jobs.length > 0) this.run();
+      if (this.#unfinished || this.#offer || this.#jobs.length > 0) this.#run();
     });
   }
 
   async #work(): Promise<void> {
+    const { logger } = this.#options;
     while (!this.#stopped) {
       const next = this.#next();
       if (next === undefined) return;
       try {
-        const { backgroundUpdates } = this.#options;
-        const task = backgroundUpdates.during(next, this.#currentTask?.superseded.signal ?? neverSuperseded);
-        if (this.#factsDue) backgroundUpdates.factsChanged();
-        const outcome = await task;
-        // Drift is detected again, but changed members aren't reported twice.
-        if (outcome?.kind === 'superseded') this.#factsDue = true;
-        await this.#afterAttempt(outcome);
-      } catch (thrown) {
-        this.#options.logger.error({ err: thrown }, 'applying the configuration failed unexpectedly');
-        await this.#settleAfter(thrown);
+        await this.#afterAttempt(await next().catch((thrown: unknown) => unexpectedFailure(thrown, logger)));
+      } catch (err) {
+        logger.error({ err }, 'cleaning up after a change failed');
       } finally {
         this.#currentTask = undefined;
       }
@@ -225,16 +184,6 @@ export class ConvergeLoop {
 
   #afterAttempt(outcome: Outcome | undefined): Promise<void> {
     return this.#options.afterAttempt(outcome, this.#lastOffer?.manifest, this.postponed);
-  }
-
-  /** Even after an unexpected error, drained services must be released and the report updated. */
-  async #settleAfter(thrown: unknown): Promise<void> {
-    const { failure } = StepFailed.of('', 'converge', thrown);
-    try {
-      await this.#afterAttempt({ kind: 'failed', failure: { ...failure, undone: false } });
-    } catch (error) {
-      this.#options.logger.error({ err: error }, 'the services are not monitored');
-    }
   }
 
   /** Returns what aborts when a manifest with other content is requested. */
@@ -270,15 +219,16 @@ export class ConvergeLoop {
       return () => this.#take({ ...again, retryFailed: true }, superseded);
     }
     const superseded = this.#startTask(host.state.current.running?.hash);
-    if (!this.#factsDue && !this.#completes) {
+    if (!this.#completes) {
       const job = this.#jobs.shift();
       return job === undefined ? undefined : () => job(superseded);
     }
-    this.#factsDue = false;
-    return () =>
-      this.#followFacts(superseded).finally(() => {
+    return async () => {
+      await this.#options.updates.complete(superseded).finally(() => {
         this.#completes = false;
       });
+      return undefined;
+    };
   }
 
   async #take(offer: PendingOffer, superseded: AbortSignal): Promise<Outcome | undefined> {
@@ -291,8 +241,10 @@ export class ConvergeLoop {
       return undefined;
     }
     // Without a wait here, no report calls the node idle between an offer and its attempt.
-    if (this.#options.supply.hasExpired() && (await this.#replaceExpired())?.kind === 'interrupted')
-      return { kind: 'interrupted' };
+    if (this.#options.supply.withExpired().length > 0) {
+      await this.#options.updates.replaceExpired();
+      if (this.#stopped) return { kind: 'interrupted' };
+    }
     const { retryFailed: _, ...given } = offer;
     const begin = { ...given, purpose: 'manifest', revision: offer.manifest.revision } as const;
     const outcome = await attempts.begin(begin, superseded);
@@ -300,40 +252,10 @@ export class ConvergeLoop {
     return this.#ended(offer, outcome);
   }
 
-  /** Comes before a manifest, whose rollback would restore the expired certificates. */
-  async #replaceExpired(): Promise<Outcome | undefined> {
-    while (this.#options.supply.hasExpired()) {
-      const outcome = await this.#followFacts(neverSuperseded, { onlyRescue: true });
-      if (outcome?.kind !== 'done') return outcome;
-    }
-    return undefined;
-  }
-
   /** Schedules a retry for a temporary failure. Any other outcome cancels it. */
   #ended(offer: PendingOffer, outcome: Outcome): Outcome {
     if (outcome.kind === 'postponed' && !this.#stopped) this.#retrySchedule.failed(offer, outcome.failure);
     else this.#retrySchedule.clear();
-    return outcome;
-  }
-
-  async #followFacts(superseded: AbortSignal, { onlyRescue = false } = {}): Promise<Outcome | undefined> {
-    const { host, changedFacts, attempts } = this.#options;
-    const { manifest, running } = host.state.current;
-    if (manifest === null || running === null) return undefined;
-    const { isDue, isRescue, later, changesInMs } = await changedFacts.effectOn(manifest);
-    if (changesInMs !== undefined) this.#factsSchedule.lookAgainIn(changesInMs);
-    if (later.length > 0) this.#factsSchedule.lookIn(turnIntervalMs);
-    if (!isDue && later.length === 0) this.#factsBackoff.reset();
-    if (!isDue || (onlyRescue && !isRescue)) return undefined;
-    const outcome = await attempts.begin(
-      { purpose: 'facts', ...running, manifest, later },
-      isRescue ? neverSuperseded : superseded,
-    );
-    // Changed members aren't reported twice, so nothing else would repeat this attempt.
-    if (outcome.kind === 'failed') {
-      const isDiskFull = hasCode(outcome.failure, 'disk-full');
-      this.#factsSchedule.lookIn(isDiskFull ? fullDiskRetryMs : this.#factsBackoff.next());
-    } else this.#factsBackoff.reset();
     return outcome;
   }
 }

@@ -89,7 +89,7 @@ t.test('a node that stays out holds nobody up for ever', (t) => {
   const members = [{ name: 'a', tags: { svc: 'gw:h', drain: 'gw' } }];
   const at = (now: number): boolean => scheduler.mayRestartNow({ ...asked, members, now });
   t.same([at(0), at(30_000), at(59_999), at(60_000)], [false, false, false, true]);
-  scheduler.keep([]);
+  scheduler.forget('gw');
   t.notOk(at(70_000), 'the next change begins anew');
   t.ok(new RestartScheduler().mayRestartNow({ ...asked, members: [], now: 0 }), 'nobody else runs it');
   t.end();

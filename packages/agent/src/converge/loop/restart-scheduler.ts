@@ -59,10 +59,8 @@ export class RestartScheduler {
     return others.length === 0 || (!isBusy && quietMs >= rank * turnMs) || hadTheirTurn;
   }
 
-  /** Forgets all services except these, which are waiting or about to restart. */
-  keep(services: readonly string[]): void {
-    for (const service of this.#waiting.keys()) {
-      if (!services.includes(service)) this.#waiting.delete(service);
-    }
+  /** The service no longer waits. */
+  forget(service: string): void {
+    this.#waiting.delete(service);
   }
 }

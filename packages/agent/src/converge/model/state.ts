@@ -195,6 +195,8 @@ export interface ConvergeState {
   readonly recalled?: readonly ServiceStatus[] | undefined;
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
+  /** The same for the attempts of workers, by service. Absent: none. */
+  readonly endedChanges?: Readonly<Record<string, string>>;
 }
 
 /** Whether the service is in force exactly as it is rendered now, so it already passed its gate. */
@@ -211,6 +213,16 @@ export function hasNewPrimary({ name, primaries }: RenderedService, state: Conve
 /** Whether an operator has stopped the service. */
 export function isStopped(service: string, { stopped = [] }: ConvergeState): boolean {
   return stopped.includes(service);
+}
+
+/** The change that records whether an operator has stopped a service. */
+export function setStopped(
+  service: string,
+  isToStop: boolean,
+): (state: ConvergeState) => { stopped: readonly string[] } {
+  return ({ stopped = [] }) => ({
+    stopped: [...stopped.filter((name) => name !== service), ...(isToStop ? [service] : [])],
+  });
 }
 
 /** The change that records what a service's process runs with; undefined: it has none. */

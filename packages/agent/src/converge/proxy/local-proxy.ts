@@ -44,7 +44,7 @@ export const noPrimary = 'no primary';
 
 /** Explains a failed request for a proxy's status. */
 export function proxyProblem({ service, unit, checkPort }: WatchedProxy, detail: string): string {
-  return detail.endsWith(noPrimary)
+  return detail === noPrimary
     ? `its proxy finds no primary of ${service}. Check that service, and that this node can reach port ${checkPort} of its nodes`
     : `its proxy to ${service} doesn't answer. Restart it on the node: systemctl restart ${unit}`;
 }

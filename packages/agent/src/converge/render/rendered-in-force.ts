@@ -1,6 +1,7 @@
 import type { Logger } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
 import type { RenderedService } from '../model/rendered.js';
+import { isInForce } from '../model/state.js';
 import type { HostRendering } from './host-rendering.js';
 
 /**
@@ -21,7 +22,16 @@ export class RenderedInForce {
 
   /** These services were applied. */
   set(services: readonly RenderedService[]): void {
-    this.#known = services;
+    const others = this.#known.filter((old) => services.every(({ name }) => name !== old.name));
+    const all = [...others, ...services];
+    this.#known = this.#host.state.current.services.flatMap(
+      ({ name }) => all.find((one) => one.name === name) ?? [],
+    );
+  }
+
+  /** Undefined if this agent hasn't rendered the service as it is in force. */
+  find(name: string): RenderedService | undefined {
+    return this.#known.find((one) => one.name === name && isInForce(one, this.#host.state.current));
   }
 
   /**
@@ -30,16 +40,15 @@ export class RenderedInForce {
    */
   async services(): Promise<readonly RenderedService[]> {
     const { manifest, services } = this.#host.state.current;
-    const digests = new Set(services.map(({ digest }) => digest));
-    const isInForce = ({ digest }: RenderedService): boolean => digests.has(digest);
-    const known = this.#known.filter(isInForce);
+    const isCurrent = (service: RenderedService): boolean => isInForce(service, this.#host.state.current);
+    const known = this.#known.filter(isCurrent);
     if (manifest === null || known.length === services.length) return known;
     try {
       const { services: rendered } = await this.#rendering.render(manifest);
-      this.#known = rendered.filter(isInForce);
+      this.set(rendered.filter(isCurrent));
     } catch (thrown) {
       this.#logger.debug({ err: thrown }, 'the current configuration cannot be rendered');
     }
-    return this.#known;
+    return this.#known.filter(isCurrent);
   }
 }

@@ -31,8 +31,7 @@ export function buildReport(deps: ReportDeps): NodeReport {
   const { running, failed, evidence = [], services, recalled } = host.state.current;
   const { awaits, completes, lastOffer, postponed } = loop;
   // With work waiting, the node isn't idle: that work may replace what is running.
-  const phase =
-    progress.phase === 'idle' && (awaits !== undefined || completes) ? 'converging' : progress.phase;
+  const phase = progress.current?.phase ?? (awaits !== undefined || completes ? 'converging' : 'idle');
   const lastFailed = failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
   const certificates = follow.certificates.map(({ service, path, expiresAt }) => ({
     service,
@@ -51,7 +50,7 @@ export function buildReport(deps: ReportDeps): NodeReport {
     state: phase !== 'idle' ? names[phase] : lastFailed ? 'FAILED' : 'IDLE',
     services: recalled === undefined ? watcher.statuses() : [...recalled],
     evidence: [...evidence],
-    convergingHash: phase === 'idle' ? '' : (awaits ?? progress.hash),
+    convergingHash: phase === 'idle' ? '' : (awaits ?? progress.current?.hash ?? running?.hash ?? ''),
     draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],
     ...(drains.extraTimeMs > 0 && { extraTimeMs: drains.extraTimeMs }),
     retry: postponed === undefined ? null : retryOf(postponed),

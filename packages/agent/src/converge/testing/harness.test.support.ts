@@ -36,7 +36,7 @@ export interface TestHost {
   offer(manifest: Manifest, retryFailed?: boolean, gate?: GatePolicy): string;
   /** Offers it and waits for its outcome. */
   converge(manifest: Manifest, retryFailed?: boolean, gate?: GatePolicy): Promise<NodeReport>;
-  /** Waits for the end of the changes that have begun. The report alone says `IDLE` during side attempts. */
+  /** Waits for the end of the changes that have begun. The report leaves out those that began before a revision. */
   settled(): Promise<void>;
   /** Kinds of events, as `step:kind`. */
   kinds(): string[];
@@ -104,10 +104,10 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     membersFrozen: false,
     lease,
     settled: async () => {
-      const { sideAttempts } = convergePaths(dataDir);
+      const { workers } = convergePaths(dataDir);
       await until(
         'the end of the changes',
-        async () => (await listIfExists(sideAttempts)).length === 0 && converger.report().state === 'IDLE',
+        async () => (await listIfExists(workers)).length === 0 && converger.report().state === 'IDLE',
       );
     },
     kinds: () => events.map(({ step, kind }) => `${step}:${kind}`),

@@ -81,19 +81,19 @@ export class ServiceWatcher {
     this.#listener = options.listener;
   }
 
-  /** Replaces the list of services in force. The known state of those that stay is kept. */
-  async watch(services: readonly ServiceInForce[]): Promise<void> {
-    this.stop();
-    this.#watched = new Map(services.map((service) => [service.name, this.#renewed(service)]));
-    await Promise.all([...this.#watched.values()].map((watched) => this.#start(watched)));
-  }
-
-  /** The same for one service. */
-  async replace(service: ServiceInForce): Promise<void> {
-    this.#watched.get(service.name)?.stop.abort();
-    const watched = this.#renewed(service);
-    this.#watched.set(service.name, watched);
-    await this.#start(watched);
+  /** Watches the selected services as they are in this list, or no longer. The known state of those that stay is kept. */
+  async watch(
+    services: readonly ServiceInForce[],
+    isSelected: (name: string) => boolean = () => true,
+  ): Promise<void> {
+    const renewed = services.filter(({ name }) => isSelected(name)).map((service) => this.#renewed(service));
+    for (const [name, { stop }] of this.#watched) if (isSelected(name)) stop.abort();
+    const others = [...this.#watched.values()].filter(({ service }) => !isSelected(service.name));
+    const order = new Map(services.map(({ name }, index) => [name, index]));
+    const rank = ({ service }: Watched): number => order.get(service.name) ?? order.size;
+    const all = [...renewed, ...others].toSorted((a, b) => rank(a) - rank(b));
+    this.#watched = new Map(all.map((watched) => [watched.service.name, watched]));
+    await Promise.all(renewed.map((watched) => this.#start(watched)));
   }
 
   #renewed(service: ServiceInForce): Watched {

@@ -40,15 +40,21 @@ export async function recordClaims(
  * Forgets what was rolled back or deleted, because somebody else may create it later. After a success, only the paths
  * of removed services are checked: that is cheap, and a unit that hasn't run yet has no directories.
  */
-export async function forgetMissingClaims({ state, run }: Host, isSuccess: boolean): Promise<void> {
+export async function forgetMissingClaims(
+  { state, run }: Host,
+  isSuccess: boolean,
+  only?: readonly string[],
+): Promise<void> {
   for (const [service, claims] of Object.entries(state.current.claims ?? {})) {
+    if (only?.includes(service) === false) continue;
     if (isSuccess && state.current.services.some(({ name }) => name === service)) continue;
     const left: Claim[] = [];
     for (const claim of claims)
       if ((isSuccess && claim.kind === 'user') || (await exists(claim, run))) left.push(claim);
     if (left.length === claims.length) continue;
-    const { [service]: _, ...others } = state.current.claims ?? {};
-    await state.remember({ claims: left.length === 0 ? others : { ...others, [service]: left } });
+    await state.remember(({ claims: { [service]: _, ...others } = {} }) => ({
+      claims: left.length === 0 ? others : { ...others, [service]: left },
+    }));
   }
 }
 

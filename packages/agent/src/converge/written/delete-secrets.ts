@@ -6,7 +6,7 @@ import { secretPaths } from './written-files.js';
 
 /**
  * Deletes the files with secrets that Shoal wrote for services that are no longer in force, and their copies. Files that
- * another service uses stay. Call this between attempts, because a rollback needs the files. Safe to repeat.
+ * another service uses stay. Call this between revisions, because a rollback needs the files. Safe to repeat.
  */
 export async function deleteSecretFiles({
   state,
@@ -22,6 +22,6 @@ export async function deleteSecretFiles({
       await deleteCopies(path, paths.service(service));
     }
     const others = Object.fromEntries(Object.entries(files).filter(([, file]) => file.secret !== true));
-    await state.update({ written: { ...state.current.written, [service]: others } });
+    await state.update(({ written }) => ({ written: { ...written, [service]: others } }));
   }
 }

@@ -1,0 +1,191 @@
+import type { Logger } from '@shoal/common';
+import { coded, redactTexts } from '@shoal/common';
+import type { HostAccess } from '../context/host-access.js';
+import { attemptSignals, Interrupted, neverSuperseded, Superseded, unlessFor } from '../context/signals.js';
+import type { Outcome } from '../model/outcome.js';
+import type { RenderedService } from '../model/rendered.js';
+import type { ConvergeState, Failure } from '../model/state.js';
+import { isInForce, setStopped } from '../model/state.js';
+import { StepFailed } from '../model/step-failed.js';
+import type { HostRendering, Rendering } from '../render/host-rendering.js';
+import type { RenderedInForce } from '../render/rendered-in-force.js';
+import { forgetMissingClaims, recordClaims } from '../written/claims.js';
+import { withoutDigests, withWritten } from '../written/written-files.js';
+import { runAttempt } from './attempt.js';
+import type { AttemptContext } from './attempt-context.js';
+import { cleanUpAfter } from './clean-up.js';
+import type { AttemptBegin, Journal } from './journal.js';
+import { triggerOf } from './journal.js';
+import { keepMigrated } from './keep-migrated.js';
+import { keepOutAgain, releaseKeptOut } from './kept-out.js';
+import { limitRollback, mixManifests, runningMix, withKept } from './kept-version.js';
+import { markEnded, newState } from './new-state.js';
+import { waitForOrphan } from './orphan.js';
+import { rediscoverServices } from './rediscover.js';
+import { isInScope } from './selection.js';
+import { triggers } from './triggers.js';
+import { undoAttempt } from './undo.js';
+
+/** What commits or rolls back an attempt. */
+export interface ConcludeDeps {
+  readonly host: HostAccess;
+  readonly rendering: HostRendering;
+  /** Receives what an attempt applied. */
+  readonly inForce: RenderedInForce;
+  readonly logger: Logger;
+}
+
+/** After this many resumes, the attempt itself is probably what kills the agent or the host. */
+const mostResumes = 5;
+
+/** Runs an attempt until its outcome is on disk. `rendered`: what to apply; default: a new rendering. */
+export async function conclude(
+  attempt: AttemptContext,
+  deps: ConcludeDeps,
+  rendered?: Rendering,
+): Promise<Outcome> {
+  try {
+    await apply(attempt, deps, rendered);
+    return { kind: 'done' };
+  } catch (thrown) {
+    if (thrown instanceof Interrupted) return interrupted(attempt);
+    const { failure } = StepFailed.of(attempt.journal.begin.service ?? '', 'commit', thrown);
+    return rollBack(thrown instanceof Superseded ? abandoned : { ...failure, undone: false }, attempt, deps);
+  }
+}
+
+/** The same for an attempt or rollback that an earlier agent has left. */
+export async function concludeLeft(attempt: AttemptContext, deps: ConcludeDeps): Promise<Outcome> {
+  const { journal, host, signals, tried } = attempt;
+  for (const command of journal.commands()) await waitForOrphan(command, host.clock, signals.stopping);
+  if (signals.stopping.aborted) return interrupted(attempt);
+  const failure = journal.failure();
+  if (failure === undefined && journal.timesResumed() >= mostResumes)
+    return rollBack(interruptedTooOften(journal), attempt, deps);
+  await journal.append({ kind: 'resumed' }).catch(() => {});
+  for (const { service } of journal.begun()) tried.begins(service, 0);
+  return failure ? rollBack(failure, attempt, deps) : conclude(attempt, deps);
+}
+
+async function apply(
+  attempt: AttemptContext,
+  deps: ConcludeDeps,
+  rendered: Rendering | undefined,
+): Promise<void> {
+  const { trigger, journal, host, workers, rendering, tried, redactor } = attempt;
+  const { begin } = journal;
+  await recallWritten(attempt, deps.rendering);
+  await releaseKeptOut(attempt);
+  const { manifest: present, running } = host.state.current;
+  const limited = begin.later && limitRollback(begin, host.state.current);
+  // Other services, and their secrets, may have changed since a worker's attempt began.
+  const wanted = begin.service === undefined ? begin.manifest : (present ?? begin.manifest);
+  const manifest = limited && present ? mixManifests(present, wanted, limited.later) : wanted;
+  const first = await rendering.load(manifest, rendered);
+  await rediscoverServices(first.services, attempt);
+  const evidence = redactTexts(await runAttempt(first, attempt), redactor());
+  await workers.lockAll();
+  if (workers.error !== undefined) throw workers.error;
+  const all = rendering.current ?? first;
+  const appliedIn = (state: ConvergeState): RenderedService[] =>
+    all.services.filter(
+      (one) =>
+        isInScope(one.name, begin) && (begin.service || workers.has(one.name) || isInForce(one, state)),
+    );
+  await host.state.update((state) => ({
+    ...newState(begin, { ...all, pools: rendering.poolsIn(state) }, appliedIn(state), state),
+    written: withWritten(state.written ?? {}, appliedIn(state), redactor()),
+    ...(limited && { ...runningMix(manifest), kept: limited.kept, failed: limited.failed }),
+    ...(triggers[trigger].isRelease && { evidence }),
+  }));
+  const isRollback = begin.service === undefined && begin.revision < (running?.revision ?? 0);
+  tried.succeeded(workers.names, host.clock.now(), isRollback);
+  deps.inForce.set(appliedIn(host.state.current));
+  await cleanUpAfter(journal, deps.logger);
+}
+
+/** An earlier version of the agent didn't record what it wrote, so that is rendered again. */
+async function recallWritten({ host, redactor }: AttemptContext, rendering: HostRendering): Promise<void> {
+  const before = host.state.current;
+  if (before.written !== undefined || before.manifest === null) return;
+  const services = (await rendering.render(before.manifest).catch(() => undefined))?.services ?? [];
+  for (const { name, steps } of services) await recordClaims(name, steps, host);
+  const paths = withoutDigests(withWritten({}, services, redactor()));
+  const same = services.filter((service) => isInForce(service, before));
+  await host.state.update(({ written }) => ({ written: written ?? withWritten(paths, same, redactor()) }));
+}
+
+async function rollBack(failure: Failure, failed: AttemptContext, deps: ConcludeDeps): Promise<Outcome> {
+  const attempt = { ...failed, signals: attemptSignals(failed.signals, neverSuperseded) };
+  const { trigger, journal, host, signals, progress, workers, tried } = attempt;
+  const { isRelease, isUpdate } = triggers[trigger];
+  if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
+  if (isRelease) await keepMigrated(failure, attempt, deps.rendering);
+  await keepOutAgain(attempt);
+  if (trigger === 'stop') await host.state.remember(setStopped(journal.begin.service ?? '', false));
+  const replaced = isUpdate
+    ? undefined
+    : unlessFor(host.state.current.running?.hash, failed.signals.superseded);
+  const rolledBack = await undoAttempt(failure, attempt, replaced).catch((thrown: unknown) =>
+    thrown instanceof Interrupted ? undefined : Promise.reject(thrown),
+  );
+  await workers.lockAll();
+  if (rolledBack === undefined || signals.ending.aborted) return interrupted(attempt);
+  const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
+  tried.failed(workers.names, host.clock.now());
+  await forgetMissingClaims(host, false, workers.names);
+  const outcome = await endFailed(journal.begin, untouched ? { ...rolledBack, untouched } : rolledBack, deps);
+  await journal.end(rolledBack.undone ? undefined : host.paths.unfinished);
+  return outcome;
+}
+
+/** Records an attempt's failure. Only that of a revision is reported to the controller, or retried if it is temporary. */
+export async function endFailed(
+  begin: AttemptBegin,
+  cause: Failure,
+  { host, logger }: ConcludeDeps,
+): Promise<Outcome> {
+  const { hash, revision, attempt = 0 } = begin;
+  const { isRelease } = triggers[triggerOf(begin)];
+  const { kept } = host.state.current;
+  const isPostponed = isRelease && cause.passing === true && cause.undone;
+  const failure = kept && isRelease && !isPostponed ? withKept(cause, kept) : cause;
+  // An abandoned attempt isn't a failure. Only a failed rollback has to be remembered.
+  const isSuperseded = failure.superseded === true && failure.undone && !failure.rollbackFailure;
+  const isRemembered = isRelease && !isSuperseded && !isPostponed;
+  const failed = isRemembered ? { failed: { hash, revision, attempt, failure } } : {};
+  const error = await host.state.remember((state) => ({ ...failed, ...markEnded(begin, state) }));
+  if (error !== undefined) logger.error({ err: error }, 'the failure of the attempt could not be saved');
+  if (isSuperseded) return { kind: 'superseded' };
+  return { kind: isPostponed ? 'postponed' : 'failed', failure };
+}
+
+/** The outcome after an error that belongs to no step. */
+export function unexpectedFailure(err: unknown, logger: Logger): Outcome {
+  logger.error({ err }, 'applying the configuration failed unexpectedly');
+  return { kind: 'failed', failure: { ...StepFailed.of('', 'converge', err).failure, undone: false } };
+}
+
+/** Name of an abandoned attempt in events and failures. */
+const supersededStep = 'superseded';
+
+const abandoned: Failure = {
+  service: '',
+  step: supersededStep,
+  ...coded('abandoned', {}),
+  output: '',
+  undone: false,
+  superseded: true,
+};
+
+async function interrupted({ journal, workers }: AttemptContext): Promise<Outcome> {
+  await workers.lockAll();
+  await journal.close();
+  return { kind: 'interrupted' };
+}
+
+function interruptedTooOften(journal: Journal): Failure {
+  const last = journal.begun().at(-1);
+  const text = coded('interrupted-too-often', { times: journal.timesResumed() + 1 });
+  return { service: last?.service ?? '', step: last?.step ?? 'begin', ...text, output: '', undone: false };
+}

@@ -1,0 +1,48 @@
+import type { Logger } from '@shoal/common';
+import { redactTexts } from '@shoal/common';
+import type { NodeSupply } from '../certificates/node-supply.js';
+import type { Outcome, Purpose } from '../model/outcome.js';
+import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import type { Workers } from '../workers/workers.js';
+import type { AttemptContext } from './attempt-context.js';
+import type { AttemptBegin } from './journal.js';
+import type { ObservedChanges } from './observed-changes.js';
+import { isInScope } from './selection.js';
+
+/** What depends on the services in force. */
+export interface SettleDeps {
+  readonly workers: Workers;
+  readonly watcher: ServiceWatcher;
+  readonly observed: ObservedChanges;
+  readonly supply: NodeSupply;
+  readonly drift: { attemptEnded(purpose: Purpose, outcome: Outcome): void };
+  readonly logger: Logger;
+}
+
+/** Ends what an attempt has announced, and watches its services again. Call it before their workers are released. */
+export async function settle(
+  begin: AttemptBegin,
+  outcome: Outcome,
+  attempt: Omit<AttemptContext, 'journal'>,
+  { workers, watcher, observed, supply, drift, logger }: SettleDeps,
+): Promise<void> {
+  const { host, drains, tasks, rendering } = attempt;
+  const { service, purpose } = begin;
+  const { names } = attempt.workers;
+  const applied = rendering.current?.services.filter(({ name }) => isInScope(name, begin));
+  drift.attemptEnded(purpose, outcome);
+  supply.applied(applied ?? [], purpose, outcome);
+  if (outcome.kind === 'interrupted') return;
+  if (outcome.kind === 'failed')
+    logger.warn(redactTexts(outcome.failure, attempt.redactor()), 'applying the configuration failed');
+  if (outcome.kind === 'done')
+    logger.info({ ...host.state.current.running, service }, 'configuration applied');
+  if (service === undefined) drains.distrust();
+  drains.stop(host.state.current.stopped ?? []);
+  for (const name of names) drains.forget(name);
+  tasks.watch();
+  const isRenewed = (name: string): boolean =>
+    service === undefined ? names.includes(name) || !workers.of(name).isReserved : name === service;
+  await watcher.watch(host.state.current.services, isRenewed);
+  observed.ended(names);
+}
