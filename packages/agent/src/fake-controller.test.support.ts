@@ -164,6 +164,7 @@ export class FakeController {
       hash: manifestHash(manifest),
       revision: manifest.revision,
       retryFailed: false,
+      parts: [],
     };
   }
 

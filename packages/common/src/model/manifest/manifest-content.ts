@@ -1,6 +1,6 @@
 import { sha256 } from '../../base/files/sha256.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
-import type { Manifest } from './manifest.js';
+import type { Manifest, ManifestService } from './manifest.js';
 
 /**
  * The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and
@@ -57,4 +57,14 @@ const members: ReadonlySet<string> = new Set(['clusterId', 'format', 'node', 're
  */
 export function manifestHash(manifest: Manifest): string {
   return contentHash(manifestContent(manifest));
+}
+
+const serviceHashes = new WeakMap<ManifestService, string>();
+
+/** Identifies a service's entry in a manifest: 16 hex digits, or `none` without an entry. */
+export function serviceHash(entry: ManifestService | undefined): string {
+  if (entry === undefined) return 'none';
+  const hash = serviceHashes.get(entry) ?? contentHash(canonicalJson(entry)).slice(0, 16);
+  serviceHashes.set(entry, hash);
+  return hash;
 }

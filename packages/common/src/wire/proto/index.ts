@@ -37,6 +37,7 @@ export type { MembersResult, MembersResult__Output } from './generated/shoal/v1/
 export type { NodeList, NodeList__Output } from './generated/shoal/v1/NodeList.js';
 export type { NodeReport, NodeReport__Output } from './generated/shoal/v1/NodeReport.js';
 export type { Offer, Offer__Output } from './generated/shoal/v1/Offer.js';
+export type { OfferPart, OfferPart__Output } from './generated/shoal/v1/OfferPart.js';
 export type { OperationRequest__Output } from './generated/shoal/v1/OperationRequest.js';
 export type { OperationResponse, OperationResponse__Output } from './generated/shoal/v1/OperationResponse.js';
 export type { OperationsClient, OperationsHandlers } from './generated/shoal/v1/Operations.js';
@@ -50,6 +51,10 @@ export type { RenewRequest__Output } from './generated/shoal/v1/RenewRequest.js'
 export type { RepairRequest__Output } from './generated/shoal/v1/RepairRequest.js';
 export type { RepairResult, RepairResult__Output } from './generated/shoal/v1/RepairResult.js';
 export type { SealedSecret, SealedSecret__Output } from './generated/shoal/v1/SealedSecret.js';
+export type {
+  ServiceChangeState,
+  ServiceChangeState__Output,
+} from './generated/shoal/v1/ServiceChangeState.js';
 export type { ServiceEvidence__Output } from './generated/shoal/v1/ServiceEvidence.js';
 export type { ServiceReportRequest__Output } from './generated/shoal/v1/ServiceReportRequest.js';
 export type {

@@ -63,6 +63,7 @@ import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Ou
 import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from './shoal/v1/NodeList.js';
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
+import type { OfferPart as _shoal_v1_OfferPart, OfferPart__Output as _shoal_v1_OfferPart__Output } from './shoal/v1/OfferPart.js';
 import type { OfferedPackage as _shoal_v1_OfferedPackage, OfferedPackage__Output as _shoal_v1_OfferedPackage__Output } from './shoal/v1/OfferedPackage.js';
 import type { OpenRequestsRequest as _shoal_v1_OpenRequestsRequest, OpenRequestsRequest__Output as _shoal_v1_OpenRequestsRequest__Output } from './shoal/v1/OpenRequestsRequest.js';
 import type { OpenRequestsResult as _shoal_v1_OpenRequestsResult, OpenRequestsResult__Output as _shoal_v1_OpenRequestsResult__Output } from './shoal/v1/OpenRequestsResult.js';
@@ -89,6 +90,8 @@ import type { Retry as _shoal_v1_Retry, Retry__Output as _shoal_v1_Retry__Output
 import type { RollbackFailure as _shoal_v1_RollbackFailure, RollbackFailure__Output as _shoal_v1_RollbackFailure__Output } from './shoal/v1/RollbackFailure.js';
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from './shoal/v1/SealedSecret.js';
 import type { ServiceCertificate as _shoal_v1_ServiceCertificate, ServiceCertificate__Output as _shoal_v1_ServiceCertificate__Output } from './shoal/v1/ServiceCertificate.js';
+import type { ServiceChangeState as _shoal_v1_ServiceChangeState, ServiceChangeState__Output as _shoal_v1_ServiceChangeState__Output } from './shoal/v1/ServiceChangeState.js';
+import type { ServiceChanges as _shoal_v1_ServiceChanges, ServiceChanges__Output as _shoal_v1_ServiceChanges__Output } from './shoal/v1/ServiceChanges.js';
 import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from './shoal/v1/ServiceEvidence.js';
 import type { ServiceFilesRequest as _shoal_v1_ServiceFilesRequest, ServiceFilesRequest__Output as _shoal_v1_ServiceFilesRequest__Output } from './shoal/v1/ServiceFilesRequest.js';
 import type { ServiceFilesResult as _shoal_v1_ServiceFilesResult, ServiceFilesResult__Output as _shoal_v1_ServiceFilesResult__Output } from './shoal/v1/ServiceFilesResult.js';
@@ -204,6 +207,7 @@ export interface ProtoGrpcType {
       NodeList: MessageTypeDefinition<_shoal_v1_NodeList, _shoal_v1_NodeList__Output>
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
+      OfferPart: MessageTypeDefinition<_shoal_v1_OfferPart, _shoal_v1_OfferPart__Output>
       OfferedPackage: MessageTypeDefinition<_shoal_v1_OfferedPackage, _shoal_v1_OfferedPackage__Output>
       OpenRequestsRequest: MessageTypeDefinition<_shoal_v1_OpenRequestsRequest, _shoal_v1_OpenRequestsRequest__Output>
       OpenRequestsResult: MessageTypeDefinition<_shoal_v1_OpenRequestsResult, _shoal_v1_OpenRequestsResult__Output>
@@ -230,6 +234,8 @@ export interface ProtoGrpcType {
       RollbackFailure: MessageTypeDefinition<_shoal_v1_RollbackFailure, _shoal_v1_RollbackFailure__Output>
       SealedSecret: MessageTypeDefinition<_shoal_v1_SealedSecret, _shoal_v1_SealedSecret__Output>
       ServiceCertificate: MessageTypeDefinition<_shoal_v1_ServiceCertificate, _shoal_v1_ServiceCertificate__Output>
+      ServiceChangeState: MessageTypeDefinition<_shoal_v1_ServiceChangeState, _shoal_v1_ServiceChangeState__Output>
+      ServiceChanges: MessageTypeDefinition<_shoal_v1_ServiceChanges, _shoal_v1_ServiceChanges__Output>
       ServiceEvidence: MessageTypeDefinition<_shoal_v1_ServiceEvidence, _shoal_v1_ServiceEvidence__Output>
       ServiceFilesRequest: MessageTypeDefinition<_shoal_v1_ServiceFilesRequest, _shoal_v1_ServiceFilesRequest__Output>
       ServiceFilesResult: MessageTypeDefinition<_shoal_v1_ServiceFilesResult, _shoal_v1_ServiceFilesResult__Output>

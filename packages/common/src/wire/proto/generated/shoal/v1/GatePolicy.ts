@@ -65,12 +65,17 @@ export interface GatePolicy {
    * With `keep_out`: why the node failed.
    */
   'refusal'?: (_shoal_v1_RefusedChange | null);
+  /**
+   * Services whose entry in the manifest is unchanged are neither checked nor touched.
+   */
+  'onlyChanged'?: (boolean);
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
   '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
+  '_onlyChanged'?: "onlyChanged";
 }
 
 /**
@@ -134,10 +139,15 @@ export interface GatePolicy__Output {
    * With `keep_out`: why the node failed.
    */
   'refusal'?: (_shoal_v1_RefusedChange__Output | null);
+  /**
+   * Services whose entry in the manifest is unchanged are neither checked nor touched.
+   */
+  'onlyChanged'?: (boolean);
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
   '_minRequests'?: "minRequests";
   '_brokenAnswers'?: "brokenAnswers";
   '_refusal'?: "refusal";
+  '_onlyChanged'?: "onlyChanged";
 }

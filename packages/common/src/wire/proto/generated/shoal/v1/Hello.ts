@@ -117,6 +117,10 @@ export interface Hello {
    * The agent answers `FindDataRequest`.
    */
   'findsData'?: (boolean);
+  /**
+   * The agent understands `Offer.parts` and `GatePolicy.only_changed`, and reports `NodeReport.changes`.
+   */
+  'appliesParts'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -137,6 +141,7 @@ export interface Hello {
   '_fetchesUploads'?: "fetchesUploads";
   '_takesLogPolicies'?: "takesLogPolicies";
   '_findsData'?: "findsData";
+  '_appliesParts'?: "appliesParts";
   '_claim'?: "claim";
 }
 
@@ -254,6 +259,10 @@ export interface Hello__Output {
    * The agent answers `FindDataRequest`.
    */
   'findsData'?: (boolean);
+  /**
+   * The agent understands `Offer.parts` and `GatePolicy.only_changed`, and reports `NodeReport.changes`.
+   */
+  'appliesParts'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -274,5 +283,6 @@ export interface Hello__Output {
   '_fetchesUploads'?: "fetchesUploads";
   '_takesLogPolicies'?: "takesLogPolicies";
   '_findsData'?: "findsData";
+  '_appliesParts'?: "appliesParts";
   '_claim'?: "claim";
 }

@@ -13,6 +13,7 @@ import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates
 import type { HostState as _shoal_v1_HostState, HostState__Output as _shoal_v1_HostState__Output } from '../../shoal/v1/HostState.js';
 import type { SupplyReport as _shoal_v1_SupplyReport, SupplyReport__Output as _shoal_v1_SupplyReport__Output } from '../../shoal/v1/SupplyReport.js';
 import type { ServiceEvidence as _shoal_v1_ServiceEvidence, ServiceEvidence__Output as _shoal_v1_ServiceEvidence__Output } from '../../shoal/v1/ServiceEvidence.js';
+import type { ServiceChanges as _shoal_v1_ServiceChanges, ServiceChanges__Output as _shoal_v1_ServiceChanges__Output } from '../../shoal/v1/ServiceChanges.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -102,16 +103,22 @@ export interface NodeReport {
   'supply'?: (_shoal_v1_SupplyReport | null);
   /**
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
+   * With `Offer.parts`, a service keeps its evidence until it changes again.
    */
   'evidence'?: (_shoal_v1_ServiceEvidence)[];
   /**
    * How much longer the running change may take, because it waits for open requests. Comes whenever `state` does.
    */
   'extraTimeMs'?: (number);
+  /**
+   * Comes whenever any of it, `state` or a hash changes.
+   */
+  'changes'?: (_shoal_v1_ServiceChanges | null);
   '_attempt'?: "attempt";
   '_extraTimeMs'?: "extraTimeMs";
   '_host'?: "host";
   '_supply'?: "supply";
+  '_changes'?: "changes";
 }
 
 /**
@@ -201,14 +208,20 @@ export interface NodeReport__Output {
   'supply'?: (_shoal_v1_SupplyReport__Output | null);
   /**
    * Of the services that changed when the running manifest was applied. Comes whenever `running_hash` does.
+   * With `Offer.parts`, a service keeps its evidence until it changes again.
    */
   'evidence': (_shoal_v1_ServiceEvidence__Output)[];
   /**
    * How much longer the running change may take, because it waits for open requests. Comes whenever `state` does.
    */
   'extraTimeMs'?: (number);
+  /**
+   * Comes whenever any of it, `state` or a hash changes.
+   */
+  'changes'?: (_shoal_v1_ServiceChanges__Output | null);
   '_attempt'?: "attempt";
   '_extraTimeMs'?: "extraTimeMs";
   '_host'?: "host";
   '_supply'?: "supply";
+  '_changes'?: "changes";
 }

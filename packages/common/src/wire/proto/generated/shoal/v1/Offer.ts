@@ -5,6 +5,7 @@ import type { GatePolicy as _shoal_v1_GatePolicy, GatePolicy__Output as _shoal_v
 import type { SealedSecret as _shoal_v1_SealedSecret, SealedSecret__Output as _shoal_v1_SealedSecret__Output } from '../../shoal/v1/SealedSecret.js';
 import type { ManifestDelta as _shoal_v1_ManifestDelta, ManifestDelta__Output as _shoal_v1_ManifestDelta__Output } from '../../shoal/v1/ManifestDelta.js';
 import type { CompressedManifest as _shoal_v1_CompressedManifest, CompressedManifest__Output as _shoal_v1_CompressedManifest__Output } from '../../shoal/v1/CompressedManifest.js';
+import type { OfferPart as _shoal_v1_OfferPart, OfferPart__Output as _shoal_v1_OfferPart__Output } from '../../shoal/v1/OfferPart.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Offer {
@@ -39,6 +40,11 @@ export interface Offer {
    * agent sends a `FullOfferRequest`, as for a delta.
    */
   'compressed'?: (_shoal_v1_CompressedManifest | null);
+  /**
+   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` are only for agents
+   * without `Hello.applies_parts`.
+   */
+  'parts'?: (_shoal_v1_OfferPart)[];
   '_compressed'?: "compressed";
 }
 
@@ -74,5 +80,10 @@ export interface Offer__Output {
    * agent sends a `FullOfferRequest`, as for a delta.
    */
   'compressed'?: (_shoal_v1_CompressedManifest__Output | null);
+  /**
+   * Applied side by side. With parts, `attempt` and `revision` are the highest of theirs, and `gate` and `retry_failed` are only for agents
+   * without `Hello.applies_parts`.
+   */
+  'parts': (_shoal_v1_OfferPart__Output)[];
   '_compressed'?: "compressed";
 }
