@@ -35,9 +35,9 @@ const repeatForMs = 60_000;
 /** Prompts that only a terminal gets, and progress that a quick command leaves out. */
 const optionalLines =
   /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: *|^Waiting for .* \.\.\.\n/gm;
-/** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, and doubts. */
+/** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, phases, and evidence. */
 const hostLines =
-  /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n)|^[\w-]+: (?:not verified|warning).*\n/gm;
+  /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n|[\w-]+: [a-z]+ing [\w -]+\n)|^[\w-]+: (?:verified on|not verified|warning).*\n/gm;
 
 const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 

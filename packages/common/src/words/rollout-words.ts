@@ -187,6 +187,19 @@ export function checkWords(
   ];
 }
 
+/** What the agent's own steps do, to precede a service's name. Blueprints name the other steps. */
+export const stepActivities: ReadonlyMap<string, string> = new Map([
+  ['availability', 'waiting for its turn to interrupt'],
+  ['drain', 'draining'],
+  ['gate', 'watching the traffic of'],
+  ['hand-over', 'handing over'],
+  ['health', 'checking the health of'],
+  ['hold', 'holding the requests for'],
+  ['rehearsal', 'rehearsing the change of'],
+  ['remove', 'removing'],
+  ['surge', 'starting a second copy of'],
+]);
+
 /** `web: rehearsal: GET / 200`, or `web: not verified: it has no access log`. */
 export function evidenceWords({ service, verified, text }: EvidenceView): string {
   return `${service}: ${verified ? '' : 'not verified: '}${text}`;

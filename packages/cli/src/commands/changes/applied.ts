@@ -5,6 +5,15 @@ import { placementText } from '../../terminal/output/planned-placement.js';
 import { warningText } from '../../terminal/output/text.js';
 import { followRollout } from '../fleet/follow-rollout.js';
 
+interface FollowFlags {
+  readonly detach?: boolean | undefined;
+  readonly wait?: boolean;
+  /** The service of `shoal deploy`. */
+  readonly deployed?: string;
+  /** Its `--spec`. */
+  readonly spec?: string;
+}
+
 /**
  * Reports a committed revision and, unless `detach` is set, follows its rollout.
  *
@@ -14,7 +23,7 @@ export async function followApplied(
   context: CommandContext,
   client: ControllerClient,
   applied: ApplyResult,
-  { detach = false, wait }: { readonly detach?: boolean | undefined; readonly wait?: boolean },
+  { detach = false, wait, deployed, spec }: FollowFlags,
 ): Promise<void> {
   for (const warning of context.json ? [] : (applied.warnings ?? [])) {
     context.note(warningText(warning, context.paint));
@@ -42,6 +51,7 @@ export async function followApplied(
   context.progress(() => `revision ${applied.revision} committed\n`);
   await followRollout(context, client, applied.revision, {
     wait,
+    deploy: deployed === undefined ? undefined : { service: deployed, withSpec: spec !== undefined },
     isBrief: !context.verbose && !context.json,
   });
 }

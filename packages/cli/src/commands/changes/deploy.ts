@@ -41,7 +41,7 @@ async function deploy(
   await withRelease(context, { ...flags, service, path }, async (release) => {
     const reference = `${release.name}@sha256:${release.sha256}`;
     const uploads = { [service]: reference };
-    const options = { reason: `deploys ${shortUpload(reference)}`, ...flags };
+    const options = { reason: `deploys ${shortUpload(reference)}`, ...flags, deployed: service };
     const current = () => context.withClient((client) => client.call('spec.edit', { edits: [] }));
     const run = async (input: OperationInput<'spec.preview'>, located?: LocateWarnings): Promise<void> => {
       if (flags.plan) return showPlan(context, { ...input, uploads, onNodes: false }, {}, located);

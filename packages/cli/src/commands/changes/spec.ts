@@ -86,6 +86,8 @@ export interface ApplyFlags {
   readonly allowReverts?: boolean;
   readonly detach?: boolean;
   readonly wait?: boolean;
+  /** Set by `shoal deploy`: its service. */
+  readonly deployed?: string;
   readonly accept?: readonly string[];
   readonly strategy?: RolloutStrategy;
 }

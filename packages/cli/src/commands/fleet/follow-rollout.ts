@@ -4,6 +4,7 @@ import {
   formatDuration,
   isRolloutEnded,
   type RolloutView,
+  type ServiceView,
   ShoalError,
   watchWords,
 } from '@shoal/common';
@@ -13,6 +14,7 @@ import {
   type BriefProgress,
   briefRolloutText,
   createBriefProgress,
+  type Deploy,
 } from '../../terminal/output/brief-rollout.js';
 import { createProgress, failuresText, rolloutText, stepLine } from '../../terminal/output/rollout.js';
 import { type Palette, palette, printable } from '../../terminal/output/text.js';
@@ -211,15 +213,11 @@ async function afterWatch(
   return rollout;
 }
 
-/** The addresses of the services that a rollout changed. The rollout has succeeded, so an error only leaves one out. */
-async function changedAddresses(
-  client: ControllerClient,
-  { nodes }: RolloutView,
-): Promise<Map<string, readonly string[]>> {
+/** The services that a rollout changed. The rollout has succeeded, so an error only leaves one out. */
+async function changedServices(client: ControllerClient, { nodes }: RolloutView): Promise<ServiceView[]> {
   const names = new Set(nodes.flatMap(({ evidence = [] }) => evidence.map(({ service }) => service)));
-  const entry = async (name: string) =>
-    [name, (await client.call('service.get', { name }).catch(() => undefined))?.addresses ?? []] as const;
-  return new Map(await Promise.all([...names].sort().map(entry)));
+  const get = (name: string) => client.call('service.get', { name }).catch(() => []);
+  return (await Promise.all([...names].sort().map(get))).flat();
 }
 
 /**
@@ -230,6 +228,7 @@ async function changedAddresses(
  * @param asOutput - print events as the output, one per line with `--json`
  * @param wait - also wait for the watch after the end
  * @param isBrief - print little unless it fails or is slow, and end with addresses and how to undo it
+ * @param deploy - if it is brief, print phases and evidence instead of diffs
  * @throws ShoalError `step_failed` if the rollout fails, `conflict` if it is aborted or superseded,
  * `unavailable` on interruption
  */
@@ -242,14 +241,18 @@ export async function followRollout(
     asOutput = false,
     wait = false,
     isBrief = false,
+    deploy,
   }: {
     readonly requested?: RequestedEnd | undefined;
     readonly asOutput?: boolean;
     readonly wait?: boolean | undefined;
     readonly isBrief?: boolean;
+    readonly deploy?: Deploy | undefined;
   } = {},
 ): Promise<void> {
-  const brief = isBrief ? createBriefProgress(palette(process.stderr), performance.now()) : undefined;
+  const brief = isBrief
+    ? createBriefProgress(palette(process.stderr), performance.now(), deploy?.service)
+    : undefined;
   const ticks = brief && setInterval(() => context.progress(() => brief.tick(performance.now())), 1000);
   const print = createPrinter(context, revision, asOutput, brief);
   await watchUntilEnd(context, client, revision, print).finally(() => clearInterval(ticks));
@@ -258,7 +261,7 @@ export async function followRollout(
   const failed = failure(end, context, requested);
   const isShown = context.json ? asOutput : failed !== undefined;
   if (isBrief && failed === undefined)
-    context.print(briefRolloutText(end, await changedAddresses(client, end), context.paint));
+    context.print(briefRolloutText(end, await changedServices(client, end), context.paint, deploy));
   else if (!isShown) context.show(end, (r) => rolloutText(r, context.paint));
   if (failed !== undefined) throw failed;
 }

@@ -1,11 +1,11 @@
 import type { ClusterEvent, RolloutView } from '@shoal/common';
 import { test } from 'tap';
-import { createBriefProgress } from './brief-rollout.js';
+import { briefRolloutText, createBriefProgress } from './brief-rollout.js';
 import { palette } from './text.js';
 
-const step = (node: string, name: string, kind: string, text: string): ClusterEvent => ({
+const step = (node: string, name: string, kind: string, text: string, service = 'web'): ClusterEvent => ({
   type: 'step',
-  event: { node, revision: 2, service: 'web', step: name, kind, text, at: 0 },
+  event: { node, revision: 2, service, step: name, kind, text, at: 0 },
 });
 
 const working = (node: string): ClusterEvent => ({
@@ -70,4 +70,54 @@ test('a rollout that is on hold says so, instead of waiting for its node', async
   t.equal(event(working('a'), 0), '');
   t.equal(event({ type: 'rollout', rollout: held }, 0), 'running: It waits.\n');
   t.equal(tick(60_000), '');
+});
+
+test('a deploy prints phases, and neither diffs nor the replies of load balancers', async (t) => {
+  const { event, tick } = createBriefProgress(palette({}), 0, 'web');
+  const events = [
+    working('a'),
+    diff('a', 'x'),
+    step('a', 'unpack', 'started', 'missing'),
+    step('a', 'task.migrate', 'started', 'running the task migrate'),
+    step('a', 'drain', 'started', 'asked'),
+    step('a', 'health', 'output', 'healthy'),
+    step('a', 'drain', 'done', 'accepts requests again'),
+    step('a', 'gate', 'started', 'watching traffic for 9 s'),
+    step('a', 'servers', 'started', 'differs', 'edge'),
+    step('a', 'servers', 'output', 'New server registered.', 'edge'),
+  ];
+  t.strictSame(events.map((one) => event(one, 0)).filter(Boolean), [
+    '  a: updating web\n',
+    '  a: running the task migrate of web\n',
+    '  a: draining web\n',
+    '  a: checking the health of web\n',
+    '  a: watching the traffic of web\n',
+  ]);
+  t.equal(tick(6000), '  a web/gate started: watching traffic for 9 s\n');
+});
+
+test('a deploy that fails prints the diff and output of that step only', async (t) => {
+  const { event } = createBriefProgress(palette({}), 0, 'web');
+  for (const one of [step('a', 'unpack', 'output', 'fine'), diff('b', 'y'), diff('a', 'x')]) event(one, 0);
+  const text = event(step('a', 'config', 'failed', 'exit 1'), 0);
+  t.match(text, /\+x\n {2}a web\/config failed: exit 1\n$/);
+  t.notMatch(text, /fine|\+y/);
+  t.equal(event(step('a', 'config', 'undone', 'restored'), 0), '  a: rolling back web\n');
+  t.equal(event(step('a', 'unpack', 'undone', 'removed'), 0), '');
+});
+
+test('a deploy ends with its evidence, its addresses and how to undo it alone', async (t) => {
+  const evidence = [{ service: 'web', verified: true, text: 'GET / 200' }];
+  const nodes = ['a', 'b'].map((node) => ({ node, failure: null, evidence }));
+  const rollout = { revision: 2, from: 1, message: '', startedAt: 0, endedAt: 1500, nodes };
+  const web = { name: 'web', addresses: ['http://a:81'], publicAddresses: ['https://web.example'] };
+  const deploy = { service: 'web', withSpec: false };
+  t.strictSame(briefRolloutText(rollout as unknown as RolloutView, [web], palette({}), deploy).split('\n'), [
+    'revision 2: succeeded in 1.5 s',
+    'web: verified on a, b: GET / 200',
+    'Visitors reach web at https://web.example',
+    'web is at http://a:81',
+    'To undo it: shoal undo web',
+    '',
+  ]);
 });

@@ -1,20 +1,21 @@
 import {
   type ClusterEvent,
   evidenceWords,
+  getOrAdd,
   listed,
   type RolloutView,
+  type ServiceView,
   type StepEventView,
 } from '@shoal/common';
 import { createProgress, rolloutText, seconds, stepLine, stepParts, watchText } from './rollout.js';
+import { diffFilter, phaseFilter } from './step-filters.js';
 import { type Palette, printable } from './text.js';
 
 /** After this long without a line, the newest step is shown, in ms. */
 const slowMs = 5000;
 /** A step that has been shown is repeated after this long, in ms. */
 const repeatMs = 30_000;
-
-/** Steps whose output is a warning about the host. */
-const warningSteps = ['conflicts', 'replaces'];
+const mostProofs = 3;
 
 /** The progress of a rollout in few lines. Both functions return what to print now. */
 export interface BriefProgress {
@@ -23,52 +24,24 @@ export interface BriefProgress {
   tick(now: number): string;
 }
 
-/**
- * Prints each diff of an existing file once, and a line for each node. When a node fails, it prints what it has
- * left out of that node, and from then on every step.
- */
-export function createBriefProgress(paint: Palette, startedAt: number): BriefProgress {
+/** Prints a line for each node, and the diffs of files. For the deploy of a service, it prints its phases instead. */
+export function createBriefProgress(paint: Palette, startedAt: number, deployed?: string): BriefProgress {
   const nodeLines = createProgress(paint, { onlyEnds: true });
-  const diffs = new Set<string>();
-  const leftOut = new Map<string, string>();
-  let hasFailed = false;
+  const filter = deployed === undefined ? diffFilter(paint) : phaseFilter(paint, deployed);
   let working: readonly string[] = [];
   let newest: StepEventView | undefined;
   let shown: StepEventView | undefined;
   let printedAt = startedAt;
 
-  const failure = (node: string): string => {
-    const text = leftOut.get(node) ?? '';
-    hasFailed = true;
-    leftOut.delete(node);
-    return text;
-  };
   const step = (event: StepEventView): string => {
-    const { node, service, step, kind } = event;
-    const line = stepLine(event, paint);
-    newest = event;
-    if (hasFailed || kind === 'failed' || kind === 'undone') return failure(node) + line;
-    if (kind === 'warning' || kind === 'retrying' || warningSteps.includes(step)) return line;
-    leftOut.set(node, (leftOut.get(node) ?? '') + line);
-    const { head, body, isCut } = stepParts(event);
-    if (kind !== 'started' || !body.some((text) => text.startsWith('@@'))) return '';
-    // A new service brings dozens of files, which replace nothing.
-    if (head.startsWith('new file ')) return '';
-    // The file's path, the lines around a change, and digests of the content can differ between nodes.
-    const changed = body
-      .filter((text) => /^[+-]/.test(text) && !/^(---|\+\+\+) /.test(text))
-      .map((text) => text.replaceAll(/\b[0-9a-f]{12,}\b/g, ''));
-    const id = JSON.stringify([service, step, isCut || changed]);
-    if (diffs.has(id)) return '';
-    diffs.add(id);
-    return stepLine(event, paint, { onlyDiff: true });
+    if (filter.explainsWait(event)) newest = event;
+    return filter.step(event);
   };
   const rollout = (view: RolloutView): string => {
     working = (view.notice?.code === 'rollout-on-hold' ? [] : view.nodes)
       .filter(({ status }) => status === 'offered' || status === 'undoing')
       .map(({ node }) => node);
-    const failed = view.nodes.filter((one) => one.failure !== null);
-    return failed.map(({ node }) => failure(node)).join('') + nodeLines(view);
+    return filter.rollout(view) + nodeLines(view);
   };
   return {
     event(event, now) {
@@ -102,24 +75,51 @@ function doubts({ nodes }: RolloutView, paint: Palette): string {
     .join('');
 }
 
+/** What shows that a service's release is good. Figures differ between nodes, so only the first few are listed. */
+function proofs({ nodes }: RolloutView, service: string): string {
+  const found = new Map<string, string[]>();
+  for (const { node, evidence = [] } of nodes)
+    for (const one of evidence)
+      if (one.verified && one.service === service) getOrAdd(found, one.text, () => []).push(node);
+  const lines = [...found].map(([text, names]) => `${service}: verified on ${listed(names, 3)}: ${text}`);
+  const others = [...found.values()].slice(mostProofs).flat();
+  return [
+    ...lines.slice(0, mostProofs),
+    ...(others.length > 0 ? [`${service}: verified on ${listed(others, 3)}`] : []),
+  ]
+    .map((line) => `${printable(line)}\n`)
+    .join('');
+}
+
+/** The service of a `shoal deploy`. */
+export interface Deploy {
+  readonly service: string;
+  /** A whole spec was applied with it. */
+  readonly withSpec: boolean;
+}
+
 /** The end of a rollout that succeeded: what needs attention, the addresses of the changed services, and how to undo it. */
 export function briefRolloutText(
   rollout: RolloutView,
-  addresses: ReadonlyMap<string, readonly string[]>,
+  services: readonly Pick<ServiceView, 'name' | 'addresses' | 'publicAddresses'>[],
   paint: Palette,
+  deploy?: Deploy,
 ): string {
   const { revision, from, message, nodes } = rollout;
   const summary = [
     `revision ${revision}: ${paint.good('succeeded')} in ${seconds(rollout)}\n`,
     message === '' ? '' : `${printable(message)}\n`,
+    deploy === undefined ? '' : proofs(rollout, deploy.service),
     doubts(rollout, paint),
     watchText(rollout, paint),
   ];
+  const at = (words: string, addresses: readonly string[] = []) =>
+    addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}\n`;
+  const deployed = services.find(({ name }) => name === deploy?.service);
   return [
     ...(nodes.some(({ failure }) => failure !== null) ? [rolloutText(rollout, paint)] : summary),
-    ...[...addresses].map(([service, all]) =>
-      all.length === 0 ? '' : `${service} is at ${printable(listed(all, 3))}\n`,
-    ),
-    from === 0 ? '' : 'To undo it: shoal undo\n',
+    at(`Visitors reach ${deployed?.name}`, deployed?.publicAddresses),
+    ...services.map(({ name, addresses }) => at(`${name} is`, addresses)),
+    from === 0 ? '' : `To undo it: shoal undo${deploy?.withSpec === false ? ` ${deploy.service}` : ''}\n`,
   ].join('');
 }

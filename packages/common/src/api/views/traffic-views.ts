@@ -147,6 +147,8 @@ export interface ServiceView extends ServiceSummary {
   readonly actions?: readonly ActionSummary[];
   /** The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known. */
   readonly addresses?: readonly string[];
+  /** The URLs at which load balancers lead to it, host names first. Absent: none does. */
+  readonly publicAddresses?: readonly string[];
   /** Absent: its blueprint chooses none. */
   readonly charts?: readonly ChartDefinition[];
 }

@@ -1,4 +1,5 @@
 import type { RolloutView, StepEventView } from '@shoal/common';
+import { stepActivities } from '@shoal/common/words';
 
 /** What one node of a rollout is doing. */
 export interface CurrentStep {
@@ -9,19 +10,6 @@ export interface CurrentStep {
   readonly detail: string;
   readonly since: number | null;
 }
-
-/** The agent's own steps. Blueprints name the others. */
-const activities: ReadonlyMap<string, string> = new Map([
-  ['availability', 'waiting for its turn to interrupt'],
-  ['drain', 'draining'],
-  ['gate', 'watching the traffic of'],
-  ['hand-over', 'handing over'],
-  ['health', 'checking the health of'],
-  ['hold', 'holding the requests for'],
-  ['rehearsal', 'rehearsing the change of'],
-  ['remove', 'removing'],
-  ['surge', 'starting a second copy of'],
-]);
 
 const endings: Readonly<Record<string, string>> = {
   done: 'finished',
@@ -49,7 +37,7 @@ export function currentSteps({ nodes }: RolloutView, events: readonly StepEventV
       const { step, service, kind, text } = found.event;
       const ending = endings[kind];
       const doing =
-        (ending === undefined && activities.get(step)) || `${ending ?? 'running'} step “${step}” of`;
+        (ending === undefined && stepActivities.get(step)) || `${ending ?? 'running'} step “${step}” of`;
       // A file's step reports its whole diff.
       const line = /^@@/m.test(text) ? '' : (text.trim().split('\n').at(-1) ?? '');
       return { node, activity: `${doing} ${service}`, detail: line.slice(0, 200), since: found.since };

@@ -1,6 +1,6 @@
-import { builtinBlueprintsDir, loadBlueprints, type Params } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, type NodeView, type Params } from '@shoal/common';
 import t from 'tap';
-import { serviceAddresses } from './service-addresses.js';
+import { publicAddresses, serviceAddresses } from './service-addresses.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const v4 = { name: 'a', site: 'x', address: '10.0.0.1:7946' };
@@ -58,4 +58,29 @@ t.test('other blueprints say where they are reached', async (t) => {
   t.strictSame(await addresses('krakend', { listenPort: 81 }), ['http://10.0.0.1:81']);
   t.strictSame(await addresses('krakend', { configuration: { port: 82, tls: {} } }), ['https://10.0.0.1:82']);
   t.strictSame(await addresses('container', { port: 83, healthPath: '/' }), ['http://10.0.0.1:83']);
+});
+
+t.test('the public addresses of a service are those that lead to it', async (t) => {
+  const params = {
+    service: 'blog',
+    listenPort: 8080,
+    backends: { shop: { service: 'shop' }, api: { service: 'api' } },
+    sites: [
+      {
+        hosts: ['*.shop.example', 'shop.example'],
+        tls: { certificate: 'shop' },
+        backend: 'shop',
+        routes: [
+          { path: '/api', backend: 'api' },
+          { path: '/cart', backend: 'shop' },
+        ],
+      },
+    ],
+  };
+  const spec = { services: { edge: { blueprint: 'haproxy', nodes: ['b'], params } } };
+  const of = (name: string) => publicAddresses(name, { spec, blueprints }, [v4, v6] as NodeView[]);
+  t.strictSame(of('shop'), ['https://shop.example']);
+  t.strictSame(of('api'), ['https://shop.example/api']);
+  t.strictSame(of('blog'), ['http://[fd00::2]:8080']);
+  t.strictSame(of('worker'), []);
 });

@@ -1,10 +1,14 @@
 import {
   type Blueprint,
+  balancerParamsOf,
   type ListeningPort,
   type NodeView,
+  proxiedSites,
   renderTemplate,
   resolveParams,
+  runsOn,
   type ServiceSpec,
+  type SpecContent,
   SpecPorts,
   withReferencesAsText,
 } from '@shoal/common';
@@ -25,7 +29,7 @@ export async function serviceAddresses(
   const ports = new SpecPorts(name, service, blueprint);
   const lines: string[] = [];
   for (const node of nodes.filter(({ address }) => address !== '').slice(0, mostNodes)) {
-    const host = node.address.replace(/:\d+$/, '');
+    const host = hostOf(node);
     const params = withReferencesAsText(blueprint, resolveParams(blueprint, service, node));
     if (blueprint.addresses === undefined) {
       const address = host.replace(/^\[|\]$/g, '');
@@ -39,6 +43,39 @@ export async function serviceAddresses(
       lines.push(...text.split('\n').map((line) => line.trim()));
     }
   }
+  return withoutDefaultPorts(lines);
+}
+
+/** The URLs at which load balancers lead to a service: their host names, then the addresses of their nodes. */
+export function publicAddresses(
+  name: string,
+  { spec, blueprints }: SpecContent,
+  nodes: readonly NodeView[],
+): string[] {
+  const named: string[] = [];
+  const unnamed: string[] = [];
+  for (const [balancer, service] of Object.entries(spec.services)) {
+    const routing = balancerParamsOf({ spec: { services: { [balancer]: service } }, blueprints });
+    for (const { hosts, protocol, port, routes } of proxiedSites(name, routing)) {
+      // The last route is the most general one.
+      const path = routes.findLast(({ own }) => own)?.path.replace(/^\/$/, '');
+      const urlOf = (host: string) => `${protocol}://${host}:${port}${path}`;
+      named.push(...hosts.filter((host) => !host.includes('*')).map(urlOf));
+      if (hosts.length > 0) continue;
+      const own = nodes.filter(
+        (node) => node.address !== '' && node.status !== 'down' && runsOn(service, node),
+      );
+      unnamed.push(...own.slice(0, mostNodes).map(hostOf).map(urlOf));
+    }
+  }
+  return withoutDefaultPorts([...named, ...unnamed]);
+}
+
+function hostOf({ address }: Host): string {
+  return address.replace(/:\d+$/, '');
+}
+
+function withoutDefaultPorts(lines: readonly string[]): string[] {
   const short = lines.map((line) =>
     line.replace(/^(http:\/\/[^/]+):80(?=\/|$)|^(https:\/\/[^/]+):443(?=\/|$)/, '$1$2'),
   );

@@ -25,7 +25,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
-import { serviceAddresses } from './service-addresses.js';
+import { publicAddresses, serviceAddresses } from './service-addresses.js';
 import { backendsOf } from './service-backends.js';
 import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
@@ -82,7 +82,7 @@ export class Services {
     const found = services.find(([other]) => other === name);
     if (found !== undefined) {
       const view = serviceView(...found, known);
-      if (scope === undefined || isShown(view, scope)) return this.#withAddresses(view, known.nodes);
+      if (scope === undefined || isShown(view, scope)) return this.#withAddresses(view, known.nodes, scope);
       throw outsideScope(scope.caller, `service ${name}`);
     }
     const near = nearest(
@@ -138,7 +138,11 @@ export class Services {
   }
 
   /** After a rollback, they are those of the revision that runs. */
-  async #withAddresses(view: ServiceView, all: readonly NodeView[]): Promise<ServiceView> {
+  async #withAddresses(
+    view: ServiceView,
+    all: readonly NodeView[],
+    scope: ResolvedScope | undefined,
+  ): Promise<ServiceView> {
     const { manifests, rollouts } = this.#deps;
     const revision = rollouts.newest?.undone ? rollouts.head.active : rollouts.head.latest;
     if (revision === 0) return view;
@@ -152,7 +156,14 @@ export class Services {
       .toSorted((a, b) => rank(a) - rank(b))
       .flatMap(({ node }) => byName.get(node) ?? []);
     const addresses = await serviceAddresses(view.name, service, blueprint, nodes);
-    return addresses.length === 0 ? view : { ...view, addresses };
+    // An owner needs the address of the load balancer, even if its nodes have nothing else in the scope.
+    const entries = this.#deps.nodes.views().filter((node) => scope?.hasSiteOf(node.name) ?? true);
+    const outer = publicAddresses(view.name, { spec, blueprints }, entries);
+    return {
+      ...view,
+      ...(addresses.length > 0 && { addresses }),
+      ...(outer.length > 0 && { publicAddresses: outer }),
+    };
   }
 
   async #totals(

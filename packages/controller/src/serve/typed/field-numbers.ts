@@ -478,7 +478,7 @@ export const fieldNumbers: FieldNumbers = {
   'SecretsRemoveRequest': 'name force',
   'SecretsRemoveResponse': 'name revisions',
   'SecretsSetRequest': 'name value',
-  'Service': 'name blueprint count members has_traffic traffic traffic_since notices nodes backends reports actions addresses charts',
+  'Service': 'name blueprint count members has_traffic traffic traffic_since notices nodes backends reports actions addresses charts public_addresses',
   'ServiceCertificate': 'service path expires_at',
   'ServiceFile': 'path mode content',
   'ServiceMember': 'node site state reason since traffic primary lag',

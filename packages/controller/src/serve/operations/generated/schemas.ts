@@ -4846,6 +4846,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'The URLs or `host:port` that people open, the best first, of at most 10 nodes. Absent: none is known.',
       },
+      publicAddresses: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The URLs at which load balancers lead to it, host names first. Absent: none does.',
+      },
       charts: {
         type: 'array',
         items: { $ref: '#/components/schemas/ChartDefinition' },
