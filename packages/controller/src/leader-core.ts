@@ -53,7 +53,7 @@ import { Tokens } from './people/enroll/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
-import { Manifests } from './records/manifests/manifests.js';
+import { asWritten, Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
 import type { Disclose } from './records/vault/disclosure.js';
@@ -186,6 +186,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     stepEvents,
     events,
     queue,
+    limit: config.apply.parallelRollouts ?? cluster.parallelRollouts ?? 1,
     checkStart: () => maintenance.checkNoRun(),
     logger,
   });
@@ -228,11 +229,15 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   nodes.offers.gateWith((target, manifest) => watcher.gate(target, manifest));
   const taskRuns = new TaskRuns(store);
   await taskRuns.load();
-  const turnSince = (name: string): number =>
-    rollouts.newest?.nodes.find(({ node }) => node === name)?.startedAt ?? rollouts.newest?.startedAt ?? 0;
+  const turnSince = (name: string, service: string): number => {
+    const rollout = rollouts.ownerOf(service) ?? rollouts.newest;
+    return rollout?.nodes.find(({ node }) => node === name)?.startedAt ?? rollout?.startedAt ?? 0;
+  };
   const taskReports = new TaskReports({ taskRuns, nodes, targets, manifests, turnSince, now });
   const driver = new RolloutDriver({
     migrated: migrations(manifests, taskRuns),
+    recheck: async (revision) =>
+      checker.checkStored(asWritten(await manifests.content(revision)), await revisions.record(revision)),
     watcher,
     holds,
     rollouts,

@@ -194,7 +194,11 @@ export class Commits {
     ];
     const compare = [...created.compare, ...(together?.compare ?? [])];
     this.#deps.manifests.parsed(input.spec, spec);
-    await rollouts.commit(rollout, head, writes, compare, created.committed);
+    await rollouts.commit(rollout, withDecisions({ ...content, secrets: versions }, decisions), head, {
+      writes,
+      compare,
+      committed: created.committed,
+    });
     logger.info({ revision, author: actor.name, reason }, 'revision committed');
     const moved = places.views.filter(({ changes }) => changes.length > 0);
     return {

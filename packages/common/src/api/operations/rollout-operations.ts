@@ -3,17 +3,17 @@ import type { RolloutDetailView, RolloutView } from '../views/rollout-views.js';
 import type { ListLimit, RevisionNumber } from './inputs.js';
 
 type RolloutInput = {
-  /** Default: the newest rollout. */
+  /** Default: the newest rollout that runs, or else the newest. */
   revision?: RevisionNumber;
 };
 
 type RequestInput = {
-  /** The expected rollout. If it is no longer the newest, the request is refused. Default: the newest. */
+  /** It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest. */
   revision?: RevisionNumber;
 };
 
 /**
- * Rollouts. Only the newest one can be changed. A request that its current state doesn't allow fails with
+ * Rollouts. Only the last one of a service can be changed. A request that its current state doesn't allow fails with
  * `failed_precondition`.
  */
 export interface RolloutOperations {

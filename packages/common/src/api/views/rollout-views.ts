@@ -120,6 +120,16 @@ export interface RolloutView {
   readonly watch?: WatchView;
   /** Only from `rollout.get`, while the canary runs the revision and no other node has started. */
   readonly canary?: CanaryView;
+  /** The services that it changes. Absent in rollouts from before version 0.4. */
+  readonly services?: readonly string[];
+  /** Present while it waits for its turn. Its status is `running` then, and it has no nodes yet. */
+  readonly queued?: QueuedView;
+}
+
+/** Why a rollout hasn't started. */
+export interface QueuedView {
+  /** The revisions that it waits for. Empty: it waits for maintenance. */
+  readonly behind: readonly Integer[];
 }
 
 /** The canary's traffic beside that of the other nodes. */

@@ -63,6 +63,7 @@ export interface BaseConfig {
     readonly changedAnswers?: 'stop' | 'warn';
     readonly brokenAnswers?: 'stop' | 'warn';
     readonly restoreApplications?: boolean;
+    readonly parallelRollouts?: number;
   };
   /** `allowedRegistries`: hosts, with their ports, as in the names of images. Default: all. */
   readonly images?: { readonly allowedRegistries?: readonly string[] };
@@ -164,6 +165,7 @@ const schema = {
     changedAnswers: { enum: ['stop', 'warn'] },
     brokenAnswers: { enum: ['stop', 'warn'] },
     restoreApplications: { type: 'boolean' },
+    parallelRollouts: { type: 'integer', minimum: 1, maximum: 100 },
   }),
   images: section({
     allowedRegistries: {

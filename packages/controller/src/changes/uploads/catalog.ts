@@ -29,7 +29,7 @@ export interface UploadCatalogDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'current'>;
   readonly nodes: Pick<Nodes, 'place' | 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly resolver: { foreign(content: RevisionContent, scope: Scope): ReadonlySet<string> };
@@ -116,7 +116,7 @@ export class UploadCatalog {
     const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
       head: rollouts.head,
-      newest: rollouts.newest,
+      current: rollouts.current,
       nodes: names.map((name) => ({
         target: targets.get(name),
         running: nodes.measured(name)?.runningRevision,

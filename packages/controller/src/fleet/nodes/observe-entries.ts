@@ -1,31 +1,41 @@
-import type { Manifests } from '../../records/manifests/manifests.js';
+import { ShoalError } from '@shoal/common';
+import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
+import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
+import { baseRevision } from '../../records/manifests/revisions.js';
 import type { Vault } from '../../records/vault/vault.js';
 import { agentTooOld } from './agent-too-old.js';
 import type { DrainRequests } from './drain-requests.js';
 import type { Entry } from './node-entry.js';
+import type { KnownForRollout } from './observe.js';
 import { observeNode, type RolloutQuery } from './observe.js';
 import type { ObservedNode, Presence } from './observed-node.js';
+import { withOwnServices } from './own-services.js';
 import { isOutstanding } from './presence.js';
-import type { Targets } from './targets.js';
+import { keptOut, revisionBefore } from './service-targets.js';
+import type { Target, Targets } from './targets.js';
+import { desiredManifest } from './targets.js';
 
 interface Sources {
-  readonly manifests: Pick<Manifests, 'at'>;
-  readonly targets: Pick<Targets, 'get'>;
+  readonly manifests: Pick<Manifests, 'mixed'>;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf' | 'head'>;
   readonly drains: Pick<DrainRequests, 'get'>;
   readonly vault: Pick<Vault, 'sealedBytes'>;
   readonly presence: (entry: Entry) => Presence;
 }
 
-/** Collects what a rollout needs to know about each node. */
+/** Collects what a rollout needs to know about each node. A partial one only sees the nodes with its services. */
 export function observeEntries(
   entries: ReadonlyMap<string, Entry>,
-  { revision, back, ranks, instances, touched }: RolloutQuery,
-  { manifests, targets, drains, vault, presence }: Sources,
+  query: RolloutQuery,
+  sources: Sources,
 ): Map<string, ObservedNode> {
+  const { revision, ranks, instances, touched, owner } = query;
+  const { targets, drains, vault, presence } = sources;
   const observed = new Map<string, ObservedNode>();
   for (const [name, entry] of entries) {
     const { record, measured } = entry;
-    const next = manifests.at(record, revision);
+    const exceptions = targets.exceptionsOf(name);
+    const { next, back, good } = versionsOf(record, exceptions, query, sources);
     const known = {
       presence: presence(entry),
       site: record.site,
@@ -35,13 +45,75 @@ export function observeEntries(
       target: targets.get(name),
       revision,
       next: agentTooOld(entry.session, next, vault) ?? next,
-      back: manifests.at(record, back(name)),
+      back,
       rank: ranks.get(name) ?? 0,
       instances: instances?.get(name),
       touched,
       isOutstanding: isOutstanding(entry),
     };
-    observed.set(name, observeNode(known));
+    const isShared = owner?.isPartial === true || exceptions !== undefined;
+    if (!isShared && !owner?.isLimited) {
+      observed.set(name, observeNode(known));
+      continue;
+    }
+    const isOwn = (service: string): boolean => owner?.services?.includes(service) ?? true;
+    const hasOwn = (one: typeof next): boolean =>
+      ShoalError.is(one)
+        ? owner?.services?.length !== 0
+        : !!one?.manifest.services.some((service) => isOwn(service.name));
+    if (
+      owner?.isPartial &&
+      !hasOwn(next) &&
+      !hasOwn(back) &&
+      !hasException(known.target, isOwn) &&
+      !hasOwn(desiredManifest(record, sources))
+    )
+      continue;
+    const other = query.others?.get(name);
+    observed.set(name, {
+      ...observeNode(withOwnServices(known, isOwn, isShared)),
+      ...(good !== undefined && { good }),
+      ...(other && { other }),
+      ...(isShared && measured?.changes === undefined && olderAgent(known, isOwn)),
+    });
   }
   return observed;
+}
+
+/** The node's manifest with the rollout's change, and without it. The other services stay as their targets are. */
+function versionsOf(
+  place: NodePlace,
+  exceptions: ServiceRevisions | undefined,
+  { revision, back, owner }: RolloutQuery,
+  { manifests, targets }: Sources,
+): Pick<KnownForRollout, 'next' | 'back'> & { readonly good?: number } {
+  if (!owner?.isPartial)
+    return {
+      next: manifests.mixed(place, revision, exceptions),
+      back: manifests.mixed(place, back(place.name), exceptions),
+    };
+  const { services = [] } = owner;
+  const target = targets.get(place.name);
+  const before = (name: string): number => revisionBefore(target, name, revision, targets.head);
+  const at = (revisionOf: (name: string) => number) =>
+    manifests.mixed(place, target?.revision ?? baseRevision(targets.head), {
+      ...exceptions,
+      ...Object.fromEntries(services.map((name) => [name, revisionOf(name)])),
+    });
+  return { next: at(() => revision), back: at(before), good: Math.max(0, ...services.map(before)) };
+}
+
+function hasException(target: Target | undefined, isOwn: (service: string) => boolean): boolean {
+  return Object.keys(target?.services ?? {}).some(isOwn);
+}
+
+function olderAgent(
+  { target, measured }: KnownForRollout,
+  isOwn: (service: string) => boolean,
+): Pick<ObservedNode, 'takesTurns' | 'keeps'> {
+  const keeps =
+    target && measured?.failed?.failure.undone === false
+      ? keptOut(target).find((name) => !isOwn(name))
+      : undefined;
+  return { takesTurns: true, ...(keeps && { keeps }) };
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { coded, extraTimeOf, type ManifestService, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Mutable } from './mutable.js';
+import type { OtherRollout } from './observed-node.js';
 import {
   type InstanceChange,
   isRunning,
@@ -10,6 +11,8 @@ import {
   type Presence,
 } from './observed-node.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
+import type { Ownership } from './service-targets.js';
+import { lastAttempt } from './service-targets.js';
 import type { Target } from './targets.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
@@ -17,6 +20,10 @@ type Compiled = CompiledManifest | ShoalError | undefined;
 /** What a rollout wants to know about the nodes. */
 export interface RolloutQuery {
   readonly revision: number;
+  /** Default: it moves the base of the targets. */
+  readonly owner?: Ownership & { readonly isLimited: boolean };
+  /** What other rollouts do, by node. Default: nothing. */
+  readonly others?: ReadonlyMap<string, OtherRollout>;
   /** The revision that a node would return to; 0: none. */
   readonly back: (name: string) => number;
   /** See `changeRanks`. */
@@ -117,7 +124,7 @@ export function observeNode(known: KnownForRollout): ObservedNode {
       (name) => drainAsked.includes(name) || drainAsked.includes('*') || isStopped(name),
     ),
     good: target?.good ?? 0,
-    attempt: target?.attempt ?? 0,
+    attempt: lastAttempt(target),
   };
   if (refreshes(known)) observed.refreshes = true;
   const extraTimeMs = extraTimeOf([...servicesOf(next), ...servicesOf(back)]) + (measured?.extraTimeMs ?? 0);

@@ -23,6 +23,9 @@ export function isRunning({ kind }: LastEvent): boolean {
   return kind === 'started' || kind === 'output' || kind === 'warning';
 }
 
+/** Another rollout is `changing` the node, or `undoing` the others after it has failed here. */
+export type OtherRollout = 'changing' | 'undoing';
+
 /** The state of a node in relation to a rollout. */
 export interface ObservedNode {
   readonly presence: Presence;
@@ -69,6 +72,12 @@ export interface ObservedNode {
   readonly instances?: InstanceChange;
   /** It is offline, and the change only takes services from it. Absent: false. */
   readonly onlyLoses?: true;
+  /** Absent: no other rollout is busy with it. */
+  readonly other?: OtherRollout;
+  /** Its agent is older than version 0.4, and applies one change at a time. Only set if that matters. */
+  readonly takesTurns?: true;
+  /** Such an agent keeps a refused version of this other service, and can't change anything beside it. */
+  readonly keeps?: string;
   /** Last revision that it was known to run; 0: none. */
   readonly good: number;
   /** Number of the last attempt; 0: none. */

@@ -1,3 +1,4 @@
+import type { Offer } from '@shoal/common';
 import {
   type GatePolicy,
   type Logger,
@@ -18,13 +19,16 @@ import { agentTooOld } from './agent-too-old.js';
 import { gateOf, offeredGate } from './gate.js';
 import type { Entry } from './node-entry.js';
 import { isOutstanding } from './presence.js';
-import { decideOffer } from './report.js';
+import { decideOffer, decideParts } from './report.js';
+import type { TargetPart } from './service-targets.js';
+import { keptOut, lastAttempt, partsOf } from './service-targets.js';
 import type { Session } from './session.js';
 import type { Target, Targets } from './targets.js';
+import { desiredManifest } from './targets.js';
 
 export interface OffersDeps {
-  readonly targets: Pick<Targets, 'get'>;
-  readonly manifests: Pick<Manifests, 'at' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly manifests: Pick<Manifests, 'mixed' | 'held' | 'prepare' | 'sign' | 'signHead' | 'spec'>;
   readonly vault: Pick<Vault, 'sealFor' | 'sealedBytes'>;
   readonly logger: Logger;
 }
@@ -61,7 +65,7 @@ export class Offers {
    * compiled.
    */
   desired({ record }: Pick<Entry, 'record'>): CompiledManifest | ShoalError | undefined {
-    return this.#deps.manifests.at(record, this.#deps.targets.get(record.name)?.revision ?? 0);
+    return desiredManifest(record, this.#deps);
   }
 
   /** `supply` runs before each decision, and sends what manifests need. While it returns false, offers wait. */
@@ -83,13 +87,19 @@ export class Offers {
     const { hash, manifest } = desired;
     const { revision } = manifest;
     const target = this.#deps.targets.get(record.name);
-    const { attempt = 0 } = target ?? {};
-    const decision = decideOffer({ hash, revision, attempt }, measured, isOutstanding(entry));
+    const attempt = lastAttempt(target);
+    const usesParts =
+      session.can('appliesParts') && this.#deps.targets.exceptionsOf(record.name) !== undefined;
+    const decision = (usesParts ? decideParts : decideOffer)(
+      { hash, revision, attempt },
+      measured,
+      isOutstanding(entry),
+    );
     if (!decision.offer) return;
     const what = { hash, revision, attempt, retryFailed: decision.retryFailed };
     const isSent = session.offer(what, () => ({
       secrets: this.sealed(session, manifest),
-      gate: this.#gateAt(manifest, target),
+      ...(target && this.#gates(manifest, target, usesParts)),
       ...this.#documentFor(entry, session, desired, next),
     }));
     if (isSent) this.#deps.logger.info({ node: record.name, ...what }, 'manifest offered');
@@ -118,12 +128,36 @@ export class Offers {
     return true;
   }
 
-  #gateAt(manifest: Manifest, target: Target | undefined): GatePolicy {
-    return offeredGate(target ?? {}, () => {
-      const policy = this.#deps.manifests.spec(manifest.revision)?.rollout ?? {};
+  #gates(manifest: Manifest, target: Target, usesParts: boolean): Pick<Offer, 'gate' | 'parts'> {
+    const parts = partsOf(target);
+    if (usesParts)
+      return {
+        parts: parts.map((part) => ({
+          services: [...part.names],
+          revision: part.revision,
+          attempt: part.attempt ?? 0,
+          gate: this.#gateAt(manifest, part),
+        })),
+      };
+    const last = parts.at(-1);
+    // An older agent applies the whole manifest, which must not bring back the version before a migration.
+    const keepOut = keptOut(target);
+    return { gate: { ...(last && this.#gateAt(manifest, last)), ...(keepOut.length > 0 && { keepOut }) } };
+  }
+
+  #gateAt(manifest: Manifest, part: TargetPart): GatePolicy {
+    const gate = offeredGate(part, () => {
+      const policy = this.#deps.manifests.spec(part.revision)?.rollout ?? {};
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
-      return (target && this.#gate(target, manifest)) ?? gateOf(policy, {}, target?.batch);
+      return this.#gate(part, manifest) ?? gateOf(policy, {}, part.batch);
     });
+    return part.onlyChanged ? { ...gate, onlyChanged: true } : gate;
+  }
+
+  /** The rollout that a step belongs to. An older agent names the highest revision in its manifest. */
+  revisionOfStep(session: Session | null, reported: number): number {
+    const target = session?.can('appliesParts') === false ? this.#deps.targets.get(session.node) : undefined;
+    return (target?.services && partsOf(target).at(-1)?.revision) ?? reported;
   }
 
   /** The signed manifest, as a delta if that is smaller. */

@@ -58,6 +58,14 @@ export interface MeasuredState {
   readonly supply?: SupplyInUse;
   /** Of the services that changed when the running manifest was applied. Absent: none. */
   readonly evidence?: readonly ServiceEvidence__Output[];
+  /** Absent: the agent is older than version 0.4. */
+  readonly changes?: readonly ServiceChange[];
+}
+
+/** How far a node is with the manifest of one service. The hashes are those of `serviceHash`. */
+export interface ServiceChange
+  extends Pick<MeasuredState, 'runningHash' | 'failed' | 'state' | 'retry' | 'extraTimeMs'> {
+  readonly service: string;
 }
 
 const states: Readonly<Record<string, MeasuredState['state']>> = {
@@ -71,10 +79,14 @@ const states: Readonly<Record<string, MeasuredState['state']>> = {
 /** Longest failure output that is stored, in characters. */
 const longestOutput = 16_384;
 
-function failureOf(report: NodeReport__Output): MeasuredState['failed'] {
+function failureOf(
+  report: Pick<NodeReport__Output, 'failedHash' | 'failedRevision' | 'failedAttempt'> & {
+    readonly failure?: StepFailure__Output | null;
+  },
+): MeasuredState['failed'] {
   if (report.failedHash === '') return null;
   const { failedHash: hash, failedRevision: revision, failedAttempt: attempt } = report;
-  return { hash, revision, attempt, failure: failureView(report.failure) };
+  return { hash, revision, attempt, failure: failureView(report.failure ?? null) };
 }
 
 /** An agent's failure as operations return it; null: the agent gave no details. */
@@ -134,10 +146,23 @@ function leaseOf({ lease }: NodeReport__Output): NodeLeaseView | null {
 }
 
 /** The `retry` part of the state; empty if the node isn't retrying anything. */
-function retryOf({ retry }: NodeReport__Output): Pick<MeasuredState, 'retry'> {
+function retryOf({ retry }: Partial<Pick<NodeReport__Output, 'retry'>>): Pick<MeasuredState, 'retry'> {
   if (retry == null) return {};
   const { service, step, message, attempt, nextAtMs } = retry;
   return { retry: { service, step, message: message.slice(0, longestOutput), attempt, nextAt: nextAtMs } };
+}
+
+function changesOf({ changes }: NodeReport__Output, known?: MeasuredState): Pick<MeasuredState, 'changes'> {
+  const all =
+    changes?.services.slice(0, 2 * mostServicesOnNode).map((one) => ({
+      service: one.service,
+      runningHash: one.runningHash,
+      failed: failureOf(one),
+      state: states[one.state] ?? 'idle',
+      ...retryOf(one),
+      ...extraTimeIn(one),
+    })) ?? known?.changes;
+  return all === undefined ? {} : { changes: all };
 }
 
 /** How many certificates are stored per node. */
@@ -236,6 +261,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
       ...retryOf(report),
       ...certificatesOf(report),
       ...evidenceOf(report.evidence),
+      ...changesOf(report),
       ...supplyOf(report),
       ...tasksOf(report),
       ...updatesOf(report, known?.updates),
@@ -260,6 +286,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
     ...dealtWith,
     ...retry,
     ...evidenceOf(hasRunning ? report.evidence : known.evidence),
+    ...changesOf(report, known),
     ...(known.supply === undefined ? {} : { supply: known.supply }),
     ...supplyOf(report),
     ...(known.tasks === undefined ? {} : { tasks: known.tasks }),
@@ -270,7 +297,7 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
 }
 
 /** Whether the agent isn't applying a manifest. */
-export function isSettled(state: MeasuredState): boolean {
+export function isSettled(state: Pick<MeasuredState, 'state'>): boolean {
   return state.state !== 'converging' && state.state !== 'gating' && state.state !== 'undoing';
 }
 
@@ -315,6 +342,18 @@ export function decideOffer(
   const isHalfUndone = failed !== null && !failed.failure.undone && !isThisAttempt(failed, desired);
   if (runningHash === desired.hash && !elsewhere && !failureIsOver && !isHalfUndone) return { offer: false };
   return { offer: true, retryFailed: failedIt };
+}
+
+/** The same for an offer with parts. The agent itself skips those that it has dealt with. */
+export function decideParts(
+  { hash }: { readonly hash: string },
+  measured: MeasuredState,
+  isOutstanding: boolean,
+): OfferDecision {
+  const isDone = measured.changes?.every((one) => isSettled(one) && one.failed?.failure.undone !== false);
+  return isDone && !isOutstanding && measured.runningHash === hash
+    ? { offer: false }
+    : { offer: true, retryFailed: false };
 }
 
 function isThisAttempt(

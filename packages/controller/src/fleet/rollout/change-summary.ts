@@ -1,4 +1,4 @@
-import { canonicalJson, changeRanks, holdersFirst, ShoalError, type Spec } from '@shoal/common';
+import { changeRanks, holdersFirst, ShoalError, type Spec, serviceHash } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { InstanceChange } from '../nodes/observed-node.js';
@@ -8,7 +8,7 @@ type Compiled = CompiledManifest | ShoalError | undefined;
 
 function servicesOf(compiled: Compiled): Map<string, string> {
   if (compiled === undefined || ShoalError.is(compiled)) return new Map();
-  return new Map(compiled.manifest.services.map((service) => [service.name, canonicalJson(service)]));
+  return new Map(compiled.manifest.services.map((service) => [service.name, serviceHash(service)]));
 }
 
 /**
@@ -16,6 +16,7 @@ function servicesOf(compiled: Compiled): Map<string, string> {
  */
 export function touchedServices(
   pairs: Iterable<readonly [before: Compiled, after: Compiled]>,
+  isOwn: (service: string) => boolean = () => true,
 ): ReadonlySet<string> {
   const touched = new Set<string>();
   const seen = new Set<string>();
@@ -27,7 +28,7 @@ export function touchedServices(
     const old = servicesOf(before);
     const next = servicesOf(after);
     for (const name of new Set([...old.keys(), ...next.keys()])) {
-      if (old.get(name) !== next.get(name)) touched.add(name);
+      if (old.get(name) !== next.get(name) && isOwn(name)) touched.add(name);
     }
   }
   return touched;
@@ -49,23 +50,28 @@ export function summarizeChange(options: {
   readonly key: string;
   readonly revision: number;
   readonly from: number;
+  /** Default: all that differ. */
+  readonly services?: readonly string[] | undefined;
   readonly places: readonly NodePlace[];
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'dormant'>;
 }): ChangeSummary {
-  const { key, revision, from, places, manifests } = options;
+  const { key, revision, from, places, manifests, services } = options;
+  const isOwn = (name: string): boolean => services?.includes(name) ?? true;
   let known: ReadonlySet<string> | undefined;
   const touched = (): ReadonlySet<string> => {
     known ??= touchedServices(
       places.map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
+      isOwn,
     );
     return known;
   };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
+  const own = Object.fromEntries(Object.entries(servicesAt(revision)).filter(([name]) => isOwn(name)));
   const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
   return {
     key,
     ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),
-    instances: instanceChanges(servicesAt(from), servicesAt(revision), places),
+    instances: instanceChanges(servicesAt(from), own, places),
     touched,
   };
 }

@@ -1,6 +1,8 @@
 import {
+  getOrAdd,
   isRolloutEnded,
   type Logger,
+  listed,
   type RolloutRequestView,
   type RolloutView,
   type SerialQueue,
@@ -10,24 +12,23 @@ import type { Actor } from '../../base/callers/actor.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
+import { baseRevision } from '../../records/manifests/revisions.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { PauseReasons } from '../nodes/pause-reasons.js';
+import { revisionBefore } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
 import { previousOf } from './batches.js';
 import { type ChangeSummary, summarizeChange } from './change-summary.js';
 import { keepTime } from './clock.js';
 import { adoptions, proofs } from './keep-targets.js';
 import { advance, nextDeadline, resumeAfterStart } from './machine.js';
+import { othersOf } from './overlap.js';
 import { applyRequest } from './requests.js';
 import { retryNode } from './retry-node.js';
-import { noRollout, type Rollouts } from './rollouts.js';
-import {
-  type ClockReading,
-  type Observation,
-  type RolloutState,
-  type Verdicts,
-  withMigrated,
-} from './state.js';
+import type { RolloutQueueDeps } from './rollout-queue.js';
+import { RolloutQueue } from './rollout-queue.js';
+import { noRollout } from './rollouts.js';
+import { type Observation, type RolloutState, type Verdicts, withMigrated } from './state.js';
 import { type Stragglers, stragglersOf } from './stragglers.js';
 import { rolloutView } from './view.js';
 import { WorkScheduler } from './work-scheduler.js';
@@ -36,10 +37,9 @@ import { WorkScheduler } from './work-scheduler.js';
 const idleCheckMs = 5000;
 const retryMs = 2000;
 
-export interface DriverDeps {
-  readonly rollouts: Rollouts;
+export interface DriverDeps extends RolloutQueueDeps {
   readonly revisions: Pick<Revisions, 'record'>;
-  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'spec' | 'dormant'>;
+  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'mixed' | 'spec' | 'dormant'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured' | 'observe' | 'onChange'>;
   /** The driver runs in it, so that commits, observations and removals never overlap. */
@@ -55,8 +55,6 @@ export interface DriverDeps {
   /** See `RolloutState.migrated`. Default: none. */
   readonly migrated?: (from: number, revision: number) => Promise<readonly string[]>;
   readonly logger: Logger;
-  /** Reads both clocks of the host. */
-  readonly clocks: () => ClockReading;
   /** See `WorkScheduler`. */
   readonly monotonic?: () => number;
 }
@@ -66,7 +64,7 @@ type WaitingListener = (state: RolloutState, observation: Observation) => void;
 /** An operator's request for a rollout. */
 export interface RolloutRequest {
   readonly what: RolloutRequestView['what'];
-  /** The expected rollout; `conflict` if it isn't the newest. Default: the newest. */
+  /** `conflict` if it isn't current. Default: the only running rollout, or else the newest. */
   readonly revision?: number;
   /** With `abort`: leave the nodes as they are. Default: false. */
   readonly keep?: boolean;
@@ -75,7 +73,7 @@ export interface RolloutRequest {
 }
 
 /**
- * Drives the newest rollout: observes the nodes, lets the state machine decide, and stores the result. After
+ * Drives the current rollouts: observes the nodes, lets the state machine decide, and stores the result. After
  * a restart it continues from the store.
  */
 export class RolloutDriver {
@@ -86,18 +84,21 @@ export class RolloutDriver {
   #wasHeld = false;
   /** Nodes that changed since they were last checked. */
   #dirty = new Set<string>();
-  #change: ChangeSummary | undefined;
+  readonly #rolloutQueue: RolloutQueue;
+  /** By revision. */
+  readonly #changes = new Map<number, ChangeSummary>();
   /** Cached, because each report of a node asks for it. */
-  #leftBehind: Stragglers | undefined;
+  readonly #leftBehind = new WeakMap<RolloutState, Stragglers>();
   /** How long the current turn has spent on observing nodes, ms. */
   #lookedMs = 0;
 
   constructor(deps: DriverDeps) {
     this.#deps = deps;
+    this.#rolloutQueue = new RolloutQueue(deps);
     this.#scheduler = new WorkScheduler(() => deps.queue.run(() => this.#turn()), deps.monotonic);
   }
 
-  /** Continues the newest rollout. */
+  /** Continues the current rollouts. */
   async start(): Promise<void> {
     const { rollouts, manifests, targets, nodes } = this.#deps;
     await rollouts.open();
@@ -116,11 +117,11 @@ export class RolloutDriver {
 
   async #resume(): Promise<void> {
     const { rollouts, clocks } = this.#deps;
-    const present = rollouts.newest;
-    if (present === undefined) return;
-    const clock = clocks();
-    const resumed = resumeAfterStart(keepTime(present, clock), clock.at);
-    if (resumed !== present) await rollouts.put({ state: resumed, targets: [] });
+    for (const present of rollouts.current) {
+      const clock = clocks();
+      const resumed = resumeAfterStart(keepTime(present, clock), clock.at);
+      if (resumed !== present) await rollouts.put({ state: resumed, targets: [] });
+    }
   }
 
   async stop(): Promise<void> {
@@ -130,25 +131,21 @@ export class RolloutDriver {
   }
 
   /**
-   * Applies an operator's request to the newest rollout. The audit record is part of the same transaction.
+   * Applies an operator's request to a rollout. The audit record is part of the same transaction.
    * `check` runs first in the queue, and may refuse.
    *
-   * @throws ShoalError `not_found` without a rollout, `conflict` if `revision` isn't the newest,
+   * @throws ShoalError `not_found` without a rollout, `conflict` if `revision` isn't current,
    * `failed_precondition` if the request isn't possible now
    */
   request(
     { what, revision, keep = false, accept = false }: RolloutRequest,
     actor: Actor,
-    check?: () => Promise<void>,
+    check?: (state: RolloutState) => Promise<void>,
   ): Promise<RolloutView> {
     const { rollouts, queue } = this.#deps;
     return queue.run(async () => {
-      const present = rollouts.newest;
-      if (present === undefined) throw noRollout(undefined);
-      if (revision !== undefined && revision !== present.revision) {
-        throw await this.#notNewest(revision, present.revision);
-      }
-      await check?.();
+      const present = await this.#requested(revision);
+      await check?.(present);
       const { state, observation } = await this.#observe(present);
       const { at } = observation;
       const next = applyRequest(state, { what, by: actor.name, at, keep, accept }, observation);
@@ -160,12 +157,12 @@ export class RolloutDriver {
     });
   }
 
-  /** Calls the listener whenever the newest rollout has advanced as far as it can. It must not throw. */
+  /** Calls the listener whenever a rollout has advanced as far as it can. It must not throw. */
   onWaiting(listener: WaitingListener): void {
     this.#waitingListeners.push(listener);
   }
 
-  /** Checks the newest rollout again. */
+  /** Checks the rollouts again. */
   wake(): void {
     this.#scheduler.now();
   }
@@ -173,6 +170,26 @@ export class RolloutDriver {
   /** See `retryNode`. */
   retryNode(name: string): Promise<boolean> {
     return retryNode(name, this.#deps, () => this.#stopped);
+  }
+
+  async #requested(revision: number | undefined): Promise<RolloutState> {
+    const { rollouts } = this.#deps;
+    const running = rollouts.running.filter(({ services }) => services?.length !== 0);
+    if (revision === undefined && running.length > 1) {
+      const names = running.map((one) => `${one.revision} (${listed(one.services ?? [], 3)})`);
+      throw new ShoalError(
+        'rollout-ambiguous',
+        `Several revisions are being rolled out: ${listed(names, 10)}`,
+        {
+          hint: 'Name one with --revision or --service.',
+        },
+      );
+    }
+    const found = revision === undefined ? rollouts.shown : rollouts.find(revision);
+    if (found !== undefined) return found;
+    throw revision === undefined || rollouts.newest === undefined
+      ? noRollout(undefined)
+      : await this.#notNewest(revision, rollouts.head.latest);
   }
 
   async #notNewest(revision: number, newest: number): Promise<ShoalError> {
@@ -212,10 +229,18 @@ export class RolloutDriver {
   /** Advances as far as possible now. */
   async #settle(): Promise<void> {
     const dirty = this.#dirty;
+    const begunAt = this.#deps.clocks().at;
     this.#dirty = new Set();
     try {
       await this.#keepTargets(dirty);
-      if (this.#mayAdvance(dirty)) await this.#advance();
+      const errors: unknown[] = [];
+      // One rollout's error must not hold up the others.
+      for (const state of this.#deps.rollouts.current)
+        if (this.#mayAdvance(state, dirty))
+          await this.#advance(state.revision).catch((error) => errors.push(error));
+      if (await this.#rolloutQueue.advance()) this.#scheduler.now();
+      if (errors.length > 0) throw errors[0];
+      this.#wakeLater(begunAt);
     } catch (error) {
       for (const name of dirty) this.#dirty.add(name);
       throw error;
@@ -224,30 +249,33 @@ export class RolloutDriver {
 
   async #keepTargets(names: ReadonlySet<string>): Promise<void> {
     const { rollouts } = this.#deps;
-    await rollouts.setTargets(adoptions(names, this.#deps, rollouts.head.active));
-    await rollouts.setTargets(proofs(names, this.#deps, rollouts.newest));
+    await rollouts.setTargets(adoptions(names, this.#deps, baseRevision(rollouts.head)));
+    await rollouts.setTargets(
+      proofs(
+        names,
+        this.#deps,
+        rollouts.current.findLast(({ isPartial }) => !isPartial),
+      ),
+    );
   }
 
   /** A rollout that has ended only needs attention if a node that it left behind has changed. */
-  #mayAdvance(dirty: ReadonlySet<string>): boolean {
-    const state = this.#deps.rollouts.newest;
-    if (state === undefined) return false;
+  #mayAdvance(state: RolloutState, dirty: ReadonlySet<string>): boolean {
+    if (state.queued) return state.status === 'undoing';
     if (!isRolloutEnded(state.status)) return true;
-    if (this.#leftBehind?.state !== state) this.#leftBehind = stragglersOf(state);
-    const { nodes, deadline } = this.#leftBehind;
+    const { nodes, deadline } = getOrAdd(this.#leftBehind, state, () => stragglersOf(state));
     if (deadline !== undefined && deadline <= this.#deps.clocks().at) return true;
     return [...dirty].some((node) => nodes.has(node));
   }
 
-  async #advance(): Promise<void> {
+  async #advance(revision: number): Promise<void> {
     const { rollouts } = this.#deps;
     for (;;) {
-      const present = rollouts.newest;
+      const present = rollouts.find(revision);
       if (present === undefined) return;
       const { state, observation } = await this.#observe(present);
       const next = this.#looking(() => advance(state, observation));
       if (next.state === present && next.targets.length === 0) {
-        this.#wakeLater(next.state, observation.at);
         for (const listener of this.#waitingListeners) listener(present, observation);
         return;
       }
@@ -257,11 +285,18 @@ export class RolloutDriver {
     }
   }
 
-  #wakeLater(state: RolloutState, at: number): void {
-    const deadline = nextDeadline(state, at);
-    if (isRolloutEnded(state.status) && deadline === undefined) return;
-    const until = deadline === undefined ? idleCheckMs : Math.max(0, deadline - at);
-    this.#scheduler.in(isRolloutEnded(state.status) ? until : Math.min(idleCheckMs, until));
+  /** `handledAt`: everything that was due until then has been handled. */
+  #wakeLater(handledAt: number): void {
+    const { rollouts, clocks } = this.#deps;
+    const times = rollouts.current
+      .flatMap((state) =>
+        isRolloutEnded(state.status)
+          ? (getOrAdd(this.#leftBehind, state, () => stragglersOf(state)).deadline ?? [])
+          : Math.min(handledAt + idleCheckMs, nextDeadline(state, handledAt) ?? Number.POSITIVE_INFINITY),
+      )
+      .filter((time) => time > handledAt);
+    if (times.length > 0) this.#scheduler.in(Math.max(0, Math.min(...times) - clocks().at));
+    for (const revision of this.#changes.keys()) if (!rollouts.find(revision)) this.#changes.delete(revision);
   }
 
   /** Observes the nodes, and adjusts the rollout's times to the clock at that moment. */
@@ -269,21 +304,35 @@ export class RolloutDriver {
     state: RolloutState,
   ): Promise<{ readonly state: RolloutState; readonly observation: Observation }> {
     const { manifests, nodes, targets, clocks } = this.#deps;
-    const { revision, policy } = state;
+    const { revision, policy, services = [] } = state;
+    if (state.queued) return { state, observation: { at: clocks().at, nodes: new Map() } };
     const previous = new Map(state.nodes.map((node) => [node.node, node.previous]));
     // The step that adds a node to the rollout can also start it, so it must know the services that it leaves.
     for (const { name } of nodes.places()) {
       if (!previous.has(name)) previous.set(name, previousOf(state, name, targets.get(name)?.good ?? 0));
     }
-    for (const needed of new Set([revision, state.from, ...previous.values()])) {
-      await manifests.prepare(needed);
-    }
+    const before = state.isPartial
+      ? targets.all.flatMap((target) =>
+          services.map((name) => revisionBefore(target, name, revision, targets.head)),
+        )
+      : previous.values();
+    for (const needed of new Set([revision, state.from, ...before])) await manifests.prepare(needed);
     const watch = await this.#deps.watcher?.of(state);
-    const migrated = (await this.#deps.migrated?.(state.from, revision)) ?? [];
+    const migrated =
+      (await this.#deps.migrated?.(state.from, revision))?.filter((name) => services.includes(name)) ?? [];
     const { ranks, instances, touched } = this.#changeOf(state);
     const back = (name: string): number => previous.get(name) ?? 0;
     const isCounted = policy.maxUnavailable !== null;
-    const query = { revision, back, ranks, instances, touched: isCounted ? touched() : undefined };
+    const owner = { ...state, isLimited: policy.only !== undefined };
+    const query = {
+      revision,
+      owner,
+      others: othersOf(state, this.#deps.rollouts.current),
+      back,
+      ranks,
+      instances,
+      touched: isCounted ? touched() : undefined,
+    };
     const observed = this.#looking(() => nodes.observe(query));
     const clock = clocks();
     const verdicts = this.#looking(() => watch?.verdicts(state, observed));
@@ -294,12 +343,14 @@ export class RolloutDriver {
   }
 
   /** The summary of the change, cached until the rollout or the number of nodes changes. */
-  #changeOf({ revision, from }: RolloutState): ChangeSummary {
+  #changeOf({ revision, from, services }: RolloutState): ChangeSummary {
     const { manifests, nodes } = this.#deps;
     const places = nodes.places();
     const key = `${revision}/${places.length}`;
-    if (this.#change?.key !== key) this.#change = summarizeChange({ key, revision, from, places, manifests });
-    return this.#change;
+    if (this.#changes.get(revision)?.key !== key) this.#changes.delete(revision);
+    return getOrAdd(this.#changes, revision, () =>
+      summarizeChange({ key, revision, from, services, places, manifests }),
+    );
   }
 
   #looking<T>(look: () => T): T {

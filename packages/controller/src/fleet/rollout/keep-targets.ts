@@ -1,13 +1,14 @@
 import { ShoalError } from '@shoal/common';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
-import type { TargetChange, Targets } from '../nodes/targets.js';
+import type { Target, TargetChange, Targets } from '../nodes/targets.js';
+import { desiredManifest } from '../nodes/targets.js';
 import type { RolloutState } from './state.js';
 
 export interface TargetSources {
   readonly nodes: Pick<Nodes, 'place' | 'measured'>;
   readonly targets: Targets;
-  readonly manifests: Pick<Manifests, 'at'>;
+  readonly manifests: Pick<Manifests, 'mixed'>;
 }
 
 /** Targets for nodes that have none because they enrolled recently: the active revision. */
@@ -30,7 +31,7 @@ export function proofs(
   names: Iterable<string>,
   { nodes, targets, manifests }: TargetSources,
   rollout: RolloutState | undefined,
-): TargetChange[] {
+): Target[] {
   const unproven = [...names].filter((name) => {
     const target = targets.get(name);
     return target !== undefined && target.good !== target.revision;
@@ -39,16 +40,16 @@ export function proofs(
   const inProgress = new Set(
     (rollout?.nodes ?? []).filter(({ status }) => status === 'offered').map(({ node }) => node),
   );
-  const changes: TargetChange[] = [];
+  const changes: Target[] = [];
   for (const node of unproven) {
     const target = targets.get(node);
     const place = nodes.place(node);
     if (target === undefined || place === undefined || inProgress.has(node)) continue;
-    const compiled = manifests.at(place, target.revision);
+    const compiled = desiredManifest(place, { targets, manifests });
     if (compiled === undefined || ShoalError.is(compiled)) continue;
     if (nodes.measured(node)?.runningHash !== compiled.hash) continue;
-    const { revision, attempt = 0, undo = false } = target;
-    changes.push({ node, revision, good: revision, attempt, undo });
+    const { revision, attempt = 0, undo = false, services } = target;
+    changes.push({ node, revision, good: revision, attempt, undo, ...(services && { services }) });
   }
   return changes;
 }

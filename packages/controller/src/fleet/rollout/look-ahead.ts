@@ -29,7 +29,9 @@ export function lookAhead(deps: LookAheadDeps): void {
     }
   };
   driver.onWaiting((state: RolloutState, observation: Observation) => {
-    const { revision } = state;
+    const { revision, isPartial } = state;
+    // An agent fetches ahead for one whole revision at a time.
+    if (isPartial) return;
     if (asked.revision !== revision) asked = { revision, names: new Set() };
     const isJudged = (node: string): boolean => {
       const seen = observation.nodes.get(node);

@@ -223,6 +223,7 @@ function endWords(state: RolloutState, newest: number): Words {
   const firstTimers = left.filter(({ previous }) => previous === 0);
   const stuck = undone ? [] : of('failed').filter(({ previous }) => previous > 0);
   const why = status === 'aborted' && request !== null ? requestWords(request) : failureWords(state);
+  if (state.queued) return words([], why, 'Nothing was changed');
   const isOld = newest > revision;
   const { migrated = [] } = state;
   const canUndo = migrated.length === 0 && !undone && (left.length > 0 || stuck.length > 0);

@@ -101,7 +101,7 @@ function canaryWaits(nodes: readonly RolloutNode[], what: string): string {
 }
 
 /**
- * Nodes that run a changed service but are down, unhealthy or drained by an operator, not because of this
+ * Nodes that run a changed service but are down, unhealthy, drained by an operator, or being changed by another
  * rollout.
  */
 function unavailable(nodes: Observation['nodes'], under: ReadonlySet<string>): Set<string> {
@@ -112,8 +112,8 @@ function unavailable(nodes: Observation['nodes'], under: ReadonlySet<string>): S
   return down;
 }
 
-function isDown({ presence, healthy }: ObservedNode): boolean {
-  return presence !== 'connected' || !healthy;
+function isDown({ presence, healthy, other }: ObservedNode): boolean {
+  return presence !== 'connected' || !healthy || other === 'changing';
 }
 
 /** Explains which unavailable nodes prevent the next change. */
@@ -143,6 +143,7 @@ function choose(
   const reachable = inBatch.flatMap((node): Candidate[] => {
     const seen = nodes.get(node.node);
     return seen?.presence === 'connected' &&
+      !waitsForAgent(node.node, seen) &&
       replacementOf(node.node) === undefined &&
       !waitsForPeers(node.node)
       ? [{ node, seen }]
@@ -169,7 +170,18 @@ function choose(
   }
   const isHeld = candidates.length > 0 && chosen.length === 0 && down.size > 0;
   const waits = isHeld ? heldBy(down, nodes, state.bound) : '';
-  return { chosen, waits };
+  return {
+    chosen,
+    waits: waits || (inBatch.map(({ node }) => waitsForAgent(node, nodes.get(node))).find(Boolean) ?? ''),
+  };
+}
+
+/** Why a node with an older agent can't start now; undefined if it can. */
+function waitsForAgent(node: string, seen: ObservedNode | undefined): string | undefined {
+  if (!seen?.takesTurns || seen.presence !== 'connected') return undefined;
+  if (seen.keeps)
+    return `${node} keeps a refused version of ${seen.keeps}, and its agent is too old to change other services beside it (shoal upgrade)`;
+  return seen.other && `Waiting for another rollout on ${node}, whose agent is too old to apply two at once`;
 }
 
 function offer(state: RolloutState, chosen: readonly Candidate[], { at }: Observation): Advance {

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SerialQueue } from '@shoal/common';
 import { isSettled } from '../nodes/report.js';
+import { lastAttempt } from '../nodes/service-targets.js';
 import type { TargetSources } from './keep-targets.js';
 import type { Rollouts } from './rollouts.js';
 
@@ -27,10 +28,14 @@ export async function retryNode(
   };
   const attempt = await queue.run(async () => {
     const target = targets.get(name);
-    if (target === undefined || rollouts.newest?.nodes.some(({ node }) => node === name)) return undefined;
+    if (
+      target === undefined ||
+      [...rollouts.running, rollouts.newest].some((one) => one?.nodes.some(({ node }) => node === name))
+    )
+      return undefined;
     if (!failsBefore(Number.POSITIVE_INFINITY)) return undefined;
     // A host that was a node before may have counted further than its new target.
-    const next = Math.max(target.attempt ?? 0, nodes.measured(name)?.failed?.attempt ?? 0) + 1;
+    const next = Math.max(lastAttempt(target), nodes.measured(name)?.failed?.attempt ?? 0) + 1;
     await rollouts.setTargets([{ undo: false, ...target, attempt: next }]);
     return next;
   });

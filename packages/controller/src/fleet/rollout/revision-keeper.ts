@@ -21,7 +21,7 @@ const everyMs = 600_000;
 export interface RevisionKeeperDeps {
   readonly store: Store;
   readonly manifests: Pick<Manifests, 'evict' | 'forget'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'onCommit'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'current' | 'onCommit'>;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly stepEvents: Pick<StepEvents, 'flush'>;
@@ -76,7 +76,7 @@ export class RevisionKeeper {
     const { rollouts, nodes, targets } = this.#deps;
     return neededRevisions({
       head: rollouts.head,
-      newest: rollouts.newest,
+      current: rollouts.current,
       nodes: nodes
         .places()
         .map(({ name }) => ({ target: targets.get(name), running: nodes.measured(name)?.runningRevision })),

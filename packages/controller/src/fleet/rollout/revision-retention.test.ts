@@ -18,7 +18,9 @@ t.test('revisions over either limit expire, but never the ten newest', async (t)
 t.test('what nodes run, and what a rollout or its undo uses, is needed', async (t) => {
   const needed = neededRevisions({
     head: { latest: 1, active: 2 },
-    newest: { from: 3, carried: { a: 4 }, nodes: [{ previous: 5 }, { previous: 0 }] as RolloutNode[] },
+    current: [
+      { revision: 1, from: 3, carried: { a: 4 }, nodes: [{ previous: 5 }, { previous: 0 }] as RolloutNode[] },
+    ],
     nodes: [
       { target: { node: 'a', revision: 6, good: 7 }, running: 8 },
       { target: undefined, running: undefined },

@@ -6,20 +6,29 @@ import type { RolloutState } from './state.js';
 /** Everything that refers to revisions. */
 export interface RevisionUsers {
   readonly head: Head;
-  /** The newest rollout. Earlier ones can't be continued, watched or undone. */
-  readonly newest: Pick<RolloutState, 'from' | 'carried' | 'nodes'> | undefined;
+  /** See `Rollouts.current`. Others can't be continued, watched or undone. */
+  readonly current: readonly Pick<RolloutState, 'revision' | 'from' | 'carried' | 'nodes' | 'buildsOn'>[];
   /** All nodes, also offline ones, with the revision that each reported last. */
   readonly nodes: readonly { readonly target: Target | undefined; readonly running: number | undefined }[];
 }
 
 /** The revisions that nodes run or should run, and those that an undo or a watch would restore. */
-export function neededRevisions({ head, newest, nodes }: RevisionUsers): ReadonlySet<number> {
+export function neededRevisions({ head, current, nodes }: RevisionUsers): ReadonlySet<number> {
   const all = [
     head.latest,
     head.active,
-    newest?.from,
-    ...Object.values(newest?.carried ?? {}),
-    ...(newest?.nodes ?? []).map(({ previous }) => previous),
+    head.base,
+    ...Object.values(head.services ?? {}),
+    ...current.flatMap(({ revision, from, carried, buildsOn = [] }) => [
+      revision,
+      from,
+      ...Object.values(carried),
+      ...buildsOn,
+    ]),
+    ...current.flatMap((rollout) => rollout.nodes.map(({ previous }) => previous)),
+    ...nodes.flatMap(({ target }) =>
+      Object.values(target?.services ?? {}).flatMap((one) => [one.revision, one.before]),
+    ),
     ...nodes.flatMap(({ target, running }) => [target?.revision, target?.good, running]),
   ];
   return new Set(all.flatMap((revision) => revision || []));

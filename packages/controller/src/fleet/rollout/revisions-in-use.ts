@@ -2,9 +2,20 @@ import { isRolloutEnded } from '@shoal/common';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { Rollouts } from './rollouts.js';
 
-/** The active revision, and the newest unless it was rolled back. */
-export function revisionsInUse({ head, newest }: Rollouts, manifests: Manifests): Promise<RevisionContent[]> {
-  const isUndone = newest !== undefined && isRolloutEnded(newest.status) && newest.undone;
-  const revisions = [...new Set([head.active, isUndone ? 0 : head.latest])].filter((one) => one > 0);
-  return Promise.all(revisions.map((revision) => manifests.content(revision)));
+/** The revisions that have succeeded for some service, and those of rollouts that weren't rolled back. */
+export function revisionsInUse(
+  { head, current }: Rollouts,
+  manifests: Manifests,
+): Promise<RevisionContent[]> {
+  const changing = current.filter(
+    ({ status, undone }) => status !== 'succeeded' && !(isRolloutEnded(status) && undone),
+  );
+  // The newest success may contain a change that still runs, so that alone doesn't show what was before.
+  const revisions = new Set([head.active, ...changing.flatMap(({ from, revision }) => [from, revision])]);
+  return Promise.all(
+    [...revisions]
+      .filter((one) => one > 0)
+      .sort((a, b) => a - b)
+      .map((revision) => manifests.content(revision)),
+  );
 }

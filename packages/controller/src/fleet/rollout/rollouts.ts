@@ -1,6 +1,7 @@
 import {
   isRolloutEnded,
   type Logger,
+  messageOf,
   type RolloutView,
   type SerialQueue,
   ShoalError,
@@ -9,78 +10,158 @@ import {
 import { putJson, type Stored } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Compare, Store, Write } from '../../base/store/store.js';
-import type { Manifests } from '../../records/manifests/manifests.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Head, Revisions } from '../../records/manifests/revisions.js';
+import { activeRevision } from '../../records/manifests/revisions.js';
 import type { EventBus } from '../nodes/event-bus.js';
 import type { Nodes } from '../nodes/nodes.js';
 import type { PauseReasons } from '../nodes/pause-reasons.js';
-import type { TargetChange, Targets } from '../nodes/targets.js';
-import { supersede } from './machine.js';
+import { lastAttempt, withChange } from '../nodes/service-targets.js';
+import type { Target } from '../nodes/targets.js';
+import type { Turn } from './overlap.js';
+import { turnOf } from './overlap.js';
+import { placeRollout, withoutBase, withRollout, withSuccess } from './place-rollout.js';
+import type { ServiceChangesDeps } from './service-changes.js';
+import { ServiceChanges, wantedAmong } from './service-changes.js';
 import type { Advance, RolloutState } from './state.js';
+import { beginRollout } from './state.js';
 import type { StepEvents } from './step-events.js';
 import { listRollouts, listStatuses, openRollout, readRollout, rolloutWrites } from './stored.js';
 import { rolloutView } from './view.js';
 
-export interface RolloutsDeps {
+export interface RolloutsDeps extends ServiceChangesDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'view' | 'removal'>;
-  readonly manifests: Pick<Manifests, 'prepare'>;
-  readonly targets: Targets;
-  readonly nodes: Pick<Nodes, 'targetsChanged'>;
+  readonly nodes: Pick<Nodes, 'targetsChanged' | 'places'>;
+  /** How many rollouts change nodes at once. Default: 1. */
+  readonly limit?: number;
   /** Default: there are none. */
   readonly holds?: Pick<PauseReasons, 'isHeld' | 'onHeld' | 'onReleased'>;
   readonly stepEvents: Pick<StepEvents, 'list'>;
   readonly events: Pick<EventBus, 'publish'>;
   /** Changes and reads of rollouts run here. `commit`, `put` and `setTargets` must be called within it. */
   readonly queue: SerialQueue;
-  /** Throws if no rollout may start now. Default: one always may. */
-  readonly checkStart?: () => void;
+  /** Throws if the rollout may not change nodes now. Default: it may. */
+  readonly checkStart?: (state: RolloutState) => void;
   readonly logger: Logger;
 }
 
+/** One transaction. */
+interface Transition {
+  /** The rollouts that change. */
+  readonly states: readonly RolloutState[];
+  /** Default: the same. */
+  readonly head?: Head;
+  readonly targets?: readonly Target[];
+  readonly writes?: readonly Write[];
+  readonly compare?: readonly Compare[];
+  /** Called before anyone is notified. */
+  readonly committed?: () => void;
+}
+
 /**
- * The stored rollouts. The newest one is also kept in memory, and changes: each change is stored first, then
+ * The stored rollouts. The current ones are also kept in memory, and change: each change is stored first, then
  * sent to nodes and subscribers.
  */
 export class Rollouts {
   readonly #deps: RolloutsDeps;
   readonly #listeners: (() => void)[] = [];
-  #newest: Stored<RolloutState> | undefined;
-  #head: Head = { latest: 0, active: 0 };
+  readonly changes: ServiceChanges;
+  /** By revision, oldest first. */
+  #current = new Map<number, Stored<RolloutState>>();
 
   constructor(deps: RolloutsDeps) {
     this.#deps = deps;
+    this.changes = new ServiceChanges(deps, this);
     const publishWaiting = (): void => {
-      if (this.newest && !isRolloutEnded(this.newest.status)) this.#publish(this.newest);
+      for (const state of this.running) this.#publish(state);
     };
     deps.holds?.onHeld(publishWaiting);
     deps.holds?.onReleased(publishWaiting);
   }
 
-  /** Reads the newest rollout. */
+  /** Reads the current rollouts. */
   async open(): Promise<void> {
-    const { store, revisions } = this.#deps;
-    this.#head = (await revisions.head()).value;
-    this.#newest = await openRollout(store, this.#head.latest);
+    const { store, revisions, targets } = this.#deps;
+    const head = (await revisions.head()).value;
+    const current = new Map<number, Stored<RolloutState>>();
+    for (const revision of [...(head.open ?? []), head.latest]) {
+      const stored = await openRollout(store, revision);
+      if (stored === undefined) continue;
+      const { from, services = [...(await this.changes.between(from, revision))].sort() } = stored.value;
+      current.set(revision, { ...stored, value: { ...stored.value, services } });
+    }
+    [this.#current, targets.head] = [current, head];
   }
 
-  /** Reads the newest rollout again, and notifies subscribers. */
+  /** Reads them again, and notifies subscribers. */
   async reload(): Promise<void> {
     await this.open();
-    const { newest } = this;
-    if (newest === undefined) return;
-    this.#publish(newest);
-    await this.#publishRevision(newest.revision);
+    for (const state of this.current) {
+      this.#publish(state);
+      await this.#publishRevision(state.revision);
+    }
   }
 
-  /** The newest rollout; undefined if there is none. */
+  /** Those that run or wait, the newest, and ended ones that can still be retried, undone or watched. Oldest first. */
+  get current(): readonly RolloutState[] {
+    return [...this.#current.values()].map(({ value }) => value);
+  }
+
+  /** Those that haven't ended, also queued ones. Oldest first. */
+  get running(): readonly RolloutState[] {
+    return this.current.filter(({ status }) => !isRolloutEnded(status));
+  }
+
+  /** That of the highest revision; undefined if there is none. */
   get newest(): RolloutState | undefined {
-    return this.#newest?.value;
+    return this.find(this.head.latest);
+  }
+
+  /** For fields and commands that know only one rollout. A correction of the spec doesn't hide the failure before it. */
+  get shown(): RolloutState | undefined {
+    const all = this.current.filter(({ policy }) => policy.only?.length !== 0);
+    const running = all.filter(({ status }) => !isRolloutEnded(status));
+    return running.findLast(({ queued }) => !queued) ?? running.at(-1) ?? all.at(-1) ?? this.newest;
+  }
+
+  /** Undefined unless it is current. */
+  find(revision: number): RolloutState | undefined {
+    return this.#current.get(revision)?.value;
+  }
+
+  async read(revision: number): Promise<RolloutState | undefined> {
+    return this.find(revision) ?? (await readRollout(this.#deps.store, revision))?.value;
+  }
+
+  /** The current rollout that has last changed a service. */
+  ownerOf(service: string): RolloutState | undefined {
+    return this.current.findLast(({ services, queued }) => !queued && services?.includes(service));
+  }
+
+  /** A revision that has the service as it last succeeded. */
+  activeOf(service: string): number {
+    return activeRevision(this.head, service);
+  }
+
+  /** The revision whose spec runs or is being rolled out; 0: none. */
+  get wanted(): number {
+    return wantedAmong(this);
+  }
+
+  get hasExceptions(): boolean {
+    return this.#deps.targets.hasExceptions;
+  }
+
+  /** The services that the rollout of this content would change. */
+  async ownership(content: RevisionContent, only?: readonly string[]): Promise<readonly string[]> {
+    return (await this.changes.ownership(content, only)).services;
   }
 
   /** A rollout as operations return it. */
   view(state: RolloutState): RolloutView {
-    return rolloutView(state, this.#head.latest, this.#deps.holds?.isHeld);
+    const newest = this.#current.has(state.revision) ? state.revision : this.head.latest;
+    return rolloutView(state, newest, this.#deps.holds?.isHeld);
   }
 
   #publish(state: RolloutState): void {
@@ -88,19 +169,19 @@ export class Rollouts {
   }
 
   get head(): Head {
-    return this.#head;
+    return this.#deps.targets.head;
   }
 
   /**
-   * The rollout of a revision with the events of its steps. Default: the newest.
+   * The rollout of a revision with the events of its steps. Default: see `shown`.
    * @throws ShoalError `not_found`
    */
   async get(revision?: number): Promise<RolloutView & { readonly events: readonly StepEventView[] }> {
-    const { store, queue, stepEvents, revisions } = this.#deps;
+    const { queue, stepEvents, revisions } = this.#deps;
     // Read in the queue, so that callers who see a step of the rollout also see its targets.
-    const stored = await queue.run(() => readRollout(store, revision ?? this.#head.latest));
+    const stored = await queue.run(() => this.read(revision ?? this.shown?.revision ?? 0));
     if (stored === undefined) throw (await revisions.removal(revision ?? 0)) ?? noRollout(revision);
-    const rollout = this.view(stored.value);
+    const rollout = this.view(stored);
     return { ...rollout, events: await stepEvents.list(rollout.revision) };
   }
 
@@ -116,57 +197,51 @@ export class Rollouts {
   }
 
   /**
-   * Commits a revision with its rollout, which supersedes a running one. `head`: the head that was read;
-   * `writes`: the revision's own keys; `compare`: more conditions; `committed`: called before anyone is notified.
-   * @throws ShoalError `conflict` if another commit came first
+   * Commits a revision with its rollout, which starts, replaces another one, or is queued. `head`: the head that was read;
+   * `together`: the revision's own keys, and more conditions.
+   * @throws ShoalError `conflict` if another commit came first, `resource_exhausted` if the queue is full
    */
   async commit(
     begun: RolloutState,
+    content: RevisionContent,
     head: Stored<Head>,
-    writes: readonly Write[],
-    compare: readonly Compare[] = [],
-    committed?: () => void,
+    together: Pick<Transition, 'writes' | 'compare' | 'committed'>,
   ): Promise<void> {
-    const { store } = this.#deps;
-    this.#deps.checkStart?.();
-    const running = this.#newest;
-    const { state: superseded, carried } =
-      running === undefined ? { state: undefined, carried: {} } : supersede(running.value, begun.startedAt);
-    const isSuperseding = running !== undefined && superseded !== undefined && superseded !== running.value;
-    const state = { ...begun, carried };
-    const next: Head = { latest: state.revision, active: head.value.active };
-    const result = await store.transact({
-      compare: [
-        ...compare,
-        { key: keys.head, modRevision: head.modRevision },
-        ...(isSuperseding
-          ? [{ key: keys.rollout(superseded.revision), modRevision: running.modRevision }]
-          : []),
-      ],
-      writes: [
-        ...writes,
-        putJson(keys.head, next),
-        ...rolloutWrites(undefined, state),
-        ...(isSuperseding ? rolloutWrites(running.value, superseded) : []),
-      ],
-    });
-    if (!result.committed)
+    const { state, replaces } = await placeRollout(begun, content, this, this.#deps);
+    if (state.policy.only?.length !== 0) this.#deps.checkStart?.(state);
+    const compare = [...(together.compare ?? []), { key: keys.head, modRevision: head.modRevision }];
+    if (
+      !(await this.#store({ ...together, compare, ...withRollout(this, state, replaces, begun.startedAt) }))
+    )
       throw new ShoalError('revision-race', 'Another revision was committed at the same time', {
         hint: 'Check it, then try again: shoal revision ls',
       });
-    committed?.();
-    this.#head = next;
-    this.#newest = { value: state, modRevision: result.revision };
-    // Its suggested actions no longer apply.
-    if (superseded !== undefined) {
-      // A restore by the watch has written its outcome together with the revision.
-      const last = state.policy.isUndo ? (await readRollout(store, superseded.revision))?.value : undefined;
-      this.#publish(last ?? superseded);
-    }
-    if (isSuperseding) await this.#publishRevision(superseded.revision);
-    this.#publish(state);
-    await this.#publishRevision(state.revision);
     for (const listener of this.#listeners) listener();
+  }
+
+  /** Whether a queued rollout can start now. It can if `waits` is empty. */
+  turnOf(state: RolloutState): Turn {
+    const turn = turnOf(state, this.running, this.#deps.limit ?? 1);
+    try {
+      if (turn.waits === '') this.#deps.checkStart?.(state);
+      return turn;
+    } catch (thrown) {
+      return { ...turn, waits: `Queued. ${messageOf(thrown)}` };
+    }
+  }
+
+  /** Starts a queued rollout. Its deadline counts from now. */
+  async start(queued: RolloutState, replaces: readonly RolloutState[], at: number): Promise<void> {
+    const { revision, policy, services = [], needs = [], startedAt } = queued;
+    const from = await this.changes.before(services, revision);
+    const state = {
+      ...beginRollout({ revision, from, at, policy }),
+      services,
+      needs,
+      startedAt,
+      isPartial: true,
+    } as const;
+    await this.#mustStore(withRollout(this, state, replaces, at), revision);
   }
 
   /** Called after each commit. Listeners must not throw. */
@@ -174,55 +249,117 @@ export class Rollouts {
     this.#listeners.push(listener);
   }
 
-  /** Stores the next state of the newest rollout, together with `writes`, then acts on it. */
-  async put({ state, targets }: Advance, writes: readonly Write[] = []): Promise<void> {
-    const { store, logger } = this.#deps;
-    const present = this.#newest;
-    if (present === undefined) throw noRollout(state.revision);
-    const before = present.value;
-    if (isRolloutEnded(before.status) && !isRolloutEnded(state.status)) this.#deps.checkStart?.();
+  /** Stores the next state of a current rollout, together with `writes`, then acts on it. */
+  async put({ state, targets: changes }: Advance, writes: readonly Write[] = []): Promise<void> {
+    const before = this.find(state.revision);
+    if (before === undefined) throw noRollout(state.revision);
+    const isRequested = state.request !== before.request && !state.queued;
+    if (isRequested && (state.status === 'running' || state.status === 'undoing'))
+      this.#deps.checkStart?.(state);
     const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
-    const head: Head = succeeds ? { ...this.#head, active: state.revision } : this.#head;
+    const targets = changes.map((change) => {
+      const limited = state.policy.only ? ({ ...change, onlyChanged: true } as const) : change;
+      return withChange(this.#deps.targets.get(change.node), limited, state, this.head);
+    });
+    await this.#mustStore(
+      { states: [state], targets, writes, ...(succeeds && { head: withSuccess(this.head, state) }) },
+      state.revision,
+    );
+  }
+
+  /** Gives all nodes the active revision as their only target. Call it when that changes no service. */
+  async dropExceptions(): Promise<void> {
+    const { base: _base, services: _services, ...head } = this.head;
+    const { active: revision } = head;
+    const targets = this.#deps.targets.all
+      .filter((target) => target.services !== undefined || target.revision !== revision)
+      .map((target) => ({
+        node: target.node,
+        revision,
+        good: target.good && revision,
+        attempt: lastAttempt(target),
+        undo: false,
+        onlyChanged: true as const,
+      }));
+    await this.#mustStore({ head, targets, states: withoutBase(this.current) }, revision);
+  }
+
+  /** Stores targets that aren't part of a rollout, then acts on them. */
+  async setTargets(targets: readonly Target[]): Promise<void> {
+    if (targets.length > 0) await this.#store({ states: [], targets });
+  }
+
+  async #mustStore(transition: Transition, revision: number): Promise<void> {
+    if (await this.#store(transition)) return;
+    throw new ShoalError(
+      'rollout-changed',
+      `The rollout of revision ${revision} was changed at the same time`,
+    );
+  }
+
+  /** False: something else was stored first. */
+  async #store({
+    states,
+    head,
+    targets = [],
+    writes = [],
+    compare = [],
+    committed,
+  }: Transition): Promise<boolean> {
+    const { store, manifests, nodes } = this.#deps;
+    const [before, wasActive] = [this.#current, this.head.active];
+    const revisions = targets.flatMap((one) =>
+      [one, ...Object.values(one.services ?? {})].map(({ revision }) => revision),
+    );
+    for (const revision of new Set(revisions)) await manifests.prepare(revision);
+    const known = states.flatMap(({ revision }) => before.get(revision) ?? []);
     const result = await store.transact({
-      compare: [{ key: keys.rollout(state.revision), modRevision: present.modRevision }],
+      compare: [
+        ...compare,
+        ...known.map(({ value, modRevision }) => ({ key: keys.rollout(value.revision), modRevision })),
+      ],
       writes: [
-        ...rolloutWrites(before, state),
-        ...(succeeds ? [putJson(keys.head, head)] : []),
-        ...this.#deps.targets.writes(targets),
         ...writes,
+        ...(head ? [putJson(keys.head, head)] : []),
+        ...states.flatMap((state) => rolloutWrites(before.get(state.revision)?.value, state)),
+        ...this.#deps.targets.writes(targets),
       ],
     });
     if (!result.committed) {
-      this.#newest = await readRollout(store, state.revision);
-      throw new ShoalError(
-        'rollout-changed',
-        `The rollout of revision ${state.revision} was changed at the same time`,
-      );
+      await this.open();
+      return false;
     }
-    const wasActive = this.#head.active;
-    this.#head = head;
-    this.#newest = { value: state, modRevision: result.revision };
-    await this.#targetsStored(targets);
-    this.#publish(state);
-    if (state.status === before.status) return;
-    logger.info({ revision: state.revision, status: state.status, cause: state.cause }, 'rollout');
-    await this.#publishRevision(state.revision);
-    if (wasActive !== head.active && wasActive !== 0) await this.#publishRevision(wasActive);
-  }
-
-  /** Stores targets that aren't part of the rollout, then acts on them. */
-  async setTargets(changes: readonly TargetChange[]): Promise<void> {
-    if (changes.length === 0) return;
-    await this.#deps.store.transact({ writes: this.#deps.targets.writes(changes) });
-    await this.#targetsStored(changes);
-  }
-
-  async #targetsStored(targets: readonly TargetChange[]): Promise<void> {
-    for (const revision of new Set(targets.map((target) => target.revision))) {
-      await this.#deps.manifests.prepare(revision);
-    }
+    committed?.();
+    this.#deps.targets.head = head ?? this.head;
+    const all = new Map([
+      ...before,
+      ...states.map((value) => [value.revision, { value, modRevision: result.revision }] as const),
+    ]);
+    const { latest, open = [] } = this.head;
+    this.#current = new Map([...all].filter(([revision]) => revision === latest || open.includes(revision)));
     this.#deps.targets.stored(targets);
-    await this.#deps.nodes.targetsChanged(targets.map(({ node }) => node));
+    await nodes.targetsChanged(targets.map(({ node }) => node));
+    await this.#announce(before, states);
+    if (wasActive !== this.head.active && wasActive !== 0) await this.#publishRevision(wasActive);
+    return true;
+  }
+
+  async #announce(
+    before: ReadonlyMap<number, Stored<RolloutState>>,
+    states: readonly RolloutState[],
+  ): Promise<void> {
+    for (const [revision, { value }] of before) {
+      if (this.#current.has(revision) || states.some((one) => one.revision === revision)) continue;
+      // Its suggested actions no longer apply. A restore by the watch has written its outcome together with the revision.
+      this.#publish((value.watch && (await this.read(revision))) ?? value);
+    }
+    for (const state of states) {
+      const { revision, status, cause } = state;
+      this.#publish(state);
+      if (status === before.get(revision)?.value.status) continue;
+      if (before.has(revision)) this.#deps.logger.info({ revision, status, cause }, 'rollout');
+      await this.#publishRevision(revision);
+    }
   }
 
   async #publishRevision(number: number): Promise<void> {

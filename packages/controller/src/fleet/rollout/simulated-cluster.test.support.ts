@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { createLogger, type RevisionView, type RolloutPolicy, SerialQueue } from '@shoal/common';
 import { putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -70,6 +71,9 @@ class Controller {
     const manifests = {
       prepare: async () => undefined,
       at: compiled,
+      mixed: compiled,
+      content: () => assert.fail('nothing is committed'),
+      compiler: () => assert.fail('nothing is committed'),
       spec: () => undefined,
       dormant: () => undefined,
     };
@@ -89,7 +93,7 @@ class Controller {
     this.rollouts = new Rollouts({
       ...common,
       store: cluster.store.withTransact((transaction) => this.#transact(transaction)),
-      nodes: { targetsChanged: async (names) => this.#act(names) },
+      nodes: { places: () => [], targetsChanged: async (names) => this.#act(names) },
       stepEvents: { list: async () => [] },
       events: { publish: () => undefined },
     });

@@ -55,8 +55,18 @@ export interface ClockReading {
 /** A rollout, identified by the revision that it applies. */
 export interface RolloutState {
   readonly revision: number;
-  /** Revision that was active when it started; 0: none. */
+  /** A revision that has its services as they were when it started; 0: none. */
   readonly from: number;
+  /** The services that it changes. Absent in what versions before 0.4 stored. */
+  readonly services?: readonly string[];
+  /** The other services that those need. Absent: none. */
+  readonly needs?: readonly string[];
+  /** It only sets the targets of its own services, because the revision may be wrong about others. */
+  readonly isPartial?: true;
+  /** Present until it starts. `behind`: the revisions that it waits for. */
+  readonly queued?: { readonly behind: readonly number[] };
+  /** With `queued`: the overlapping rollouts whose changes were in the spec when it was committed. */
+  readonly buildsOn?: readonly number[];
   readonly status: RolloutStatus;
   readonly policy: Policy;
   /** Number of batches; 0: not planned yet. */
@@ -160,6 +170,10 @@ export function beginRollout(options: {
 /** Returns the same state if it has these services already. */
 export function withMigrated(state: RolloutState, migrated: readonly string[]): RolloutState {
   return migrated.join() === (state.migrated ?? []).join() ? state : { ...state, migrated };
+}
+
+export function hasFailed({ status }: Pick<RolloutState, 'status'>): boolean {
+  return status === 'failed' || status === 'aborted';
 }
 
 /** Whether the node is being changed or undone. */

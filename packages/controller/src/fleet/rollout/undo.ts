@@ -156,6 +156,10 @@ function settlement(
   return { isOver, isBack };
 }
 
+function isOccupied(seen: ObservedNode | undefined): boolean {
+  return seen?.takesTurns === true && seen.other === 'changing';
+}
+
 /**
  * One step of undoing: starts as many nodes as allowed, and ends when every node is done or no longer waited
  * for.
@@ -177,7 +181,7 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
   const nodes = state.nodes.map((node) => {
     if (node.status !== 'undoing' || isReturning(node)) return node;
     if (isReachable(node)) {
-      if (inProgress >= state.bound || !locks.take(node.node)) return node;
+      if (inProgress >= state.bound || isOccupied(seenOf(node)) || !locks.take(node.node)) return node;
       inProgress += 1;
     }
     const target = previousTarget(node, seenOf(node));
@@ -185,7 +189,8 @@ export function advanceUndo(state: RolloutState, observation: Observation): Adva
     return { ...node, attempt: target.attempt, deadlineAt: at + state.policy.nodeDeadlineMs };
   });
   if (targets.length > 0) return { state: { ...state, nodes }, targets };
-  if (inProgress > 0) return { state, targets };
+  if (inProgress > 0 || nodes.some((node) => node.status === 'undoing' && !isReturning(node)))
+    return { state, targets };
   const undone =
     settlements.every(({ isBack }) => isBack) &&
     state.nodes.every(({ status, startedAt }) => status !== 'succeeded' || startedAt === null);

@@ -15,7 +15,7 @@ import { states } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
 
 /**
- * The rollout as operations return it. `newest`: revision of the newest rollout, the only one that accepts
+ * The rollout as operations return it. `newest`: a higher revision, if the rollout no longer accepts
  * requests. `isHeld`: see `Holds`.
  */
 export function rolloutView(
@@ -25,10 +25,12 @@ export function rolloutView(
 ): RolloutView {
   const { revision, from, status, policy, batches, startedAt, endedAt, undone, request } = state;
   const notice = isHeld && !isRolloutEnded(status) ? heldNotice(state) : rolloutNotice(state, newest);
-  const isTimed = status === 'running' || status === 'awaiting-promotion';
+  const isTimed = !state.queued && (status === 'running' || status === 'awaiting-promotion');
   return {
     revision,
     from,
+    ...(state.services && { services: state.services }),
+    ...(state.queued && !isRolloutEnded(status) && { queued: state.queued }),
     status,
     strategy: policy.strategy,
     batches,

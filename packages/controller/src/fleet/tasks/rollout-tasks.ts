@@ -65,15 +65,9 @@ export function migrations(
   manifests: Pick<Manifests, 'content'>,
   runs: Pick<TaskRuns, 'of'>,
 ): (from: number, revision: number) => Promise<string[]> {
-  let known = { revision: 0, tasks: [] as ReturnType<typeof newVersions> };
   return async (from, revision) => {
     if (from === 0) return [];
-    if (known.revision !== revision)
-      known = {
-        revision,
-        tasks: newVersions(await manifests.content(from), await manifests.content(revision)),
-      };
-    const lasting = known.tasks.filter(
+    const lasting = newVersions(await manifests.content(from), await manifests.content(revision)).filter(
       ({ service, task, version, preventsUndo }) =>
         preventsUndo && lastMigration(runs.of(service, task))?.version === version,
     );

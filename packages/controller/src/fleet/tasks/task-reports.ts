@@ -7,7 +7,9 @@ import {
 } from '@shoal/common';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { targetOf } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
+import { desiredManifest } from '../nodes/targets.js';
 import { decideClaim } from './decide-claim.js';
 import { begunRun, withValidTimes } from './run-record.js';
 import type { TaskRuns } from './task-runs.js';
@@ -15,10 +17,10 @@ import type { TaskRuns } from './task-runs.js';
 export interface TaskReportsDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'place' | 'measured'>;
-  readonly targets: Pick<Targets, 'get'>;
-  readonly manifests: Pick<Manifests, 'at'>;
-  /** When the newest rollout gave a node its turn, or else began, ms since the epoch. */
-  readonly turnSince: (node: string) => number;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
+  readonly manifests: Pick<Manifests, 'mixed'>;
+  /** When a service's rollout gave a node its turn, or else began, ms since the epoch. */
+  readonly turnSince: (node: string, service: string) => number;
   readonly now: () => number;
 }
 
@@ -38,7 +40,7 @@ export class TaskReports {
     const { taskRuns, nodes, targets, manifests, turnSince, now } = this.#deps;
     return taskRuns.queue.run(async () => {
       const [place, target] = [nodes.place(node), targets.get(node)];
-      const compiled = place && target && manifests.at(place, target.revision);
+      const compiled = place && desiredManifest(place, { targets, manifests });
       const services = compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
       const wanted = services
         .find(({ name }) => name === service)
@@ -50,12 +52,12 @@ export class TaskReports {
           isOutdated: false,
           output: '',
         };
-      if (target?.undo)
+      if (target && targetOf(target, service).undo)
         return { verdict: 'done', text: 'tasks are skipped in a rollback', isOutdated: true, output: '' };
       const at = now();
       const { service: owner = service, mayRun = true } = wanted.owner ?? {};
       const { failedRun, ...answer } = decideClaim(
-        { id, version, since: turnSince(node), now: at },
+        { id, version, since: turnSince(node, service), now: at },
         taskRuns.of(owner, task),
       );
       if (answer.verdict === 'run' && !mayRun) {

@@ -1,3 +1,4 @@
+import type { ServiceEvidence__Output } from '@shoal/common';
 import {
   type ChangedBalancer,
   type CodedText,
@@ -15,6 +16,7 @@ import {
 import { gateOf, isGateOff, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import {
   type NodeVerdict,
   type RolloutNode,
@@ -34,6 +36,7 @@ import type { Topology } from './topology.js';
 export interface ChangeWatchDeps {
   readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
+  readonly rollouts: Pick<Rollouts, 'newest'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;
   readonly topology: Topology;
@@ -237,10 +240,13 @@ export class ChangeWatch {
     const { nodes } = this.#deps;
     return state.nodes
       .filter(({ node, batch }) => batch > 0 && nodes.place(node))
-      .map(({ node, status }) => {
+      .map((one) => {
+        const { node, status } = one;
         const isKnown = status === 'succeeded' && nodes.connection(node)?.can('givesEvidence');
-        const [before, after] = [this.#servicesAt(node, state.from), this.#servicesAt(node, state.revision)];
-        return { node, before, after, lasting: isKnown ? this.#lastingOn(node) : undefined };
+        const [before, after] = [state.from, state.revision].map((revision) =>
+          this.#servicesAt(node, revision)?.filter(({ name }) => this.#deps.changed.has(name)),
+        );
+        return { node, before, after, lasting: isKnown ? this.#lastingOn(one) : undefined };
       });
   }
 
@@ -271,10 +277,10 @@ export class ChangeWatch {
   #instancesOn(state: RolloutState, rolloutNode: RolloutNode, changedAt: number): Instance[] {
     const { node, batch, status, startedAt, previous } = rolloutNode;
     const { nodes, goodUntil, changed, topology } = this.#deps;
-    const reported = nodes.measured(node)?.evidence ?? [];
+    const reported = this.#reported(node);
     const isReporting = reported.length > 0 || nodes.connection(node)?.can('givesEvidence');
     const services = isReporting
-      ? reported.map(({ service }) => service)
+      ? (rolloutNode.evidence ?? reported).map(({ service }) => service)
       : (this.#servicesAt(node, state.revision) ?? []).flatMap(({ name }) =>
           changed.has(name) ? [name] : [],
         );
@@ -311,13 +317,21 @@ export class ChangeWatch {
     return ShoalError.is(compiled) ? undefined : (compiled?.manifest.services ?? []);
   }
 
-  #failure({ node, previous }: RolloutNode, service: string, cause: CodedText): FailureView {
+  #failure(node: RolloutNode, service: string, cause: CodedText): FailureView {
     const lastingSteps = this.#lastingOn(node);
-    const failure = { service, step: 'gate', ...cause, output: '', undone: previous > 0 };
+    const failure = { service, step: 'gate', ...cause, output: '', undone: node.previous > 0 };
     return lastingSteps.length === 0 ? failure : { ...failure, lastingSteps };
   }
 
-  #lastingOn(node: string): string[] {
-    return this.#deps.nodes.measured(node)?.evidence?.flatMap(({ lastingSteps }) => lastingSteps) ?? [];
+  /** The agent's report may be about a later change by now. */
+  #lastingOn({ node, evidence }: RolloutNode): string[] {
+    return (evidence ?? this.#reported(node)).flatMap(({ lastingSteps = [] }) => lastingSteps);
+  }
+
+  /** A rollout that is alone also answers for the services that its agent has updated along the way. */
+  #reported(node: string): readonly ServiceEvidence__Output[] {
+    const { nodes, rollouts, changed } = this.#deps;
+    const isAlone = rollouts.newest?.revision === this.revision && !rollouts.newest.isPartial;
+    return (nodes.measured(node)?.evidence ?? []).filter(({ service }) => isAlone || changed.has(service));
   }
 }

@@ -28,7 +28,7 @@ import { Topology } from './topology.js';
 export interface WatcherDeps {
   readonly nodes: Nodes;
   readonly manifests: Pick<Manifests, 'at' | 'content'>;
-  readonly rollouts: Pick<Rollouts, 'newest' | 'put'>;
+  readonly rollouts: Pick<Rollouts, 'newest' | 'current' | 'find' | 'put' | 'reload'>;
   readonly queue: SerialQueue;
   readonly strictness: Strictness;
   /** The setting `apply.restoreApplications`. */
@@ -50,21 +50,23 @@ const lookMs = 1000;
 /** A rollback that ended less than this before has left its errors in the traffic, ms. */
 const taintedMs = 70_000;
 
-/** Judges the newest rollout by what clients get, while it runs and for a while after. */
+/** Judges each rollout by what clients get, while it runs and for a while after. */
 export class Watcher {
   readonly #deps: WatcherDeps;
   readonly #questions: NodeQuestions;
-  #watch: ChangeWatch | undefined;
+  /** By revision. */
+  readonly #watches = new Map<number, ChangeWatch>();
   #newest: { readonly revision: number; readonly topology: Topology | undefined } | undefined;
   #goodUntil = new Map<string, number>();
   #undoneAt = 0;
   /** Revisions that were replaced lately, and until when they may have answered. */
   readonly #replaced = new Map<number, { readonly content: Topology['content']; until: number }>();
-  /** The revision at which it has looked. */
-  #lookedAt = 0;
+  /** The revisions at which it has looked. */
+  readonly #lookedAt = new Set<number>();
+  /** The looks in progress, by revision. A node that is slow to answer delays only its own rollouts. */
+  readonly #looks = new Map<number, Promise<unknown>>();
   #isPaused: () => boolean = () => true;
   #timer: NodeJS.Timeout | undefined;
-  #work: Promise<void> = Promise.resolve();
 
   constructor(deps: WatcherDeps) {
     this.#deps = deps;
@@ -74,17 +76,12 @@ export class Watcher {
   /** `isPaused`: nothing may be changed now. */
   start(isPaused: () => boolean): void {
     this.#isPaused = isPaused;
-    this.#timer = setTimeout(() => {
-      this.#work = this.#look()
-        .catch((error) => this.#deps.logger.error({ err: error }, 'changed services not checked'))
-        .then(() => void this.#timer?.refresh());
-    }, lookMs).unref();
+    this.#timer = setInterval(() => this.#lookAtAll(), lookMs).unref();
   }
 
   async stop(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    await this.#work;
+    clearInterval(this.#timer);
+    await Promise.all(this.#looks.values());
   }
 
   /** The rehearsals of these services, if a spec replaced the revision `from`. */
@@ -118,10 +115,12 @@ export class Watcher {
     if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
     const replaced = this.#replaced.get(from);
     if (replaced !== undefined) replaced.until = state.endedAt ?? now();
-    if (this.#watch?.revision === revision) return this.#watch;
+    const known = this.#watches.get(revision);
+    if (known !== undefined) return known;
     const [topology, old] = [new Topology(await manifests.content(revision)), await this.#topology(from)];
     const changed = touchedServices(
       nodes.places().map((place) => [manifests.at(place, from), manifests.at(place, revision)] as const),
+      (name) => state.services?.includes(name) ?? true,
     );
     const rehearsals = await this.#rehearsals(old, topology, changed);
     if (now() - this.#undoneAt > taintedMs) this.#goodUntil = new Map();
@@ -133,16 +132,16 @@ export class Watcher {
     const intended = [...this.#replaced.values()].flatMap(({ content }) =>
       changedBalancers(content, topology.content, nodes.places()),
     );
-    this.#watch = new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
-    return this.#watch;
+    const watch = new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
+    this.#watches.set(revision, watch);
+    return watch;
   }
 
-  /** The gate for an offer; undefined if it isn't part of the newest rollout. */
+  /** The gate for an offer; undefined if it isn't part of a current rollout. */
   gate({ node, revision, batch }: Target, { services }: Manifest): GatePolicy | undefined {
-    const { newest } = this.#deps.rollouts;
-    if (newest?.revision !== revision || this.#watch?.revision !== revision) return undefined;
+    const state = this.#deps.rollouts.find(revision);
     const names = services.map(({ name }) => name);
-    return this.#watch.gate(newest, node, batch, names);
+    return state && this.#watches.get(revision)?.gate(state, node, batch, names);
   }
 
   /** The switchover of a service, or of one that it needs, that explains its trouble since then (ms since the epoch). */
@@ -171,30 +170,42 @@ export class Watcher {
 
   /** Remembers since when nodes have run a bad revision. */
   #noteBad({ nodes, revision }: RolloutState): void {
-    const watch = this.#watch?.revision === revision ? this.#watch : undefined;
+    const watch = this.#watches.get(revision);
     for (const { node, startedAt } of nodes)
       if (startedAt !== null && (!this.#goodUntil.has(node) || watch?.wasServingWell(node)))
         this.#goodUntil.set(node, startedAt);
     this.#undoneAt = this.#deps.now();
   }
 
-  async #look(): Promise<void> {
+  #lookAtAll(): void {
+    const { rollouts, logger } = this.#deps;
+    for (const known of [this.#watches, this.#lookedAt])
+      for (const revision of known.keys()) if (!rollouts.find(revision)) known.delete(revision);
+    for (const state of rollouts.current) {
+      const { revision, queued } = state;
+      if (queued || this.#looks.has(revision) || this.#isPaused()) continue;
+      const look = this.#look(state)
+        .catch((err: unknown) => logger.error({ err, revision }, 'changed services not checked'))
+        .then(() => this.#looks.delete(revision));
+      this.#looks.set(revision, look);
+    }
+  }
+
+  async #look(state: RolloutState): Promise<void> {
     const { rollouts, queue, wake, now } = this.#deps;
-    const state = rollouts.newest;
-    if (state === undefined || this.#isPaused()) return;
     const { watch, revision } = state;
     const isOpen =
       watch?.status === 'watching' || (watch?.status === 'alerted' && now() < watch.until + alertMs);
     if (isRolloutEnded(state.status) ? !isOpen : state.status === 'undoing') return;
-    if (watch?.status === 'watching' && this.#lookedAt !== revision && now() >= watch.until)
+    if (watch?.status === 'watching' && !this.#lookedAt.has(revision) && now() >= watch.until)
       return this.#store(revision, {
         ...watch,
         status: 'interrupted',
         text: "the controller wasn't running",
       });
-    this.#lookedAt = revision;
-    const changeWatch = await queue.run(() => this.of(rollouts.newest ?? state));
-    if (changeWatch.revision !== revision) return;
+    this.#lookedAt.add(revision);
+    const changeWatch = await queue.run(() => this.of(rollouts.find(revision) ?? state));
+    if (!rollouts.find(revision)) return;
     const wasAwaited = changeWatch.isAwaited;
     await changeWatch.look(state);
     if (watch === undefined) return wasAwaited || changeWatch.isAwaited ? wake() : undefined;
@@ -209,8 +220,8 @@ export class Watcher {
   #store(revision: number, watch: WatchView): Promise<void> {
     const { rollouts, queue, restore, logger } = this.#deps;
     return queue.run(async () => {
-      const state = rollouts.newest;
-      if (state?.revision !== revision || this.#isPaused()) return;
+      const state = rollouts.find(revision);
+      if (state === undefined || this.#isPaused()) return;
       const put = (next: WatchView) => rollouts.put({ state: { ...state, watch: next }, targets: [] });
       if (watch.status !== 'restored') return put(watch);
       const reason = `restores revision ${state.from}, because revision ${revision} went bad: ${watch.text}`;
@@ -218,6 +229,8 @@ export class Watcher {
         const together = { writes: rolloutWrites(state, { ...state, watch }) };
         this.#noteBad(state);
         await restore({ from: state.from, revision, reason: reason.slice(0, 1000), together });
+        // The restore is queued, so this rollout is still in memory, without its outcome.
+        if (rollouts.find(revision)) await rollouts.reload();
       } catch (error) {
         if (state.watch?.status === 'alerted') return;
         logger.warn({ err: error, revision }, 'revision before not restored');

@@ -25,10 +25,15 @@ export interface ClusterIdentity {
   readonly brokenAnswers?: 'stop' | undefined;
   /** Default of `apply.restoreApplications`, likewise. */
   readonly restoreApplications?: true | undefined;
+  /** Default of `apply.parallelRollouts`, likewise. */
+  readonly parallelRollouts?: number | undefined;
 }
 
 interface StoredIdentity
-  extends Pick<ClusterIdentity, 'unconfirmed' | 'changedAnswers' | 'brokenAnswers' | 'restoreApplications'> {
+  extends Pick<
+    ClusterIdentity,
+    'unconfirmed' | 'changedAnswers' | 'brokenAnswers' | 'restoreApplications' | 'parallelRollouts'
+  > {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -50,6 +55,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     changedAnswers: 'stop',
     brokenAnswers: 'stop',
     restoreApplications: true,
+    parallelRollouts: 20,
   };
 }
 
@@ -91,5 +97,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     changedAnswers: stored.changedAnswers,
     brokenAnswers: stored.brokenAnswers,
     restoreApplications: stored.restoreApplications,
+    parallelRollouts: stored.parallelRollouts,
   };
 }

@@ -26,6 +26,8 @@ import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import { type CompiledManifest, SpecCompiler } from './compiler.js';
+import type { ServiceRevisions } from './mixed-manifests.js';
+import { MixedManifests } from './mixed-manifests.js';
 import type { Revisions } from './revisions.js';
 
 /** A node's name and site. */
@@ -76,7 +78,7 @@ export function asWritten({ spec, written = spec, blueprints, secrets }: Revisio
  * and compiled again when needed.
  */
 const keptBytes = 256 * 1024 * 1024;
-/** How many revisions have cached manifests. */
+/** How many revisions have cached manifests, besides the needed ones. */
 const keptRevisions = 32;
 /** How many revisions stay prepared besides those that are needed. */
 const spareRevisions = 16;
@@ -116,6 +118,9 @@ export class Manifests {
   readonly #contents = new Map<number, RevisionContent>();
   /** By revision. */
   readonly #compilers = new Map<number, { readonly compiler: SpecCompiler; lastUse: number }>();
+  readonly #mixes = new MixedManifests();
+  /** How many revisions were needed at the last `evict`. */
+  #needed = 0;
   #uses = 0;
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
@@ -161,6 +166,7 @@ export class Manifests {
 
   /** Drops revisions from memory, except the `needed` ones and a few that were prepared or needed last. */
   evict(needed: ReadonlySet<number>): void {
+    this.#needed = needed.size;
     for (const revision of needed) this.#touch(revision);
     const spare = [...this.#contents.keys()].filter((revision) => !needed.has(revision));
     for (const revision of spare.slice(0, -spareRevisions)) this.forget(revision);
@@ -202,6 +208,16 @@ export class Manifests {
     return this.#compiler(revision).compile(node);
   }
 
+  /** Like `at`, with some services from other revisions. */
+  mixed(
+    node: NodePlace,
+    revision: number,
+    byService: ServiceRevisions | undefined,
+  ): CompiledManifest | ShoalError | undefined {
+    if (byService === undefined) return this.at(node, revision);
+    return this.#mixes.mix((one) => this.at(node, one), revision, byService);
+  }
+
   #compiler(revision: number): SpecCompiler {
     this.#uses += 1;
     const known = this.#compilers.get(revision);
@@ -221,7 +237,7 @@ export class Manifests {
     const cached = [...this.#compilers].sort(([, a], [, b]) => a.lastUse - b.lastUse);
     let bytes = cached.reduce((sum, [, { compiler }]) => sum + compiler.bytes, 0);
     for (const [revision, { compiler }] of cached) {
-      if (bytes <= keptBytes && this.#compilers.size < keptRevisions) return;
+      if (bytes <= keptBytes && this.#compilers.size < keptRevisions + this.#needed) return;
       this.#compilers.delete(revision);
       bytes -= compiler.bytes;
     }

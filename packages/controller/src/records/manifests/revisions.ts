@@ -78,6 +78,22 @@ export interface Head {
   readonly latest: number;
   /** Newest whose rollout succeeded; 0: none yet. */
   readonly active: number;
+  /** Present after a partial rollout has succeeded: the revision of all services that `services` doesn't name. */
+  readonly base?: number;
+  /** With `base`: the revisions of partial rollouts that have succeeded, by service. */
+  readonly services?: Readonly<Record<string, number>>;
+  /** The rollouts before `latest` that still run or matter. Absent: none. */
+  readonly open?: readonly number[];
+}
+
+export function baseRevision({ base, active }: Head): number {
+  return base ?? active;
+}
+
+/** A revision that has the service as it last succeeded. */
+export function activeRevision(head: Head, service: string): number {
+  const { services = {} } = head;
+  return (Object.hasOwn(services, service) ? services[service] : undefined) ?? baseRevision(head);
 }
 
 /** What retention has removed, key `spec/removed`. */

@@ -410,7 +410,11 @@ export const controllerReasons = {
   'rollout-none': 'not_found',
   /** This revision has no rollout. */
   'rollout-unknown': 'not_found',
-  /** Only the rollout of the newest revision can be changed. */
+  /** Several rollouts are running, so the request must name one. */
+  'rollout-ambiguous': 'failed_precondition',
+  /** Too many changes are waiting for their turn. */
+  'rollout-queue-full': 'resource_exhausted',
+  /** Only the last rollout of a service can be changed. */
   'rollout-not-newest': 'conflict',
   /** The rollout changed at the same time. Check it, and try again. */
   'rollout-changed': 'conflict',

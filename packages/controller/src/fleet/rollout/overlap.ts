@@ -1,0 +1,131 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isRolloutEnded, listed } from '@shoal/common';
+import type { OtherRollout } from '../nodes/observed-node.js';
+import type { RolloutState } from './state.js';
+import { isInProgress, isWaiting } from './state.js';
+
+/** How many changes can wait for their turn. */
+export const longestQueue: number = 100;
+
+/** Whether its spec is still to be reached. */
+export function isWanted({ status }: Pick<RolloutState, 'status'>): boolean {
+  return !isRolloutEnded(status) && status !== 'undoing';
+}
+
+/** The services that both own. */
+export function sharedServices(
+  one: Pick<RolloutState, 'services'>,
+  other: Pick<RolloutState, 'services'>,
+): string[] {
+  return (one.services ?? []).filter((name) => other.services?.includes(name));
+}
+
+export function covers(newer: Pick<RolloutState, 'services'>, older: RolloutState): boolean {
+  return sharedServices(newer, older).length === (older.services ?? []).length;
+}
+
+/** Whether one changes what the other needs. */
+export function isRelated(one: RolloutState, other: RolloutState): boolean {
+  const needs = (a: RolloutState, b: RolloutState) =>
+    (a.needs ?? []).some((name) => b.services?.includes(name));
+  return needs(one, other) || needs(other, one);
+}
+
+/** Whether it counts toward the limit. It doesn't while it waits for a person, or only for offline nodes. */
+function isWorking({ status, queued, nodes, services }: RolloutState): boolean {
+  if (queued || services?.length === 0 || (status !== 'running' && status !== 'undoing')) return false;
+  const open = nodes.filter((node) => isWaiting(node) || isInProgress(node));
+  return open.length === 0 || open.some((node) => node.status !== 'offline');
+}
+
+/** What a change does to the rollouts that haven't ended. */
+export interface Turn {
+  /** It replaces these now. */
+  readonly replaces: readonly RolloutState[];
+  /** It waits for these. Empty: it starts. */
+  readonly behind: readonly number[];
+  /** Why, as a sentence. */
+  readonly waits: string;
+}
+
+/** Decides whether a partial rollout starts or waits. `limit`: see `apply.parallelRollouts`. */
+export function turnOf(next: RolloutState, running: readonly RolloutState[], limit: number): Turn {
+  const others = running.filter((one) => one !== next && (!one.queued || one.revision < next.revision));
+  const overlapping = others.filter((one) => sharedServices(next, one).length > 0);
+  // A rollback comes first, so that the next one knows what to return to.
+  const replaces = overlapping.filter((one) => covers(next, one) && isWanted(one));
+  const rest = others.filter((one) => !replaces.includes(one));
+  const waitFor = (found: readonly RolloutState[], why: string): Turn => {
+    const behind = found.map(({ revision }) => revision);
+    const which = `${behind.length === 1 ? 'revision' : 'revisions'} ${listed(behind.map(String), 3)}`;
+    return {
+      replaces: replaces.filter(({ queued }) => queued),
+      behind,
+      waits: `Queued behind ${which}, because ${why}`,
+    };
+  };
+  const sharing = rest.filter((one) => overlapping.includes(one));
+  const shared = new Set(sharing.flatMap((one) => sharedServices(next, one)));
+  if (sharing.length > 0)
+    return waitFor(
+      sharing,
+      `of the same ${shared.size === 1 ? 'service' : 'services'} (${listed([...shared], 3)})`,
+    );
+  if (!next.policy.isUrgent && next.services?.length !== 0) {
+    // What waits for the replaced rollout must not hold up its replacement.
+    const related = rest.filter((one) => isRelated(next, one) && !(one.queued && replaces.length > 0));
+    if (related.length > 0) return waitFor(related, 'one changes a service that the other needs');
+    const working = rest.filter(isWorking);
+    if (working.length >= limit) return waitFor(working, `apply.parallelRollouts is ${limit}`);
+  }
+  return { replaces, behind: [], waits: '' };
+}
+
+/** What the other rollouts are doing, by node. */
+export function othersOf(
+  { revision }: RolloutState,
+  all: readonly RolloutState[],
+): Map<string, OtherRollout> {
+  const others = new Map<string, OtherRollout>();
+  for (const { nodes, status } of all.filter((one) => one.revision !== revision)) {
+    for (const node of nodes) {
+      if (isInProgress(node)) others.set(node.node, 'changing');
+      else if (status === 'undoing' && node.status === 'failed' && !others.has(node.node))
+        others.set(node.node, 'undoing');
+    }
+  }
+  return others;
+}
+
+/** Whether a rollout still matters after another one has started, and can still be retried, undone or watched. */
+export function staysCurrent(state: RolloutState, started: RolloutState): boolean {
+  const { status, watch, nodes, undone, policy, services = [] } = state;
+  if (!isRolloutEnded(status)) return true;
+  if (status === 'superseded' || services.length === 0 || sharedServices(state, started).length > 0)
+    return false;
+  // The author of a whole spec has dealt with the failures before it.
+  const isDealtWith = started.policy.only === undefined && started.startedAt >= (state.endedAt ?? 0);
+  if (status !== 'succeeded') return !(undone && isDealtWith);
+  const isWatched = watch?.status === 'watching' || watch?.status === 'alerted';
+  const isLate = nodes.some((node) => node.batch > 0 && node.status !== 'succeeded');
+  return isWatched || (isLate && started.isPartial === true) || (policy.isUndo === true && !isDealtWith);
+}
+
+/** Whether `next` has a value that `undone` had changed in `before`. */
+export function bringsBack(before: unknown, undone: unknown, next: unknown): boolean {
+  if (isDeepStrictEqual(before, undone)) return false;
+  if (isDeepStrictEqual(undone, next)) return true;
+  if (Array.isArray(undone) && Array.isArray(next)) {
+    const has = (list: unknown, item: unknown) =>
+      Array.isArray(list) && list.some((one) => isDeepStrictEqual(one, item));
+    // Positions may have moved.
+    if (undone.some((item) => !has(before, item) && has(next, item))) return true;
+  }
+  const [old, bad, wanted] = [before, undone, next].map(
+    (one) => new Map(typeof one === 'object' ? Object.entries(one ?? {}) : []),
+  );
+  const keys = new Set([...(old?.keys() ?? []), ...(bad?.keys() ?? [])]);
+  return (
+    next !== undefined && [...keys].some((key) => bringsBack(old?.get(key), bad?.get(key), wanted?.get(key)))
+  );
+}

@@ -1,0 +1,106 @@
+import { listed, ShoalError } from '@shoal/common';
+import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
+import { isWanted } from './overlap.js';
+import { states } from './requests.js';
+import type { Rollouts } from './rollouts.js';
+import type { ClockReading, RolloutState } from './state.js';
+import { hasFailed } from './state.js';
+
+export interface RolloutQueueDeps {
+  readonly rollouts: Rollouts;
+  /** Throws if a queued revision no longer fits the cluster. Default: it does. */
+  readonly recheck?: (revision: number) => Promise<void>;
+  /** Commits the wanted spec with these services from other revisions. Default: nothing does. */
+  readonly takeBack?: (change: { services: ServiceRevisions; reason: string }) => Promise<unknown>;
+  readonly clocks: () => ClockReading;
+}
+
+/** Does what follows when a rollout ends or waits: starts queued ones, corrects the spec, and simplifies targets. */
+export class RolloutQueue {
+  readonly #deps: RolloutQueueDeps;
+  /** The rollouts' statuses when the spec and the targets were last looked at. */
+  #corrected = '';
+  #simplified = '';
+
+  constructor(deps: RolloutQueueDeps) {
+    this.#deps = deps;
+  }
+
+  /** Must be called within the queue of commits. Returns whether a rollout has started or failed. */
+  async advance(): Promise<boolean> {
+    const { rollouts } = this.#deps;
+    let hasChanged = false;
+    for (const { revision } of rollouts.running) {
+      const state = rollouts.find(revision);
+      if (state?.queued && state.status === 'running' && (await this.#admit(state))) hasChanged = true;
+    }
+    await this.#correctSpec();
+    await this.#simplifyTargets();
+    return hasChanged;
+  }
+
+  async #admit(state: RolloutState): Promise<boolean> {
+    const { rollouts, clocks } = this.#deps;
+    const { at } = clocks();
+    const { behind, waits, replaces } = rollouts.turnOf(state);
+    if (waits !== '') {
+      if (waits !== state.waits)
+        await rollouts.put({ state: { ...state, waits, queued: { behind } }, targets: [] });
+      return false;
+    }
+    const cause = await this.#obstacle(state);
+    if (cause === undefined) await rollouts.start(state, replaces, at);
+    else
+      await rollouts.put({
+        state: { ...state, status: 'failed', endedAt: at, undone: true, waits: '', cause },
+        targets: [],
+      });
+    return true;
+  }
+
+  async #obstacle(state: RolloutState): Promise<string | undefined> {
+    const { rollouts, recheck } = this.#deps;
+    for (const revision of state.buildsOn ?? []) {
+      const earlier = await rollouts.read(revision);
+      if (earlier && hasFailed(earlier) && (await rollouts.changes.reliesOn(state, earlier)))
+        return `It builds on revision ${revision}, which ${states[earlier.status]} in the meantime. Make the change again`;
+    }
+    try {
+      await recheck?.(state.revision);
+      return undefined;
+    } catch (thrown) {
+      const { message, problems } = ShoalError.from(thrown);
+      if (problems.length === 0) throw thrown;
+      return `It no longer fits the cluster: ${message}`;
+    }
+  }
+
+  /** Later revisions contain the change of a rollout that has failed, and lack one that is retried. */
+  async #correctSpec(): Promise<void> {
+    const { rollouts, takeBack } = this.#deps;
+    const key = (): string =>
+      `${rollouts.wanted} ${rollouts.current.filter((one) => !isWanted(one) && one.status !== 'succeeded').map((one) => one.revision)}`;
+    if (this.#corrected === key()) return;
+    if (rollouts.head.base !== undefined || rollouts.current.some(({ isPartial }) => isPartial)) {
+      const services = await rollouts.changes.outdatedIn(rollouts.wanted);
+      const names = Object.entries(services).map(([name, revision]) => `${name} as in revision ${revision}`);
+      if (names.length > 0) await takeBack?.({ services, reason: `keeps ${listed(names, 5)}` });
+    }
+    this.#corrected = key();
+  }
+
+  async #simplifyTargets(): Promise<void> {
+    const { rollouts } = this.#deps;
+    const { head, current, changes } = rollouts;
+    if (rollouts.running.length > 0 || !rollouts.hasExceptions) return;
+    const key = JSON.stringify([head, current.map(({ endedAt }) => endedAt)]);
+    if (
+      key === this.#simplified ||
+      current.some(({ nodes }) => nodes.some(({ status }) => status === 'offered'))
+    )
+      return;
+    const differing = [...Object.keys(await changes.outdatedIn(head.active)), ...(await changes.leftovers())];
+    if (differing.length === 0) await rollouts.dropExceptions();
+    else this.#simplified = key;
+  }
+}
