@@ -224,6 +224,7 @@ export * from './model/spec/rename-nodes.js';
 export * from './model/spec/reverted-paths.js';
 export { rolloutStrategies } from './model/spec/rollout-schema.js';
 export * from './model/spec/service-order.js';
+export * from './model/spec/size-budget.js';
 export type * from './model/spec/spec.js';
 export { specSchema } from './model/spec/spec-schema.js';
 export * from './model/spec-checks/blueprint-checks.js';

@@ -1,6 +1,7 @@
 import {
   type BlueprintSet,
   backendPortWarnings,
+  budgetFor,
   certificateUses,
   checkFeatures,
   checkImmutable,
@@ -10,6 +11,7 @@ import {
   checkUnits,
   completeSpec,
   type EditedSpec,
+  expandedSize,
   featuresOf,
   formatProblem,
   type HiddenNames,
@@ -148,8 +150,11 @@ export class SpecChecker {
     request: ReleaseRequest,
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
-    const specOf = (document: YamlDocument): Spec =>
-      completeSpec(validate(document, specValidator), document);
+    const limit = await this.#expansionLimit();
+    const specOf = (document: YamlDocument): Spec => {
+      const budget = budgetFor(document, limit);
+      return completeSpec(validate(document, specValidator), document, budget);
+    };
     const sent = await parseYamlAsync(text, file);
     const spec = specOf(sent);
     const blueprints = withAttached(await this.#deps.blueprints(), attached);
@@ -160,6 +165,12 @@ export class SpecChecker {
     if (document === sent) return { spec, blueprints, warnings, document, text };
     checkSpecSize(document.text, file);
     return { spec: specOf(document), blueprints, warnings, document, text: document.text };
+  }
+
+  /** A spec that version 0.3 accepted without this limit can still be changed. */
+  async #expansionLimit(): Promise<number> {
+    const sizes = (await this.#running()).map((content) => expandedSize(asWritten(content).spec));
+    return longestSpec * Math.ceil(Math.max(1, ...sizes) / longestSpec);
   }
 
   /**
@@ -206,7 +217,8 @@ export class SpecChecker {
     const problems = [...first];
     for (const check of checks) {
       try {
-        await check(completeSpec(document.value as Spec, document));
+        const budget = budgetFor(document, await this.#expansionLimit());
+        await check(completeSpec(document.value as Spec, document, budget));
       } catch (thrown) {
         // A wrong value can make a check fail in other ways, or keep a blueprint's checks from being rendered.
         const isNew = ({ path, missing }: Problem) =>

@@ -5,6 +5,7 @@ import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js'
 import type { Problem } from '../../base/errors/shoal-error.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { releasedByName } from '../kinds/released-blueprints.js';
+import type { SizeBudget } from './size-budget.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from './spec.js';
 
 type Services = Spec['services'];
@@ -73,14 +74,18 @@ function notExtendable(name: string, { blueprint }: ServiceSpec): string {
 
 /**
  * Gives each service with `extends` what it inherits, so that checks, scopes and manifests see all that it uses. Throws
- * `invalid_input` with positions.
+ * `invalid_input` with positions, and like `budget`, which counts the copies.
  */
-export function withInherited(services: Services, document: Pick<YamlDocument, 'positionOf'>): Services {
+export function withInherited(
+  services: Services,
+  document: Pick<YamlDocument, 'positionOf'>,
+  budget?: SizeBudget,
+): Services {
   const problems: Problem[] = [];
   const complete = { ...services };
   for (const [name, service] of Object.entries(services)) {
     if (service.extends === undefined || hasEnoughProblems(problems)) continue;
-    const result = inherit(service, service.extends, services);
+    const result = inherit(service, service.extends, services, budget);
     const path = ['services', name, 'extends'];
     if (typeof result !== 'string') complete[name] = result;
     else
@@ -113,7 +118,12 @@ function withDefaults(
 }
 
 /** A text describes a mistake. */
-function inherit(written: ServiceSpec, name: string, services: Services): ServiceSpec | string {
+function inherit(
+  written: ServiceSpec,
+  name: string,
+  services: Services,
+  budget?: SizeBudget,
+): ServiceSpec | string {
   const base = Object.hasOwn(services, name) ? services[name] : undefined;
   if (base === undefined) return `unknown service "${name}"${meantOrKnown(name, Object.keys(services))}`;
   if (base === written) return "a service can't extend itself";
@@ -121,6 +131,7 @@ function inherit(written: ServiceSpec, name: string, services: Services): Servic
   const inheritance = inheritanceOf(assumedKind(base));
   if (inheritance === undefined) return notExtendable(name, base);
   const own = withDefaults(written, base);
+  if (written.nodes === undefined) budget?.spend(own.nodes);
   if (own.blueprint.split('@')[0] !== base.blueprint.split('@')[0])
     return `"${name}" has the blueprint "${base.blueprint}", not "${own.blueprint}". Leave "blueprint" out`;
 
@@ -143,7 +154,11 @@ function inherit(written: ServiceSpec, name: string, services: Services): Servic
     const values = keys
       .filter((key) => key in theirs || key in mine)
       .map((key) => {
-        const [below, above] = [{ ...base.params, ...theirs }[key], { ...own.params, ...mine }[key]];
+        const [below, above] = [
+          (key in theirs ? theirs : base.params)?.[key],
+          (key in mine ? mine : own.params)?.[key],
+        ];
+        budget?.spend([below, key in mine ? undefined : above]);
         if (above === undefined) return [key, below];
         return [
           key,
@@ -154,7 +169,9 @@ function inherit(written: ServiceSpec, name: string, services: Services): Servic
   };
   const overrides = (kind: 'perSite' | 'perNode') => {
     const layers = Object.keys({ ...base[kind], ...own[kind] })
-      .map((place) => [place, layer(base[kind]?.[place], own[kind]?.[place])] as const)
+      .map(
+        (place) => [budget?.spend(place) ?? place, layer(base[kind]?.[place], own[kind]?.[place])] as const,
+      )
       .filter(([, params]) => Object.keys(params).length > 0);
     return layers.length > 0 && { [kind]: Object.fromEntries(layers) };
   };

@@ -2,6 +2,7 @@ import { validate } from '../../base/config/validate.js';
 import { compileSchema, type Validator } from '../../base/config/validator.js';
 import { parseYaml, parseYamlAsync, type YamlDocument } from '../../base/config/yaml-document.js';
 import { withInherited } from './extends.js';
+import { SizeBudget } from './size-budget.js';
 import type { Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
 
@@ -13,18 +14,26 @@ export function parseSpec(text: string, file: string): Spec {
   return specOf(parseYaml(text, file));
 }
 
-/** `parseSpec` with `parseYamlAsync`. */
-export async function parseSpecAsync(text: string, file: string): Promise<Spec> {
-  return specOf(await parseYamlAsync(text, file));
+/** `parseSpec` with `parseYamlAsync`. `limit`: for a `SizeBudget`; default: none. */
+export async function parseSpecAsync(text: string, file: string, limit?: number): Promise<Spec> {
+  const document = await parseYamlAsync(text, file);
+  return specOf(document, limit === undefined ? undefined : budgetFor(document, limit));
 }
 
-function specOf(document: YamlDocument): Spec {
-  return completeSpec(validate(document, specValidator, 'spec-invalid'), document);
+function specOf(document: YamlDocument, budget?: SizeBudget): Spec {
+  return completeSpec(validate(document, specValidator, 'spec-invalid'), document, budget);
+}
+
+/** What is left of `limit` for `extends`. Call it before anything walks the document. @throws ShoalError `spec-too-large` */
+export function budgetFor({ file, value }: YamlDocument, limit: number): SizeBudget {
+  const budget = new SizeBudget(limit, file);
+  budget.spend(value);
+  return budget;
 }
 
 /** Fills in what a service with `extends` or `count` can leave out. Throws like `withInherited`. */
-export function completeSpec(spec: Spec, document: YamlDocument): Spec {
-  const services = Object.entries(withInherited(spec.services, document)).map(([name, service]) => [
+export function completeSpec(spec: Spec, document: YamlDocument, budget?: SizeBudget): Spec {
+  const services = Object.entries(withInherited(spec.services, document, budget)).map(([name, service]) => [
     name,
     { ...service, nodes: service.nodes ?? 'all' },
   ]);

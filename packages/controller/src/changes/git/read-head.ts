@@ -1,4 +1,5 @@
 import {
+  maxYamlBytes,
   parseSpecAsync,
   plainText,
   type RenderedSpec,
@@ -58,7 +59,7 @@ export async function readHead(
   try {
     const files = await treeFiles(repository, { commit: id, folder: settings.folder }, signal);
     rendered = await renderSpecFolder(files, settings.environment || undefined);
-    const spec = await parseSpecAsync(rendered.spec, rendered.file);
+    const spec = await parseSpecAsync(rendered.spec, rendered.file, maxYamlBytes);
     return { ...known, content: contentOf(spec, rendered), folder: { files, rendered } };
   } catch (thrown) {
     const error = rendered?.locateError(thrown) ?? thrown;
