@@ -151,4 +151,5 @@ export type NoticeCode =
   | 'upgrade-failed'
   | 'upgrade-in-progress'
   | 'upload-missing'
+  | 'uploads-nearly-full'
   | 'versions-differ';

@@ -91,6 +91,36 @@ t.test('a cut upload continues, and only a whole and intact one is stored', asyn
   await t.rejects(upload(controller, 'site', 'b'.repeat(60)), /Uploads use 60 B of 100 B/);
 });
 
+t.test('cut uploads are shown, stay within the quota, and give way once they are abandoned', async (t) => {
+  const { uploads, controller, clock } = await cluster(t);
+  const write = (name: string, offset: number, length: number) =>
+    uploads.write(
+      { service: 'site', sha256: sha256(name), bytes: 60, offset, data: btoa('x'.repeat(length)) },
+      admin,
+    );
+  await write('one', 0, 1);
+  await write('two', 0, 50);
+  await t.rejects(write('one', 1, 58), /including 50 B in unfinished uploads/);
+  clock.aheadMs = 6 * 60_000;
+  await upload(controller, 'shop', 'small');
+  t.equal(await uploads.unfinishedBytes(), 51, 'they can continue while there is room');
+  await upload(controller, 'shop', 'x'.repeat(95));
+  t.equal(await uploads.unfinishedBytes(), 0);
+});
+
+t.test('a nearly full quota is announced, and its rest is kept for other teams', async (t) => {
+  const { controller, uploadKeeper } = await cluster(t);
+  const bob: Actor = { ...admin, name: 'bob', role: 'operator', scope: { services: ['shop', 'cart'] } };
+  await upload(controller, 'shop', 'a'.repeat(60), bob);
+  t.same(await uploadKeeper.quotaNotices(), []);
+  await upload(controller, 'cart', 'b'.repeat(25), bob);
+  t.match(await uploadKeeper.quotaNotices(), [{ text: /Uploads use 85 B of 100 B/ }]);
+  t.match(await controller.parts.conditions(), [{ code: 'uploads-nearly-full' }]);
+  await t.rejects(upload(controller, 'cart', 'c'.repeat(10), bob), /your services would use 95 B/);
+  await t.rejects(upload(controller, 'shop', 'c'.repeat(10)), /shop would use 70 B/);
+  await t.resolves(upload(controller, 'site', 'c'.repeat(15)));
+});
+
 t.test("the author's own file never loses or reverts a release unasked", async (t) => {
   const { controller, planner, revisions, deploy, stored } = await cluster(t);
   await deploy('one', sites('body: old'));

@@ -78,7 +78,7 @@ function useOf({ inUse, revision, expiresAt }: UploadView): string {
 }
 
 async function list(context: CommandContext, service: string | undefined): Promise<void> {
-  const { uploads } = await context.withClient((client) =>
+  const { uploads, unfinishedBytes } = await context.withClient((client) =>
     client.call('upload.list', service ? { service } : {}),
   );
   context.show(uploads, () =>
@@ -91,6 +91,11 @@ async function list(context: CommandContext, service: string | undefined): Promi
       { heading: 'USE', cell: useOf },
     ]),
   );
+  if (unfinishedBytes)
+    context.progress(
+      () =>
+        `Unfinished uploads use ${formatBytes(unfinishedBytes)}. They are removed after a day, or when their space is needed.\n`,
+    );
 }
 
 function named(uploads: readonly UploadView[], word: string): UploadView {

@@ -46,7 +46,11 @@ export interface UploadOperations {
       service?: string;
     };
     /** Newest first. */
-    output: { uploads: readonly UploadView[] };
+    output: {
+      uploads: readonly UploadView[];
+      /** The size of all uploads that are in progress or were cut off. It counts towards the quota. */
+      unfinishedBytes?: Integer;
+    };
   };
   /** An upload that is in use is never removed. */
   'upload.remove': {

@@ -125,11 +125,11 @@ export class DownloadCache {
         transfer.bytes += chunk.length;
         await local.write({ ...transfer, offset, data: chunk.toString('base64') });
         if (offset < checkAt) continue;
-        await this.#uploads.checkQuota(transfer);
+        await this.#uploads.checkQuota(transfer, service);
         checkAt += checkQuotaEveryBytes;
       }
       if (answer.status !== 200) throw new Error(`the server answered ${answer.status}`);
-      await this.#uploads.checkQuota(transfer);
+      await this.#uploads.checkQuota(transfer, service);
       await local.commit(transfer);
     } finally {
       await local.remove(partialName(transfer));

@@ -8,7 +8,7 @@ import { UploadKeeper, type UploadKeeperDeps } from './upload-keeper.js';
 import { Uploads } from './uploads.js';
 
 export interface OperationDeps {
-  readonly uploads: Pick<Uploads, 'write' | 'add' | 'list' | 'remove'>;
+  readonly uploads: Pick<Uploads, 'write' | 'add' | 'list' | 'unfinishedBytes' | 'remove'>;
 }
 
 const operations: Rows<UploadOperations, OperationDeps> = {
@@ -34,7 +34,10 @@ const operations: Rows<UploadOperations, OperationDeps> = {
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/uploads' },
-    run: async ({ service }, { parts, actor }) => ({ uploads: await parts.uploads.list(service, actor) }),
+    run: async ({ service }, { parts, actor }) => ({
+      uploads: await parts.uploads.list(service, actor),
+      unfinishedBytes: await parts.uploads.unfinishedBytes(),
+    }),
   },
   'upload.remove': {
     summary: 'Remove an uploaded release',
@@ -51,6 +54,7 @@ export const uploads = feature({
   storeKeys: [uploadsPrefix, uploadKey],
   settings: uploadsSection,
   operations,
+  alertCodes: { 'uploads-nearly-full': 'warning' },
   open(deps: UploadKeeperDeps & DownloadCacheDeps) {
     const uploadKeeper = new UploadKeeper(deps);
     const uploads = new Uploads(deps);
@@ -61,7 +65,9 @@ export const uploads = feature({
         start: () => uploadKeeper.start(),
         stop: () => downloadCache.stop().then(() => uploadKeeper.stop()),
       },
-      notices: () => uploadKeeper.notices(),
+      notices: async () => [...(await uploadKeeper.notices()), ...(await uploadKeeper.quotaNotices())],
+      scopedNotices: () => uploadKeeper.quotaNotices(),
+      conditions: () => uploadKeeper.conditions(),
     };
   },
   scoped: ({ uploads }) => ({ uploads }),

@@ -2,6 +2,7 @@ import {
   defaultDownloadBytes,
   formatBytes,
   sha256 as hashOf,
+  isChecksum,
   type OperationInput,
   type OperationOutput,
   type SerialQueue,
@@ -14,9 +15,13 @@ import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
 import { type UploadCatalog, type UploadRecord, uploadKey } from './catalog.js';
+import { quotaError, type Share, unfinishedBytes } from './quota.js';
 import type { UploadReplicas } from './replicas.js';
 import type { UploadSettings } from './settings.js';
-import { freeSpaceHint, partialName, type Transfer } from './upload-files.js';
+import { partialName, type Transfer } from './upload-files.js';
+
+/** An unfinished upload that has received nothing for this long gives way to one that needs its space. */
+const abandonedAfterMs = 5 * 60_000;
 
 export interface UploadsDeps {
   readonly config: { readonly uploads: UploadSettings };
@@ -43,10 +48,9 @@ export class Uploads {
   ): Promise<OperationOutput<'upload.write'>> {
     const { offset = 0, data = '' } = input;
     const transfer = transferOf(input, caller);
-    if (offset === 0) {
-      if (await this.#has(transfer, caller)) return { offset: transfer.bytes };
-      await this.checkQuota(transfer);
-    }
+    if (offset === 0 && (await this.#has(transfer, caller))) return { offset: transfer.bytes };
+    // For each part: uploads that begin together all fit at first.
+    await this.checkQuota(transfer, input.service, caller);
     return { offset: await this.#deps.uploadReplicas.local.write({ ...transfer, offset, data }) };
   }
 
@@ -59,7 +63,7 @@ export class Uploads {
     const { uploadReplicas } = this.#deps;
     const transfer = transferOf(input, caller);
     if (!(await this.#has(transfer, caller))) {
-      await this.checkQuota(transfer);
+      await this.checkQuota(transfer, input.service, caller);
       await uploadReplicas.local.commit(transfer);
     }
     const reference = await this.record(input, caller);
@@ -106,6 +110,11 @@ export class Uploads {
         copies: inventories.filter(({ files }) => files.has(record.sha256)).length,
       };
     });
+  }
+
+  /** Of all callers together. */
+  async unfinishedBytes(): Promise<number> {
+    return unfinishedBytes(await this.#deps.uploadReplicas.local.list());
   }
 
   /** @throws ShoalError `upload-missing`, `upload-in-use`, `outside-scope` */
@@ -162,15 +171,34 @@ export class Uploads {
     );
   }
 
-  /** @throws ShoalError `upload-no-space` */
-  async checkQuota(transfer: Transfer): Promise<void> {
-    const { maxBytes } = this.#deps.config.uploads;
-    const used = (await this.#deps.uploadReplicas.local.list())
+  /** Removes abandoned uploads, the oldest first, until the transfer fits. @throws ShoalError `upload-no-space` */
+  async checkQuota(transfer: Transfer, service: string, caller?: Caller): Promise<void> {
+    const { config, uploadReplicas, now } = this.#deps;
+    const share = await this.#shareOf(transfer, service, caller);
+    let files = (await uploadReplicas.local.list())
       .filter(({ file }) => file !== partialName(transfer) && file !== transfer.sha256)
-      .reduce((sum, { bytes }) => sum + bytes, 0);
-    if (used + transfer.bytes <= maxBytes) return;
-    const message = `Uploads use ${formatBytes(used)} of ${formatBytes(maxBytes)} (uploads.maxBytes in controller.yaml), and this one has ${formatBytes(transfer.bytes)}`;
-    throw new ShoalError('upload-no-space', message, { hint: freeSpaceHint });
+      .sort((a, b) => a.modifiedAt - b.modifiedAt);
+    for (;;) {
+      const error = quotaError(files, transfer.bytes, config.uploads.maxBytes, share);
+      if (error === undefined) return;
+      const oldest = files.find(({ file }) => !isChecksum(file));
+      if (oldest === undefined || now() - oldest.modifiedAt < abandonedAfterMs) throw error;
+      await uploadReplicas.local.remove(oldest.file);
+      files = files.filter((one) => one !== oldest);
+    }
+  }
+
+  /** All services of a scope count together. Undefined: there is nobody to share with. */
+  async #shareOf({ sender }: Transfer, service: string, caller?: Caller): Promise<Share | undefined> {
+    const records = await this.#deps.uploadCatalog.records(caller);
+    const isScoped = caller?.scope !== undefined;
+    const own = records.filter((one) => isScoped || one.service === service);
+    if (!isScoped && own.length === records.length) return undefined;
+    const checksums = new Set(own.map(({ sha256 }) => sha256));
+    return {
+      owner: isScoped ? 'your services' : service,
+      has: (file) => checksums.has(file) || file.endsWith(`.${sender}`),
+    };
   }
 }
 

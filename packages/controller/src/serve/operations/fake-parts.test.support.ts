@@ -453,6 +453,7 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     packages: fakePackages,
     uploads: {
+      unfinishedBytes: async () => 0,
       write: async () => ({ offset: 0 }),
       add: async () => ({ reference: 'web', warnings: [] }),
       list: async () => [],
