@@ -132,7 +132,8 @@ t.test('what a killed agent has left of a side attempt is applied again', async 
   const [left, config] = [`${dataDir}/converge/side-attempts/lb`, `${s.directory}/lb.json`];
   mkdirSync(left, { recursive: true });
   writeFileSync(config, readFileSync(config, 'utf8').replace('"two"', '"gone"'));
-  await startHost(t, { dataDir, members, address: '127.41.0.1' });
+  const host = await startHost(t, { dataDir, members, address: '127.41.0.1' });
   await until('the pool', async () => (await pool()) === 'two');
+  await host.settled();
   t.notOk(existsSync(left));
 });
