@@ -14,6 +14,7 @@ import { withoutDigests, withWritten } from '../written/written-files.js';
 import { runAttempt } from './attempt.js';
 import type { AttemptContext } from './attempt-context.js';
 import { cleanUpAfter } from './clean-up.js';
+import { forgetIfReloaded } from './forget-if-drifted.js';
 import type { AttemptBegin, Journal } from './journal.js';
 import { triggerOf } from './journal.js';
 import { keepMigrated } from './keep-migrated.js';
@@ -60,6 +61,7 @@ export async function concludeLeft(attempt: AttemptContext, deps: ConcludeDeps):
   for (const command of journal.commands()) await waitForOrphan(command, host.clock, signals.stopping);
   if (signals.stopping.aborted) return interrupted(attempt);
   const failure = journal.failure();
+  if (failure === undefined) await forgetIfReloaded(journal, host.state);
   if (failure === undefined && journal.timesResumed() >= mostResumes)
     return rollBack(interruptedTooOften(journal), attempt, deps);
   await journal.append({ kind: 'resumed' }).catch(() => {});
@@ -76,6 +78,7 @@ async function apply(
   const { begin } = journal;
   await recallWritten(attempt, deps.rendering);
   await releaseKeptOut(attempt);
+  if (trigger === 'start' || trigger === 'stop') await markStopped(trigger === 'stop', attempt);
   const { manifest: present, running } = host.state.current;
   const limited = begin.later && limitRollback(begin, host.state.current);
   // Other services, and their secrets, may have changed since a worker's attempt began.
@@ -102,6 +105,20 @@ async function apply(
   tried.succeeded(workers.names, host.clock.now(), isRollback);
   deps.inForce.set(appliedIn(host.state.current));
   await cleanUpAfter(journal, deps.logger);
+}
+
+async function markStopped(
+  isToStop: boolean,
+  { journal, host, drains, watcher }: AttemptContext,
+): Promise<void> {
+  const { service = '' } = journal.begin;
+  if (!isToStop) {
+    // Load balancers must wait until it has passed its gate.
+    drains.begin(service);
+    watcher.changing(service);
+  }
+  await host.state.update(setStopped(service, isToStop));
+  drains.stop(host.state.current.stopped ?? []);
 }
 
 /** An earlier version of the agent didn't record what it wrote, so that is rendered again. */

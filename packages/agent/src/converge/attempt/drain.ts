@@ -38,13 +38,18 @@ type Draining = Pick<
  * through the same wait, because the drain may be new or may be cancelled meanwhile. A service that no other
  * node serves isn't drained.
  */
-export async function drainService(service: string, drain: RenderedDrain, attempt: Draining): Promise<void> {
+export async function drainService(
+  service: string,
+  drain: RenderedDrain,
+  attempt: Draining,
+  isRollback = false,
+): Promise<void> {
   const { journal, progress, drains } = attempt;
   if (!drains.surges.has(service) && !(await isServedElsewhere(service, drain, attempt))) {
     progress.event(service, step, 'output', 'no other node serves it, so it is changed without draining');
     return;
   }
-  await journal.append({ kind: 'draining', service });
+  await journal.append({ kind: 'draining', service }, { isOptional: isRollback });
   announceChange(service, 'draining', attempt);
   drains.begin(service);
   const request = drains.isAsked(service)
@@ -216,9 +221,8 @@ export async function undrainService(
   releaseRequests(service, { drains, progress });
   if (!journal.draining().includes(service)) return;
   drains.end(service);
-  // Without this entry the next agent keeps the service drained until it is done, which is safe. A full disk
-  // must not stop the rest.
-  await journal.append({ kind: 'undrained', service }).catch(() => {});
+  // Without this entry the next agent keeps the service drained until it is done, which is safe.
+  await journal.append({ kind: 'undrained', service }, { isOptional: true });
   const open = drains.has(service) ? 'stays drained while other instances serve' : 'accepts requests again';
   const stays = `stays drained ${isStopped(service, host.state.current) ? 'while it is stopped' : 'by an operator'}`;
   progress.event(service, step, 'done', drains.isAsked(service) ? stays : open);

@@ -73,11 +73,7 @@ export async function forgetIfRestarted(
   { state, supervisor }: HostAccess,
 ): Promise<boolean> {
   const applied = state.current.applied[name];
-  const replaced = journal
-    .begun()
-    .flatMap(({ service, undo }) =>
-      service === name && 'backup' in undo && 'path' in undo ? [undo.path] : [],
-    );
+  const replaced = replacedPaths(name, journal);
   if (applied === undefined || !replaced.some((path) => path in applied.files)) return false;
   const { startedAt } = await supervisor.status(process);
   if ((startedAt ?? 0) <= (journal.begin.at ?? Number.POSITIVE_INFINITY)) return false;
@@ -86,4 +82,27 @@ export async function forgetIfRestarted(
   );
   await state.remember(setApplied(name, { ...applied, files }));
   return true;
+}
+
+/** Call this when an attempt is resumed. The last agent may have reloaded a process without recording it. */
+export async function forgetIfReloaded(journal: Journal, state: StateFile): Promise<void> {
+  for (const { name, files: old } of state.current.services) {
+    const applied = state.current.applied[name];
+    if (applied === undefined || !journal.hasBegunProcess(name)) continue;
+    const files = { ...applied.files };
+    for (const path of replacedPaths(name, journal)) {
+      const file = files[path];
+      if (file?.notify === 'reload' && file.digest === old[path]?.digest)
+        files[path] = { ...file, digest: '' };
+    }
+    await state.remember(setApplied(name, { ...applied, files }));
+  }
+}
+
+function replacedPaths(name: string, journal: Journal): string[] {
+  return journal
+    .begun()
+    .flatMap(({ service, undo }) =>
+      service === name && 'backup' in undo && 'path' in undo ? [undo.path] : [],
+    );
 }

@@ -38,7 +38,7 @@ export function guardPhases(target: Target, attempt: AttemptContext): RunPhase {
       case 'hand-over-again':
         return handOver(name, drain ?? {}, change, attempt);
       case 'drain':
-        return drain && drainService(name, drain, attempt);
+        return drain && drainService(name, drain, attempt, undone !== undefined);
       case 'hold':
         return holdRequests(name, attempt);
       default:

@@ -195,8 +195,14 @@ export class Journal {
     return journal;
   }
 
-  append(entry: Entry): Promise<void> {
-    return this.#writes.run(() => this.#append(entry));
+  /** `isOptional`: a full disk must not stop the work, so the entry may stay in memory only. */
+  append(entry: Entry, { isOptional = false }: { readonly isOptional?: boolean } = {}): Promise<void> {
+    return this.#writes.run(() =>
+      this.#append(entry).catch((thrown: unknown) => {
+        if (!isOptional) throw thrown;
+        this.#entries.push(entry);
+      }),
+    );
   }
 
   async #append(given: Entry): Promise<void> {

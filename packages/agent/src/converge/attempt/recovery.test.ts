@@ -274,8 +274,8 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
     afterAttempt: async (outcome) => void settled.push(outcome),
   });
   const manifest = manifestOf(1);
-  loop.start();
   loop.offer({ manifest, hash: 'h', retryFailed: false, attempt: 1 });
+  loop.start();
   loop.offer({ manifest, hash: 'i', retryFailed: false, attempt: 2 });
   t.equal(loop.awaits, 'i', 'what comes next is known while something else is under way');
   go();

@@ -25,9 +25,13 @@ export function stepContext(service: RenderedService, step: string, attempt: Ste
     directory: attempt.journal.directory,
     applied: state.current.applied[service.name],
     asked: pendingCommand(service.name, state.current, attempt.journal.begin),
-    saveApplied: (applied) => {
+    saveApplied: async (applied) => {
       const { id, asked } = attempt.journal.begin;
-      return state.update(setApplied(service.name, { ...applied, ...(asked && { askedIn: id }) }));
+      // A rollback must know what the process has, even if the disk is full.
+      const error = await state.remember(
+        setApplied(service.name, { ...applied, ...(asked && { askedIn: id }) }),
+      );
+      if (error !== undefined) throw error;
     },
   };
 }

@@ -22,7 +22,8 @@ export type Trigger =
   | 'restart'
   /** An operator stops the service. If that fails, it runs again. */
   | 'stop'
-  /** Drifted steps are repaired, or an operator starts the service. */
+  | 'start'
+  /** Drifted steps are repaired. */
   | 'repair';
 
 /** One part of a service's change. `planOf` has their order. */
@@ -74,6 +75,7 @@ export const triggers: Readonly<Record<Trigger, TriggerRules>> = {
     needsSlot: true,
   },
   stop: { phases: [...steps, ...moveClients, ...gate], needsSlot: true },
+  start: { phases: [...steps, 'availability', ...moveClients, ...gate], needsSlot: true },
   repair: { phases: [...steps, 'availability', ...moveClients, ...gate], needsSlot: true },
 };
 

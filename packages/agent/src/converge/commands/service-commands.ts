@@ -2,18 +2,14 @@ import { type ServiceCommand, ShoalError } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { Attempts } from '../attempt/attempts.js';
 import type { HostAccess } from '../context/host-access.js';
-import type { Drains } from '../drain/drains.js';
 import type { Outcome } from '../model/outcome.js';
-import { isStopped, setStopped } from '../model/state.js';
-import type { ServiceWatcher } from '../watcher/service-watcher.js';
+import { isStopped } from '../model/state.js';
 import type { Workers } from '../workers/workers.js';
 
 export interface ServiceCommandsOptions {
   readonly host: HostAccess;
   readonly workers: Workers;
   readonly attempts: Attempts;
-  readonly drains: Drains;
-  readonly watcher: ServiceWatcher;
 }
 
 /** Restarts, reloads, stops and starts services for operators. Each is an attempt, so it is drained and gated. */
@@ -56,42 +52,21 @@ export class ServiceCommands {
     superseded: AbortSignal,
     helpers?: readonly string[],
   ): Promise<Outcome> {
-    const { host, attempts, drains, watcher } = this.#options;
+    const { host, attempts } = this.#options;
     const { manifest, running } = host.state.current;
     if (manifest === null || running === null)
       throw new ShoalError(
         'service-request-failed',
         'the agent has lost a file, and must apply the configuration again first',
       );
-    if (command === 'start') {
-      // Load balancers must wait until it has passed its gate.
-      drains.begin(service);
-      watcher.changing(service);
-    }
-    if (command === 'start' || command === 'stop') await this.#mark(service, command === 'stop');
     const asked =
       command === 'restart' || command === 'reload'
         ? { asked: { service, command, ...(helpers && { helpers }) } }
-        : {};
-    const begin = {
-      purpose: 'repair',
-      service,
-      ...running,
-      manifest,
-      drifted: { [service]: [] },
-      ...asked,
-      ...(command === 'stop' && { trigger: command }),
-    } as const;
-    const outcome = await attempts.begin(begin, superseded);
-    // It may have failed before it had a journal. The next agent finishes an interrupted stop.
-    if (command === 'stop' && outcome.kind !== 'done' && outcome.kind !== 'interrupted')
-      await this.#mark(service, false);
-    return outcome;
-  }
-
-  async #mark(service: string, isToStop: boolean): Promise<void> {
-    const { host, drains } = this.#options;
-    await host.state.update(setStopped(service, isToStop));
-    drains.stop(host.state.current.stopped ?? []);
+        : { trigger: command };
+    const drifted = { [service]: [] };
+    return attempts.begin(
+      { purpose: 'repair', service, ...running, manifest, drifted, ...asked },
+      superseded,
+    );
   }
 }
