@@ -54,7 +54,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('truth/ deploy/deploy-broken. requests/requests-gate. rollouts/alone/rolling-change.'),
-      integration('traffic-gate. mixed-versions.'),
+      integration('traffic-gate. mixed-versions. several-rollouts.'),
     ],
   ),
   subject(

@@ -6,6 +6,7 @@ import type {
   RolloutNodeView,
   RolloutView,
 } from '../api/views.js';
+import { listed } from '../base/text/listed.js';
 import type { RolloutStrategy } from '../model/spec/spec.js';
 import { intendedWords } from './intended-words.js';
 
@@ -67,6 +68,16 @@ export function rollbackFailureWords({
   const what = undone ? `previous version of ${service} is back, but doesn't work` : 'rollback failed';
   const lasting = lastingSteps === undefined ? '' : `. Without an undo command: ${lastingSteps.join(', ')}`;
   return `${what}: ${message}${lasting}`;
+}
+
+/** `revision 7 (shop, worker)`. */
+export function rolloutName({ revision, services = [] }: Pick<RolloutView, 'revision' | 'services'>): string {
+  return `revision ${revision}${services.length === 0 ? '' : ` (${listed(services, 3)})`}`;
+}
+
+/** The status of a rollout, or `queued` while it waits for its turn. */
+export function rolloutState({ status, queued }: Pick<RolloutView, 'status' | 'queued'>): string {
+  return queued !== undefined && status === 'running' ? 'queued' : status;
 }
 
 /** Formats a duration in ms: `5s` in a terminal, `5 s` on a page. */

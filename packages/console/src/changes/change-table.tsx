@@ -62,7 +62,8 @@ function Status({ revision: { number, status } }: { revision: RevisionView }): J
   if (rollout === undefined || status !== 'rolling-out') return <RevisionBadge status={status} />;
   return (
     <>
-      <RolloutBadge status={rollout.status} /> <span class="hint">{progressWords(rollout)}</span>
+      <RolloutBadge status={rollout.status} rollout={rollout} />{' '}
+      <span class="hint">{progressWords(rollout)}</span>
     </>
   );
 }

@@ -1,5 +1,5 @@
 import type { RolloutView } from '@shoal/common';
-import { strategyWords, watchWords } from '@shoal/common/words';
+import { listed, strategyWords, watchWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { duration } from '../data/lib/time.js';
@@ -7,6 +7,7 @@ import { useQuery } from '../data/lib/use-query.js';
 import { clock } from '../data/state/clock.js';
 import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
+import { servicePath } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { CanaryTraffic } from '../observe/traffic/canary-traffic.js';
@@ -26,7 +27,6 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
   const revision = Number(params['revision']);
   const live = useStore(cluster, (state) => state.rollouts.get(revision));
   const connected = useStore(cluster, (state) => state.connection.kind === 'live');
-  const newest = useStore(cluster, (state) => state.newest?.number);
   const requests = useRolloutRequests(revision);
   // Reloads after a lost connection, and with the first event: the page may be opened before the rollout
   // starts.
@@ -54,13 +54,7 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
       }
       actions={
         <>
-          {may(user.role, 'operator') && (
-            <RolloutActions
-              rollout={rollout}
-              isNewest={newest === undefined || newest <= revision}
-              requests={requests}
-            />
-          )}
+          {may(user.role, 'operator') && <RolloutActions rollout={rollout} requests={requests} />}
           <Link to={`/revisions/${revision}`} class="button">
             Show changes
           </Link>
@@ -73,20 +67,21 @@ export function RolloutPage({ user, params }: PageProps): JSX.Element {
       <StatusNotice rollout={rollout} mayApply={may(user.role, 'operator')} />
       <WatchNotice rollout={rollout} />
       <CanaryTraffic rollout={rollout} />
-      <RolloutNodes rollout={rollout} events={events} />
+      {!rollout.queued && <RolloutNodes rollout={rollout} events={events} />}
     </Page>
   );
 }
 
 function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {
-  const { from, startedAt, endedAt, promoteAt, deadlineAt } = rollout;
+  const { from, startedAt, endedAt, promoteAt, deadlineAt, services = [] } = rollout;
   return (
     <div class="about">
       <ProgressBar rollout={rollout} />
       <p>
         <span role="status">{progressWords(rollout)}</span>{' '}
         <span class="muted">
-          – {strategyWords(rollout.strategy, rollout.batches)}, from{' '}
+          – {services.length > 0 && `${listed(services, 5)}: `}
+          {strategyWords(rollout.strategy, rollout.queued ? undefined : rollout.batches)}, from{' '}
           {from === 0 ? 'nothing' : <Link to={`/revisions/${from}`}>revision {from}</Link>}, started{' '}
           <Time at={startedAt} />
           {endedAt !== null && (
@@ -114,6 +109,7 @@ function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {
 function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null {
   const words = watchWords(rollout, useStore(clock), duration);
   const status = rollout.watch?.status;
+  const [service, ...more] = rollout.services ?? [];
   if (words === undefined) return null;
   if (status !== 'restored' && status !== 'alerted') return <p class="muted">{words}.</p>;
   return (
@@ -121,7 +117,17 @@ function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null 
       <p>{words}.</p>
       {status === 'alerted' && !rollout.watch?.isCauseUnclear && (
         <p>
-          To undo it, restore <Link to={`/revisions/${rollout.from}`}>revision {rollout.from}</Link>.
+          To undo it,{' '}
+          {service !== undefined && more.length === 0 ? (
+            <>
+              roll back <Link to={servicePath(service)}>{service}</Link>
+            </>
+          ) : (
+            <>
+              restore <Link to={`/revisions/${rollout.from}`}>revision {rollout.from}</Link>
+            </>
+          )}
+          .
         </p>
       )}
     </Notice>

@@ -44,10 +44,12 @@ export function useRolloutEvents(
   const live = useStore(cluster, (state) => state.steps);
   return useMemo(() => {
     if (rollout === undefined) return [];
-    const { revision, startedAt, nodes } = rollout;
+    const { revision, startedAt, nodes, services } = rollout;
     const previous = new Map(nodes.map((node) => [node.node, node.previous]));
-    const belongs = (event: StepEventView) =>
-      event.revision === revision || (event.at >= startedAt && event.revision === previous.get(event.node));
+    // The previous revision can be that of another service's rollout.
+    const isRollback = ({ at, node, service, revision }: StepEventView) =>
+      at >= startedAt && revision === previous.get(node) && (services?.includes(service) ?? true);
+    const belongs = (event: StepEventView) => event.revision === revision || isRollback(event);
     return mergeSteps(stored ?? [], live.filter(belongs));
   }, [rollout, stored, live]);
 }

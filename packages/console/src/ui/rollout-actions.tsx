@@ -64,19 +64,16 @@ const secondary: ReadonlySet<RolloutAction> = new Set(['pause', 'retry']);
 
 interface RolloutActionsProps {
   readonly rollout: RolloutView;
-  readonly isNewest: boolean;
   readonly requests: RolloutRequests;
 }
 
 /** Buttons for everything that an operator can do with the rollout now. */
-export function RolloutActions({ rollout, isNewest, requests }: RolloutActionsProps): JSX.Element {
+export function RolloutActions({ rollout, requests }: RolloutActionsProps): JSX.Element {
   const [confirming, setConfirming] = useState<RolloutAction>();
   const { busy, send } = requests;
-  // The list is outdated if a newer revision exists.
-  const possible = isNewest ? rollout.possible : [];
   return (
     <>
-      {possible.map((action, index) => (
+      {rollout.possible.map((action, index) => (
         <button
           key={action}
           type="button"

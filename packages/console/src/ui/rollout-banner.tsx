@@ -1,53 +1,89 @@
 import type { RolloutView } from '@shoal/common';
+import { listed, rolloutName } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { currentSteps } from '../data/lib/current-steps.js';
 import { count } from '../data/lib/format.js';
-import { needsOperator } from '../data/lib/rollout-words.js';
+import { needsOperator, unfinished } from '../data/lib/rollout-words.js';
 import { useQuery } from '../data/lib/use-query.js';
-import { type ClusterState, cluster } from '../data/state/cluster.js';
+import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
 import { useRolloutEvents } from './current-steps.js';
 import { Icon } from './icon.js';
 import { Link } from './link.js';
 import { Time } from './text.js';
 
-/** The known rollout with the highest revision. */
-function newestRollout({ rollouts }: ClusterState): RolloutView | undefined {
-  let newest: RolloutView | undefined;
-  for (const rollout of rollouts.values()) {
-    if (newest === undefined || rollout.revision > newest.revision) newest = rollout;
-  }
-  return newest;
-}
+const mostShown = 3;
 
-/** Shows on all other pages what the newest rollout is doing, or that it is waiting for an operator. */
+/** Shows what the rollouts are doing, and which ones wait for an operator. That of the open page is left out. */
 export function RolloutBanner({ path }: { path: string }): JSX.Element {
-  const rollout = useStore(cluster, newestRollout);
-  const page = rollout === undefined ? '' : `/rollouts/${rollout.revision}`;
+  const known = useStore(cluster, (state) => state.rollouts);
+  const all = unfinished(known).filter(({ revision }) => path !== `/rollouts/${revision}`);
+  const waiting = all.filter(needsOperator).slice(0, mostShown);
+  const others = all.filter((one) => !waiting.includes(one));
+  const [only] = others;
+  const isAlone = others.length === 1 && only !== undefined && !only.queued && !needsOperator(only);
   return (
     <div role="status">
-      {(rollout?.status === 'running' || rollout?.status === 'undoing') && path !== page && (
-        <RunningBanner key={rollout.revision} rollout={rollout} />
+      {isAlone ? (
+        <RunningBanner key={only.revision} rollout={only} />
+      ) : (
+        only && <ListBanner rollouts={others} />
       )}
-      {rollout !== undefined && needsOperator(rollout) && path !== page && (
-        <div class="banner tone-warn">
-          <Icon name={rollout.status === 'paused' ? 'pause' : 'behind'} />
-          <span>
-            <strong>
-              The rollout of revision {rollout.revision}{' '}
-              {rollout.status === 'paused' ? 'is paused' : 'is waiting for promotion'}
-            </strong>
-            {rollout.status === 'paused' && rollout.request !== null && ` by ${rollout.request.by}`}
-            {rollout.promoteAt !== null && (
-              <>
-                ; it continues automatically <Time at={rollout.promoteAt} />
-              </>
-            )}
-            . <Link to={page}>Show rollout</Link>
+      {waiting.map((rollout) => (
+        <WaitingBanner key={rollout.revision} rollout={rollout} />
+      ))}
+    </div>
+  );
+}
+
+function WaitingBanner({ rollout }: { rollout: RolloutView }): JSX.Element {
+  const { revision, status, request, promoteAt, services = [] } = rollout;
+  return (
+    <div class="banner tone-warn">
+      <Icon name={status === 'paused' ? 'pause' : 'behind'} />
+      <span>
+        <strong>
+          The rollout of revision {revision} {status === 'paused' ? 'is paused' : 'is waiting for promotion'}
+        </strong>
+        {status === 'paused' && request !== null && ` by ${request.by}`}
+        {promoteAt !== null && (
+          <>
+            ; it continues automatically <Time at={promoteAt} />
+          </>
+        )}
+        . {services.length > 0 && `It changes ${listed(services, 3)}. `}
+        <Link to={`/rollouts/${revision}`}>Show rollout</Link>
+      </span>
+    </div>
+  );
+}
+
+function ListBanner({ rollouts }: { rollouts: readonly RolloutView[] }): JSX.Element {
+  const stateOf = (one: RolloutView) =>
+    one.queued
+      ? 'queued'
+      : needsOperator(one)
+        ? 'waiting'
+        : one.status === 'undoing'
+          ? 'rolling back'
+          : 'running';
+  return (
+    <div class="banner running-banner tone-busy">
+      <Icon name="sync" class="turning" />
+      <span>
+        {rollouts.slice(0, mostShown).map((one, index) => (
+          <span key={one.revision}>
+            {index === 0 ? 'Rollouts: ' : ', '}
+            <Link to={`/rollouts/${one.revision}`}>{rolloutName(one)}</Link> {stateOf(one)}
           </span>
-        </div>
-      )}
+        ))}
+        {rollouts.length > mostShown && (
+          <>
+            , and <Link to="/revisions">{rollouts.length - mostShown} more</Link>
+          </>
+        )}
+      </span>
     </div>
   );
 }

@@ -13,7 +13,8 @@ const words: readonly (readonly [RolloutNodeStatus, string])[] = [
 ];
 
 /** `2 of 3 done, 1 failed` */
-export function progressWords({ nodes }: Pick<RolloutView, 'nodes'>): string {
+export function progressWords({ nodes, queued }: Pick<RolloutView, 'nodes' | 'queued'>): string {
+  if (queued) return 'No node has started';
   const parts = words.flatMap(([status, word]) => {
     const number = nodes.filter((node) => node.status === status).length;
     if (status === 'succeeded') return [`${number} of ${nodes.length} ${word}`];

@@ -157,6 +157,8 @@ export function RolloutBadge({
   status: RolloutStatus;
   rollout?: RolloutView;
 }): JSX.Element {
+  if (rollout?.queued && status === 'running')
+    return <Badge shown={look('quiet', 'behind', 'queued', 'Waiting for its turn')} />;
   const shown = rolloutLooks[status] ?? unknown(status);
   if (rollout === undefined || !hasUndone(rollout)) return <Badge shown={shown} />;
   const meaning = `${shown.meaning}; all reachable nodes run their previous revision again`;

@@ -89,7 +89,7 @@ t.test('a release without a page is refused after its task, and keeps running dr
   });
   const status = await said('status');
   t.comment(status);
-  t.match(status, /Revision 2 failed on node web1.*\/sale/);
+  t.match(status, /Revision 2 of \S+ failed.* On web1: .*\/sale/);
   await serves('v2', `${web1.address}:8080`);
   await serves('v1');
 });

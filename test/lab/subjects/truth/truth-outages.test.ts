@@ -85,7 +85,7 @@ t.test('under load', async (t) => {
       t.match(await scene.ended(), { revision: revision + 1, status: 'succeeded', watch: undefined });
       t.match(
         (await cluster.shoal(['status'], { check: false })).stdout,
-        `Revision ${revision} went bad after its rollout`,
+        new RegExp(`^cause +Revision ${revision} of \\S+ failed and was rolled back`, 'm'),
       );
       await scene.fuse('rm -f');
     },

@@ -3,6 +3,7 @@ import {
   type ClusterEvent,
   formatDuration,
   isRolloutEnded,
+  type OperationInput,
   type RolloutView,
   type ServiceView,
   ShoalError,
@@ -16,7 +17,13 @@ import {
   createBriefProgress,
   type Deploy,
 } from '../../terminal/output/brief-rollout.js';
-import { createProgress, failuresText, rolloutText, stepLine } from '../../terminal/output/rollout.js';
+import {
+  createProgress,
+  failuresText,
+  rolloutText,
+  stepLine,
+  undoCommand,
+} from '../../terminal/output/rollout.js';
 import { type Palette, palette, printable } from '../../terminal/output/text.js';
 
 /** Delay before an unreachable controller is asked again, in ms. */
@@ -26,14 +33,14 @@ const againMs = 1000;
 const attempts = 15;
 
 /**
- * Gets a rollout by its revision, or the newest one. If the controller is restarting, it waits for it.
+ * Gets a rollout like `rollout.get`. If the controller is restarting, it waits for it.
  *
  * @throws ShoalError `unavailable` if the controller stays unreachable, `not_found`
  */
 export async function findRollout(
   context: CommandContext,
   client: ControllerClient,
-  input: { readonly revision?: number },
+  input: OperationInput<'rollout.get'>,
 ): Promise<RolloutView> {
   for (let left = attempts - 1; ; left--) {
     try {
@@ -160,11 +167,15 @@ function failure(
   const hint = `For details: shoal rollout show --revision ${revision}`;
   if (rollout.watch?.status === 'restored' || rollout.watch?.status === 'alerted') {
     const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
+    const own = rollout.services?.[0];
     const next = rollout.watch.isCauseUnclear
       ? 'To find the cause: shoal status'
-      : `To undo it: shoal revision restore ${rollout.from}`;
+      : `To undo it: ${undoCommand(rollout)}`;
     return new ShoalError('rollout-went-bad', `Revision ${revision} was rolled out. ${words}`, {
-      hint: rollout.watch.status === 'alerted' ? next : 'To follow the restore: shoal rollout watch',
+      hint:
+        rollout.watch.status === 'alerted'
+          ? next
+          : `To follow the restore: shoal rollout watch${own ? ` --service ${own}` : ''}`,
     });
   }
   if (status === 'failed') {

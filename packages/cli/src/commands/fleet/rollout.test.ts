@@ -254,6 +254,21 @@ web      others (12)       120.0    ?    ?       -  12 ms       -
   t.match(rolloutTable([partly], plain), /failed +partly /);
   t.match(
     rolloutTable([promoted], plain),
-    'REVISION  STATUS              UNDONE  STRATEGY  NODES   STARTED  TOOK\n       7  awaiting-promotion  -       canary    1 of 3  0s ago      -\n',
+    'REVISION  STATUS              UNDONE  STRATEGY  NODES   STARTED  TOOK  SERVICES\n       7  awaiting-promotion  -       canary    1 of 3  0s ago      -  -\n',
   );
+});
+
+test('a queued rollout says why it waits, and is followed to its end', async (t) => {
+  const queued = {
+    ...began,
+    nodes: [],
+    services: ['web'],
+    queued: { behind: [5] },
+    message: 'Queued behind revision 5.',
+  };
+  const other = { ...promoted, revision: 5 };
+  const { follow, printed } = fixture([[queued, other, queued, began, { ...began, status: 'succeeded' }]]);
+  await follow();
+  t.equal(printed.notes, 'waiting: Queued behind revision 5.\nbatch 1 of 2\na: converging\n');
+  t.match(rolloutTable([queued], plain), /7 +queued .* web\n$/);
 });

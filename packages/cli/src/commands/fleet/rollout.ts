@@ -1,4 +1,12 @@
-import { isRolloutEnded, type RolloutRequestView, type RolloutView } from '@shoal/common';
+import {
+  isRolloutEnded,
+  listed,
+  type OperationInput,
+  type RolloutRequestView,
+  type RolloutView,
+  rolloutName,
+  rolloutState,
+} from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -11,13 +19,32 @@ type Request = RolloutRequestView['what'] | 'accept';
 
 interface Flags {
   readonly revision?: number;
+  readonly service?: string;
   readonly follow?: boolean;
   readonly keep?: boolean;
   readonly wait?: boolean;
 }
 
-function inputOf({ revision }: Flags): { revision?: number } {
-  return revision === undefined ? {} : { revision };
+function inputOf({ revision, service }: Flags): OperationInput<'rollout.get'> {
+  return { ...(revision !== undefined && { revision }), ...(service !== undefined && { service }) };
+}
+
+/** Someone who named no rollout may have meant another one. */
+async function noteOthers(
+  context: CommandContext,
+  client: ControllerClient,
+  flags: Flags,
+  shown: RolloutView,
+): Promise<void> {
+  if (context.json || (flags.revision ?? flags.service) !== undefined || isRolloutEnded(shown.status)) return;
+  const { rollouts = [] } = (await client.call('status.get', {}).catch(() => undefined)) ?? {};
+  const others = rollouts.filter(
+    ({ revision, status }) => revision !== shown.revision && !isRolloutEnded(status),
+  );
+  if (others.length === 0) return;
+  context.note(
+    `This is ${rolloutName(shown)}. Also unfinished: ${listed(others.map(rolloutName), 5)}. Choose with --revision or --service.`,
+  );
 }
 
 /** Takes the revision as an argument too, like `shoal revision show`. */
@@ -32,6 +59,7 @@ async function show(context: CommandContext, flags: Flags): Promise<void> {
       flags.follow === true
         ? await findRollout(context, client, inputOf(flags))
         : await client.call('rollout.get', inputOf(flags));
+    await noteOthers(context, client, flags, rollout);
     if (flags.follow === true && !isRolloutEnded(rollout.status)) {
       await followRollout(context, client, rollout.revision, { asOutput: true });
       return;
@@ -42,8 +70,9 @@ async function show(context: CommandContext, flags: Flags): Promise<void> {
 
 async function watch(context: CommandContext, flags: Flags): Promise<void> {
   await context.withClient(async (client) => {
-    const { revision } = await findRollout(context, client, inputOf(flags));
-    await followRollout(context, client, revision, { asOutput: true, wait: flags.wait });
+    const rollout = await findRollout(context, client, inputOf(flags));
+    await noteOthers(context, client, flags, rollout);
+    await followRollout(context, client, rollout.revision, { asOutput: true, wait: flags.wait });
   });
 }
 
@@ -56,7 +85,7 @@ function endOf(what: Request, { keep }: Flags): RequestedEnd | undefined {
 type Send = (client: ControllerClient, flags: Flags) => Promise<RolloutView>;
 
 function answer(rollout: RolloutView, context: CommandContext): string {
-  const status = paintRolloutStatus(rollout.status, context.paint);
+  const status = paintRolloutStatus(rolloutState(rollout), context.paint);
   const message = rollout.message === '' ? '' : `${printable(rollout.message)}\n`;
   return `revision ${rollout.revision}: ${status}\n${message}`;
 }
@@ -101,6 +130,11 @@ const requests: readonly (readonly [Request, string, Send])[] = [
   ],
 ];
 
+const serviceOption = [
+  '--service <name>',
+  'The running rollout of this service, or else its last one',
+] as const;
+
 function addRequests(rollout: Command): void {
   for (const [name, description, send] of requests) {
     const command = rollout
@@ -108,9 +142,10 @@ function addRequests(rollout: Command): void {
       .description(description)
       .option(
         '--revision <number>',
-        'Act only if the newest rollout is that of this revision, and fail otherwise',
+        'The rollout of this revision. If several run, you need this or --service',
         positiveInteger,
       )
+      .option(...serviceOption)
       .option('-f, --follow', 'Follow the rollout until it ends')
       .action(action(createAction(name, send)));
     if (name === 'abort')
@@ -138,19 +173,27 @@ export function addRolloutCommands(program: Command): void {
     );
   rollout
     .command('show')
-    .argument('[revision]', 'The number of the revision that is rolled out (default: the newest)')
+    .argument(
+      '[revision]',
+      'The number of the revision that is rolled out (default: the newest that runs, or else the newest)',
+    )
     .alias('status')
     .description(
       'Show the progress of a rollout: what it is waiting for, the state of each node, and failures',
     )
-    .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
+    .option('--revision <number>', 'The rollout of this revision', positiveInteger)
+    .option(...serviceOption)
     .option('-f, --follow', 'Follow the rollout until it ends; exits with 7 if it fails')
     .action(withRevision(show));
   rollout
     .command('watch')
-    .argument('[revision]', 'The number of the revision that is rolled out (default: the newest)')
+    .argument(
+      '[revision]',
+      'The number of the revision that is rolled out (default: the newest that runs, or else the newest)',
+    )
     .description('Follow a rollout until it ends; exits with 7 if it fails, 5 if it is aborted or superseded')
-    .option('--revision <number>', 'The rollout of this revision (default: the newest)', positiveInteger)
+    .option('--revision <number>', 'The rollout of this revision', positiveInteger)
+    .option(...serviceOption)
     .option(
       '--wait',
       'Keep waiting while Shoal watches the changed services after the rollout (rollout.watch, 2m by default); exits with 7 if they start to fail',

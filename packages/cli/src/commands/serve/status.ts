@@ -8,6 +8,7 @@ import { commitLines } from '../../terminal/output/git.js';
 import { licenseLine } from '../../terminal/output/license.js';
 import { localStatusText } from '../../terminal/output/local-status.js';
 import { causeLine, noticeLine } from '../../terminal/output/notice-line.js';
+import { repeatsFailure, revisionText, rolloutLines } from '../../terminal/output/status-rollouts.js';
 import { lasting, type Palette, printable } from '../../terminal/output/text.js';
 import { localOption } from '../base/local-option.js';
 import { paintStatus } from '../fleet/node.js';
@@ -23,7 +24,7 @@ function statusText(s: StatusView, paint: Palette): string {
     `license     ${licenseLine(s.license, paint)}`,
     `controller  ${s.version}, up ${lasting(s.startedAt)}`,
     ...controllersLines(s, paint),
-    `revision    running ${s.revision.running || '-'}, latest ${s.revision.latest || '-'}`,
+    `revision    ${revisionText(s)}`,
     ...(s.git === undefined ? [] : commitLines(s.git)),
     ...(s.scope === undefined ? [] : [`your scope  ${scopeText(s.scope)}`]),
     `nodes       ${nodes.length === 0 ? none : nodes.map(([word, count]) => `${count} ${paintStatus(word, paint)}`).join(', ')}`,
@@ -42,19 +43,11 @@ function statusText(s: StatusView, paint: Palette): string {
     lines.push(`drained     ${node} (${what})${who}`);
   }
   if (s.drained.length > shownDrained) lines.push(`            and ${s.drained.length - shownDrained} more`);
-  if (s.rollout !== null) {
-    const done = s.rollout.nodes.filter((n) => n.status === 'succeeded').length;
-    lines.push(
-      `rollout     revision ${s.rollout.revision}: ${s.rollout.status}, ${done} of ${s.rollout.nodes.length} nodes done`,
-    );
-    if (s.rollout.message !== '') lines.push(`            ${printable(s.rollout.message)}`);
-    const { watch } = s.rollout;
-    if (watch?.status === 'watching' && watch.text !== '') lines.push(`            ${printable(watch.text)}`);
-  }
+  lines.push(...rolloutLines(s));
   for (const cause of s.causes ?? []) lines.push(causeLine(cause, paint));
   // Older controllers send only texts.
   const notices = s.notices === undefined ? undefined : [...s.license.warnings, ...s.notices];
-  for (const notice of notices ?? []) lines.push(noticeLine(notice, paint));
+  for (const notice of notices ?? []) if (!repeatsFailure(notice)) lines.push(noticeLine(notice, paint));
   if (notices === undefined)
     lines.push(...s.warnings.map((text) => `${paint.warn('warning')}     ${printable(text)}`));
   return `${lines.join('\n')}\n`;

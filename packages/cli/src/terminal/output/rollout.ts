@@ -2,10 +2,12 @@ import {
   evidenceWords,
   formatDuration,
   isRolloutEnded,
+  listed,
   notWorking,
   partly,
   type RolloutNodeView,
   type RolloutView,
+  rolloutState,
   type StepEventView,
   watchWords,
 } from '@shoal/common';
@@ -47,7 +49,8 @@ export function failuresText({ nodes }: RolloutView, paint: Palette): string {
 
 /** A rollout with its nodes. What it waits for, and what to do next, is at the top. */
 export function rolloutText(rollout: RolloutView, paint: Palette): string {
-  const { revision, from, status, strategy, batches, startedAt, endedAt, undone } = rollout;
+  const { revision, from, strategy, batches, startedAt, endedAt, undone, services = [] } = rollout;
+  const status = rolloutState(rollout);
   const how = `${strategy}${batches > 1 ? `, ${batches} batches` : ''}`;
   const end = undone
     ? `${paintRolloutStatus(status, paint)}, ${partly(rollout)}undone${notWorking(rollout)}`
@@ -56,12 +59,15 @@ export function rolloutText(rollout: RolloutView, paint: Palette): string {
   return [
     `revision ${revision} (from ${from || 'nothing'}): ${end}, ${how}, started ${ago(startedAt)}${took}\n`,
     rollout.message === '' ? '' : `${printable(rollout.message)}\n`,
-    formatTable(rollout.nodes, [
-      { heading: 'BATCH', cell: (n) => (n.batch === 0 ? '-' : String(n.batch)), right: true },
-      { heading: 'NODE', cell: (n) => n.node },
-      { heading: 'STATUS', cell: (n) => paintNodeStatus(n, paint) },
-      { heading: 'TOOK', cell: seconds, right: true },
-    ]),
+    services.length === 0 ? '' : `Services: ${listed(services, 10)}\n`,
+    rollout.queued
+      ? ''
+      : formatTable(rollout.nodes, [
+          { heading: 'BATCH', cell: (n) => (n.batch === 0 ? '-' : String(n.batch)), right: true },
+          { heading: 'NODE', cell: (n) => n.node },
+          { heading: 'STATUS', cell: (n) => paintNodeStatus(n, paint) },
+          { heading: 'TOOK', cell: seconds, right: true },
+        ]),
     rollout.canary === undefined ? '' : canaryText(rollout.canary),
     evidenceText(rollout, paint),
     failuresText(rollout, paint),
@@ -81,14 +87,19 @@ function evidenceText({ nodes }: RolloutView, paint: Palette): string {
   return lines.length === 0 ? '' : `Evidence:\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
+/** Restoring a whole revision would also undo what other services have released since. */
+export function undoCommand({ from, services = [] }: RolloutView): string {
+  return services.length === 1 ? `shoal undo ${services[0]}` : `shoal revision restore ${from}`;
+}
+
 /** The state of the watch after a rollout, and what to do; empty if there is none. */
 export function watchText(rollout: RolloutView, paint: Palette): string {
-  const { revision, from, watch } = rollout;
+  const { revision, watch } = rollout;
   const words = printable(watchWords(rollout, Date.now(), formatDuration) ?? '');
   if (watch?.status === 'watching')
     return `${words}. To wait: shoal rollout watch --wait --revision ${revision}\n`;
   if (watch?.status === 'alerted' && !watch.isCauseUnclear)
-    return `${paint.bad(words)}. To undo it: shoal revision restore ${from}\n`;
+    return `${paint.bad(words)}. To undo it: ${undoCommand(rollout)}\n`;
   const isBad = watch?.status === 'restored' || watch?.status === 'alerted';
   return words === '' ? '' : `${isBad ? paint.bad(words) : words}.\n`;
 }
@@ -97,12 +108,13 @@ export function watchText(rollout: RolloutView, paint: Palette): string {
 export function rolloutTable(rollouts: readonly RolloutView[], paint: Palette): string {
   return formatTable(rollouts, [
     { heading: 'REVISION', cell: (r) => String(r.revision), right: true },
-    { heading: 'STATUS', cell: (r) => paintRolloutStatus(r.status, paint) },
+    { heading: 'STATUS', cell: (r) => paintRolloutStatus(rolloutState(r), paint) },
     { heading: 'UNDONE', cell: (r) => (r.undone ? (partly(r).trim() || 'yes') + notWorking(r) : '-') },
     { heading: 'STRATEGY', cell: (r) => r.strategy },
-    { heading: 'NODES', cell: done },
+    { heading: 'NODES', cell: (r) => (r.queued ? '-' : done(r)) },
     { heading: 'STARTED', cell: (r) => ago(r.startedAt) },
     { heading: 'TOOK', cell: seconds, right: true },
+    { heading: 'SERVICES', cell: ({ services = [] }) => listed(services, 3) || '-' },
   ]);
 }
 
@@ -171,7 +183,8 @@ export function createProgress(
     message = rollout.message;
     // While nodes are changing, their own lines show the progress. The end is reported separately.
     const isShown = !isRolloutEnded(rollout.status) && (rollout.status !== 'running' || !isAtWork);
-    if (isNews && isShown) lines.push(`${paint.warn(rollout.status)}: ${printable(message)}`);
+    if (isNews && isShown)
+      lines.push(`${paint.warn(rollout.queued ? 'waiting' : rollout.status)}: ${printable(message)}`);
     return lines.map((line) => `${line}\n`).join('');
   };
 }

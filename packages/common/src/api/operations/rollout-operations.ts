@@ -5,11 +5,15 @@ import type { ListLimit, RevisionNumber } from './inputs.js';
 type RolloutInput = {
   /** Default: the newest rollout that runs, or else the newest. */
   revision?: RevisionNumber;
+  /** Instead of `revision`: the running rollout of this service, or else its last one. @maxLength 63 */
+  service?: string;
 };
 
 type RequestInput = {
   /** It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest. */
   revision?: RevisionNumber;
+  /** Instead of `revision`: the running rollout of this service, or else its last one. @maxLength 63 */
+  service?: string;
 };
 
 /**

@@ -118,7 +118,10 @@ export interface StatusView {
   readonly git?: GitCommits;
   /** `shoal demo` sends requests of its own to the cluster. Absent: it doesn't. */
   readonly demoTraffic?: boolean;
+  /** The newest rollout that runs, or else the newest. */
   readonly rollout: RolloutView | null;
+  /** Those that run or are queued, and failed ones that weren't rolled back. Oldest first. Absent before version 0.4. */
+  readonly rollouts?: readonly RolloutView[];
   /** The causes of failing nodes, services and releases, the most severe first; at most 50. Absent: none. */
   readonly causes?: readonly Notice[];
   /** What needs attention, except for the license: see `license.warnings`. */

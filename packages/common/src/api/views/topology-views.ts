@@ -19,7 +19,7 @@ export interface TopologyInstance {
   readonly reason: string;
   /** It takes the service's writes. Absent: it doesn't, or the service has no primary. */
   readonly primary?: boolean;
-  /** Absent unless the newest rollout changes it, and is in progress or has failed. */
+  /** Absent unless its last rollout changes it, and is in progress or has failed. */
   readonly rollout?: RolloutNodeStatus;
 }
 

@@ -42,6 +42,7 @@ export function ChangeOutcome({ service, host, revision, onBack, onClose }: Chan
           <p role="status">
             <RolloutBadge status={rollout.status} rollout={rollout} /> {progressWords(rollout)}
           </p>
+          {rollout.queued && <p>{rollout.message}</p>}
           <CurrentSteps rollout={rollout} events={events} />
         </>
       )}

@@ -17,6 +17,13 @@ export function batchesOf(nodes: readonly RolloutNodeView[]): readonly Batch[] {
     .map(([number, members]) => ({ number, nodes: members }));
 }
 
+/** Those that run or wait, oldest first. */
+export function unfinished(rollouts: ReadonlyMap<number, RolloutView>): RolloutView[] {
+  return [...rollouts.values()]
+    .filter((one) => one.status === 'running' || one.status === 'undoing' || needsOperator(one))
+    .sort((a, b) => a.revision - b.revision);
+}
+
 /** True if the rollout is waiting for an operator. */
 export function needsOperator({ status }: RolloutView): boolean {
   return status === 'paused' || status === 'awaiting-promotion';

@@ -226,14 +226,15 @@ export async function refreshStatus(): Promise<void> {
 export async function readStatus(signal: AbortSignal): Promise<boolean> {
   try {
     const status = await call('status.get', {}, signal);
-    cluster.update((state) => ({
-      ...state,
-      status,
-      rollouts:
-        status.rollout === null || state.rollouts.has(status.rollout.revision)
-          ? state.rollouts
-          : new Map(state.rollouts).set(status.rollout.revision, status.rollout),
-    }));
+    const listed = [...(status.rollouts ?? []), ...(status.rollout === null ? [] : [status.rollout])];
+    cluster.update((state) => {
+      // What events have reported is newer.
+      const unknown = listed.filter(({ revision }) => !state.rollouts.has(revision));
+      return applyEvents(
+        { ...state, status },
+        unknown.map((rollout) => ({ type: 'rollout', rollout })),
+      );
+    });
     return true;
   } catch {
     return false;

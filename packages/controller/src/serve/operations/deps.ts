@@ -47,7 +47,7 @@ export interface CoreOperationDeps {
   readonly secrets: Pick<Secrets, 'list'>;
   readonly certificates: Pick<Certificates, 'list'>;
   readonly revisions: Pick<Revisions, 'list' | 'get' | 'diff'>;
-  readonly rollouts: Pick<Rollouts, 'get' | 'list'>;
+  readonly rollouts: Pick<Rollouts, 'get' | 'list' | 'current'>;
   readonly people: Pick<People, 'resetConsole'>;
   readonly driver: Pick<RolloutDriver, 'request' | 'retryNode'>;
   /** Absent: traffic isn't stored. */

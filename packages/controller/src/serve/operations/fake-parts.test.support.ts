@@ -275,6 +275,7 @@ function fakeChanges(
         throw new ShoalError('not_found', `no rollout of revision ${wanted}`);
       },
       list: async () => [rollout],
+      current: [],
     },
     driver: {
       retryNode: async () => false,

@@ -1,11 +1,12 @@
 import type { OperationInput, RolloutOperations, RolloutRequestView } from '@shoal/common';
 import type { OperationContext, Rows } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
+import { namedRollout } from './named-rollout.js';
 import { watchRollout } from './watches.js';
 
 type Input = OperationInput<'rollout.abort'>;
 
-/** A request for the newest rollout. */
+/** A request for a rollout. */
 function request(what: RolloutRequestView['what'], summary: string) {
   return {
     summary,
@@ -13,20 +14,23 @@ function request(what: RolloutRequestView['what'], summary: string) {
     scope: 'checked',
     http: { method: 'POST', path: `/rollout/${what}` },
     audit: { input: (input: Input) => input, writtenByPart: () => true },
-    run: (input: Input, { parts, actor }: OperationContext<CoreOperationDeps>) =>
-      parts.driver.request({ ...input, what }, actor),
+    async run(input: Input, { parts, actor }: OperationContext<CoreOperationDeps>) {
+      const { service: _, ...options } = input;
+      const revision = await namedRollout(parts.rollouts, input, 'request');
+      return parts.driver.request({ ...options, ...(revision !== undefined && { revision }), what }, actor);
+    },
   } as const;
 }
 
-/** Rollouts, and requests for the newest one. */
+/** Rollouts, and requests for them. */
 export const rolloutOperations: Rows<RolloutOperations, CoreOperationDeps> = {
   'rollout.get': {
     summary: 'Show a rollout with its nodes and the events of their steps',
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/rollout' },
-    run: async ({ revision }, { parts }) => {
-      const rollout = await parts.rollouts.get(revision);
+    run: async (input, { parts }) => {
+      const rollout = await parts.rollouts.get(await namedRollout(parts.rollouts, input, 'read'));
       const canary = await parts.canary?.of(rollout);
       return canary === undefined ? rollout : { ...rollout, canary };
     },
@@ -43,7 +47,7 @@ export const rolloutOperations: Rows<RolloutOperations, CoreOperationDeps> = {
     role: 'viewer',
     scope: 'filtered',
     http: { method: 'GET', path: '/rollout/watch' },
-    watch: ({ revision }, { parts, signal }) => watchRollout(parts, revision, signal),
+    watch: (input, { parts, signal }) => watchRollout(parts, input, signal),
   },
   'rollout.pause': request('pause', 'Pause a rollout: finish the nodes in progress and start no others'),
   'rollout.resume': request('resume', 'Resume a paused rollout'),

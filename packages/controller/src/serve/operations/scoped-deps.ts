@@ -128,6 +128,7 @@ function rolloutParts(
   };
   return {
     rollouts: {
+      current: rollouts.current,
       list: async (limit) => Promise.all((await rollouts.list(limit)).map(show)),
       async get(revision) {
         const { events: steps, ...rollout } = await rollouts.get(revision);
@@ -149,7 +150,12 @@ function rolloutParts(
     status: {
       async view() {
         const view = await status.view(scope);
-        return { ...view, scope: scope.scope, rollout: view.rollout && (await show(view.rollout)) };
+        return {
+          ...view,
+          scope: scope.scope,
+          rollout: view.rollout && (await show(view.rollout)),
+          rollouts: await Promise.all((view.rollouts ?? []).map(show)),
+        };
       },
     },
     events: {

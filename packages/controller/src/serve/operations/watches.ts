@@ -1,6 +1,7 @@
-import { type ClusterEvent, isRolloutEnded, type StepEventView } from '@shoal/common';
+import { type ClusterEvent, isRolloutEnded, type OperationInput, type StepEventView } from '@shoal/common';
 import { subscribeNow } from '../../fleet/nodes/event-bus.js';
 import type { CoreOperationDeps } from './deps.js';
+import { namedRollout } from './named-rollout.js';
 
 /** For `event.watch`: a `node` event for each node, then every change. */
 export async function* watchCluster(
@@ -19,12 +20,13 @@ function stepKey(event: StepEventView): string {
 /** For `rollout.watch`: the steps so far and the rollout, then its changes until it ends. */
 export async function* watchRollout(
   deps: CoreOperationDeps,
-  revision: number | undefined,
+  input: OperationInput<'rollout.watch'>,
   outer: AbortSignal,
 ): AsyncGenerator<ClusterEvent> {
   const ended = new AbortController();
   const events = subscribeNow(deps.events, AbortSignal.any([outer, ended.signal]));
   try {
+    const revision = await namedRollout(deps.rollouts, input, 'read');
     const { events: steps, ...rollout } = await deps.rollouts.get(revision);
     const sent = new Set(steps.map(stepKey));
     for (const event of steps) yield { type: 'step', event };

@@ -7,6 +7,7 @@ import {
   type Notice,
   noticeText,
   type StatusView,
+  scopeListHas,
   version,
 } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -18,7 +19,6 @@ import { type DrainRequests, drainNotices } from '../../fleet/nodes/drain-reques
 import type { HostCondition } from '../../fleet/nodes/host-reports.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { PauseReasons } from '../../fleet/nodes/pause-reasons.js';
-import { attentionNotice } from '../../fleet/rollout/notice.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { rolloutView } from '../../fleet/rollout/view.js';
 import { takeoverNotices } from '../../fleet/takeover/notices.js';
@@ -36,6 +36,7 @@ import type { Backups } from '../../recovery/backup/backups.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
+import { isUnsettled, rolloutNotices } from './rollout-notices.js';
 import { scopedSources } from './scoped-sources.js';
 
 /** The causes of the present problems. */
@@ -54,7 +55,9 @@ export interface StatusDeps {
   readonly nodes: Pick<Nodes, 'views'> & { readonly copies: Pick<Nodes['copies'], 'notices'> };
   readonly holds: Pick<PauseReasons, 'notices' | 'isHeld'>;
   readonly drains: Pick<DrainRequests, 'all'>;
-  readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
+  readonly rollouts: Pick<Rollouts, 'shown' | 'current' | 'head'>;
+  /** Whether the caller is told of this service's failed changes. Default: of all. */
+  readonly hasService?: (service: string) => boolean;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly listControllers: () => ControllersView;
   readonly takeover: Pick<Takeover, 'view'>;
@@ -78,7 +81,7 @@ export class ClusterStatus {
     this.#deps = deps;
   }
 
-  /** `reach`: only these nodes and services; `rollout` stays complete. */
+  /** `reach`: only these nodes and services; the rollouts stay complete. */
   async view(scope?: ResolvedScope): Promise<StatusView> {
     if (scope !== undefined) return new ClusterStatus(within(this.#deps, scope)).view();
     const { cluster, startedAt, license, holds, nodes, drains, rollouts, manifests, stats, now } = this.#deps;
@@ -98,7 +101,7 @@ export class ClusterStatus {
     const data =
       (content && (await optional(backups, () => dataBackups(content, views, stats.latest(), now())))) ?? [];
     const licensed = license.view();
-    const { newest, head } = rollouts;
+    const { shown, current, head } = rollouts;
     const listed = this.#deps.listControllers();
     const own = this.#notices(views, refusals, [...dataBackupNotices(data, now()), ...failed]);
     // Read in one turn, so that its parts agree.
@@ -120,7 +123,8 @@ export class ClusterStatus {
         git: { running: git.running, rollingOut: git.rollingOut, waiting: git.waiting, paused: git.paused },
       }),
       ...(existsSync(join(this.#deps.config.dataDir, demoTrafficMarker)) && { demoTraffic: true }),
-      rollout: newest === undefined ? null : rolloutView(newest, newest.revision, holds.isHeld),
+      rollout: shown === undefined ? null : rolloutView(shown, shown.revision, holds.isHeld),
+      rollouts: current.filter(isUnsettled).map((state) => rolloutView(state, state.revision, holds.isHeld)),
     };
     // No node reports to a controller on standby, so all else that it knows is out of date.
     const found = own === undefined ? holds.notices() : [...own, ...(await this.#deps.notices(views, false))];
@@ -139,11 +143,13 @@ export class ClusterStatus {
     refusals: readonly RefusedRequests[],
     others: readonly Notice[],
   ): Notice[] | undefined {
-    const { nodes, rollouts, alerts, now } = this.#deps;
+    const { nodes, rollouts, alerts, now, hasService = () => true } = this.#deps;
     const controller = this.#deps.takeover.view();
     if (controller.role === 'standby') return undefined;
     const at = now();
-    const rollout = rollouts.newest === undefined ? undefined : attentionNotice(rollouts.newest, at);
+    const own = rollouts.current.filter(
+      ({ services = [] }) => services.length === 0 || services.some(hasService),
+    );
     // The Git source has notices of its own, with more actions.
     const active = alerts
       .notices(({ notice }) => notice === undefined)
@@ -154,9 +160,11 @@ export class ClusterStatus {
       ...active,
       ...hostNotices(this.#deps.hosts()),
       ...nodes.copies.notices(),
-      ...views.flatMap((view) => nodeNotices(view, at)).filter((notice) => !isAmong(active, notice)),
+      ...views
+        .flatMap((view) => nodeNotices(view, at, hasService))
+        .filter((notice) => !isAmong(active, notice)),
       ...certificateNotices(views, at),
-      ...(rollout === undefined ? [] : [rollout]),
+      ...rolloutNotices(own, rollouts.head.latest, views, at),
       ...refusedNotices(refusals, views),
       ...drainNotices(views),
       ...others,
@@ -182,6 +190,7 @@ function within(deps: StatusDeps, scope: ResolvedScope): StatusDeps {
     license,
     holds,
     rollouts,
+    hasService: (service) => scopeListHas(scope.scope.services, service),
     listControllers,
     takeover,
     manifests,

@@ -14,13 +14,18 @@ import { memberState } from './service-members.js';
 
 type Draft = Omit<NoticeDraft, 'subject'>;
 
-/** Everything about a node that needs attention. `now`: ms since the epoch. */
-export function nodeNotices(node: NodeView, now: number): Notice[] {
+/** Everything about a node that needs attention. `now`: ms since the epoch. Failed changes need `hasService`. */
+export function nodeNotices(
+  node: NodeView,
+  now: number,
+  hasService: (service: string) => boolean = () => true,
+): Notice[] {
   const { name } = node;
+  const failedAt = node.failed?.failure.service;
   return [
     ...leaseDraft(node),
     ...retryDraft(node, now),
-    ...failureDraft(node),
+    ...(!failedAt || hasService(failedAt) ? failureDraft(node) : []),
     ...reachDraft(node),
     ...expiryDraft(node, now),
     ...healthDraft(node),

@@ -32,7 +32,7 @@ import { type KnownServices, serviceView } from './service-view.js';
 
 export interface ServicesDeps {
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest'>>;
+  readonly rollouts: Pick<Rollouts, 'head'> & Partial<Pick<Rollouts, 'newest' | 'wanted'>>;
   readonly nodes: Pick<Nodes, 'views'> & { ask(name: string): Pick<AgentClient, 'serviceReport'> };
   readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recent' | 'receivingSince'>;
@@ -144,7 +144,7 @@ export class Services {
     scope: ResolvedScope | undefined,
   ): Promise<ServiceView> {
     const { manifests, rollouts } = this.#deps;
-    const revision = rollouts.newest?.undone ? rollouts.head.active : rollouts.head.latest;
+    const revision = rollouts.newest?.undone ? (rollouts.wanted ?? 0) : rollouts.head.latest;
     if (revision === 0) return view;
     const { spec, blueprints } = await manifests.content(revision);
     const service = spec.services[view.name];

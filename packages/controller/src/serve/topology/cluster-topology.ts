@@ -10,6 +10,7 @@ import {
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import { TruncatedTags } from '../../fleet/nodes/truncated-tags.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Alerts } from '../../observe/alerts/alerts.js';
 import type {
   RecentCounts,
@@ -19,6 +20,7 @@ import type {
 } from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
 import type { Membership } from '../../records/cluster/membership.js';
+import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
 import { noRequests } from '../status/service-backends.js';
@@ -34,8 +36,10 @@ import type { Snapshot } from './snapshot.js';
 import { type Analysis, mostFaults, topologyView } from './topology-view.js';
 import { wiringOf } from './wiring.js';
 
-export interface ClusterTopologyDeps extends ReleasesDeps {
-  readonly nodes: Pick<Nodes, 'views' | 'places'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
+export interface ClusterTopologyDeps {
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: ReleasesDeps['rollouts'] & Pick<Rollouts, 'newest' | 'head' | 'wanted'>;
+  readonly nodes: Pick<Nodes, 'views'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
   readonly membership: Pick<Membership, 'member'>;
   readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentSums'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
@@ -90,8 +94,8 @@ export class ClusterTopology {
 
   /** The start and the end of a rollout show at once. */
   #keyOf(scope: ResolvedScope | undefined): string {
-    const { head, newest } = this.#deps.rollouts;
-    return JSON.stringify([scope?.scope, head.latest, newest?.status]);
+    const { head, current } = this.#deps.rollouts;
+    return JSON.stringify([scope?.scope, head.latest, current.map(({ status, queued }) => queued ?? status)]);
   }
 
   async #findCauses(scope: ResolvedScope | undefined): Promise<Causes> {
@@ -157,7 +161,7 @@ export class ClusterTopology {
   /** After a rollback, it is that of the revision that runs. */
   async #content(): Promise<SpecContent> {
     const { rollouts, manifests } = this.#deps;
-    const revision = (rollouts.newest?.undone && rollouts.head.active) || rollouts.head.latest;
+    const revision = (rollouts.newest?.undone && rollouts.wanted) || rollouts.head.latest;
     return revision === 0 ? noContent : manifests.content(revision);
   }
 
@@ -165,7 +169,7 @@ export class ClusterTopology {
     const { nodes, traffic, alerts, membership, now } = this.#deps;
     const content = await this.#content();
     const all = nodes.views();
-    const release = await this.#releases.newest(nodes.places(), scope);
+    const releases = await this.#releases.current(scope);
     const sources = scope === undefined ? this.#deps : scopedSources(this.#deps, scope);
     const isShown = ({ node, service }: RecentCounts) => scope?.has(node, service) ?? true;
     const views = scope === undefined ? all : sources.nodes.views();
@@ -184,7 +188,7 @@ export class ClusterTopology {
       slow: alerts.slowTraffic().filter(isShown),
       limits: alerts.limits,
       alerts: sources.alerts.notices(),
-      release,
+      releases,
       interruptedAt: (service) =>
         Math.max(this.#failedAt.get(service) ?? 0, nodes.primaries.of(service)?.switchover?.at ?? 0),
     };

@@ -1,4 +1,4 @@
-import { createNotice, type NoticeCode, type RolloutView } from '@shoal/common';
+import { createNotice, type NoticeCode } from '@shoal/common';
 import t, { type Test } from 'tap';
 import type { RolloutState } from '../../fleet/rollout/state.js';
 import { noRequests } from '../status/service-backends.js';
@@ -23,7 +23,8 @@ function rollOut(cluster: TestCluster, state: object, first: object): void {
     { node: 'n2', batch: 1, failure: null, ...first },
     { node: 'n3', batch: 2, failure: null, status: 'pending' },
   ];
-  cluster.rollouts.newest = {
+  const rollout = {
+    services: ['shop'],
     revision: 2,
     from: 1,
     policy: {},
@@ -32,6 +33,8 @@ function rollOut(cluster: TestCluster, state: object, first: object): void {
     nodes,
     ...state,
   } as unknown as RolloutState;
+  const others = cluster.rollouts.current.filter(({ revision }) => revision !== rollout.revision);
+  cluster.rollouts.current = [...others, rollout];
 }
 
 test('a backend is blamed, not its load balancer', async (cluster, t) => {
@@ -161,15 +164,36 @@ test('a bad release is named, also after it was undone', async (cluster, t) => {
   t.same(await cluster.causes(), ['Service shop answers with errors on n2', undone]);
 });
 
+test('each failed release stays a cause while other services are rolled out', async (cluster, t) => {
+  const fail = (revision: number, service: string) =>
+    rollOut(
+      cluster,
+      { revision, services: [service], status: 'failed', undone: true, endedAt: 1 },
+      { status: 'failed', failure: { service, step: 'gate', message: 'errors', output: '', undone: true } },
+    );
+  fail(2, 'shop');
+  fail(3, 'docs');
+  rollOut(cluster, { revision: 4, services: ['db'], status: 'running' }, { node: 'n5', status: 'offered' });
+  rollOut(
+    cluster,
+    { revision: 5, services: ['db'], status: 'running', queued: { behind: [4] }, nodes: [] },
+    {},
+  );
+  const shop = 'Revision 2 of shop failed and was rolled back';
+  t.same(await cluster.causes(), [shop, 'Revision 3 of docs failed and was rolled back']);
+  t.same(await cluster.causes({ services: ['shop'] }), [shop]);
+  const { vertices } = await cluster.topology.view();
+  t.same(vertices.find(({ name }) => name === 'db')?.rollout, { offered: 1 });
+});
+
 test('a release that went bad after its rollout is named', async (cluster, t) => {
   rollOut(
     cluster,
     { revision: 3, from: 2, status: 'succeeded', policy: { isUndo: true } },
     { status: 'succeeded' },
   );
-  cluster.rollouts.list = async () => [
-    { revision: 2, startedAt: 1, watch: { service: 'shop', text: 'errors' } } as RolloutView,
-  ];
+  cluster.rollouts.read = async () =>
+    ({ revision: 2, startedAt: 1, watch: { service: 'shop', text: 'errors' } }) as RolloutState;
   t.same(await cluster.causes(), ['Revision 2 of shop failed and was rolled back']);
 });
 

@@ -1,6 +1,7 @@
 import { getOrAdd, type Notice, type TopologyEdge } from '@shoal/common';
 import type { Vertex } from './graph.js';
 import { type Instance, type Instances, isLost } from './instances.js';
+import { releaseFor } from './releases.js';
 import type { Snapshot } from './snapshot.js';
 
 /** Where trouble begins. */
@@ -219,10 +220,11 @@ function suspectsAt(subject: Subject, snapshot: Snapshot): readonly Cause[] {
 function ownCauses(
   { vertex, alert }: Subject,
   sick: readonly Instance[],
-  { release, now }: Snapshot,
+  { releases, now }: Snapshot,
 ): Cause[] {
   if (alert?.actions.some(({ code }) => code === 'revision-restore'))
     return [{ kind: 'alert', vertex, alert }];
+  const release = releaseFor(releases, vertex.name);
   const hasFailed = release?.failure?.service === vertex.name;
   const isRecent = release?.state === 'failed' || now - (release?.endedAt ?? now) <= aftermathMs;
   const isChanged = (one: Instance) =>

@@ -14,6 +14,7 @@ import { logViewPath } from '@shoal/common/log-search';
 import { type Cause, type Diagnosis, keyOf } from './diagnose.js';
 import type { Vertex } from './graph.js';
 import type { Instance, Instances, Symptom } from './instances.js';
+import { releaseFor } from './releases.js';
 import type { Release, Snapshot } from './snapshot.js';
 
 interface Description
@@ -50,7 +51,7 @@ export function faultsOf(snapshot: Snapshot, instances: Instances, diagnosis: Di
   return faults.sort((a, b) => rank(b) - rank(a) || b.affected.length - a.affected.length);
 }
 
-function reachOf({ findings, lost }: Diagnosis, { release, graph }: Snapshot): Reach[] {
+function reachOf({ findings, lost }: Diagnosis, { releases, graph }: Snapshot): Reach[] {
   const all = new Map<string, Reach>();
   const add = (cause: Cause) =>
     getOrAdd(all, keyOf(cause), () => ({
@@ -62,9 +63,11 @@ function reachOf({ findings, lost }: Diagnosis, { release, graph }: Snapshot): R
   for (const [vertex, { own }] of findings) for (const cause of own) add(cause).vertices.add(vertex);
   for (const [vertex, { inherited }] of findings)
     for (const { vertices, affected } of inherited.map(add)) if (!vertices.has(vertex)) affected.add(vertex);
-  // A failed release stays a fault until the next one, also when it no longer explains anything.
-  const vertex = graph.services.get(release?.failure?.service ?? '');
-  if (vertex !== undefined) add({ kind: 'release', vertex });
+  // A failed release stays a fault until its service changes again, also when it no longer explains anything.
+  for (const { failure } of releases) {
+    const vertex = graph.services.get(failure?.service ?? '');
+    if (vertex !== undefined) add({ kind: 'release', vertex });
+  }
   return [...all.values()];
 }
 
@@ -112,7 +115,7 @@ function describe(reach: Reach, snapshot: Snapshot, instances: Instances, alerts
   const about = { subject: { kind: 'service', name }, logs: { service: name } } as const;
   switch (cause.kind) {
     case 'release':
-      return describeRelease(name, all, snapshot.release as Release);
+      return describeRelease(name, all, releaseFor(snapshot.releases, name) as Release);
     case 'stopped': {
       const start = {
         code: 'service-start',
@@ -200,7 +203,7 @@ const outcomes: Readonly<Record<Release['state'], string>> = {
 };
 
 function describeRelease(service: string, instances: readonly Instance[], release: Release): Description {
-  const { revision, state, startedAt, failure } = release;
+  const { revision, state, startedAt, failure, rollback } = release;
   const sick = instances.find(
     ({ symptom, rollout }) => symptom && symptom !== 'lost' && rollout !== 'pending',
   );
@@ -210,7 +213,7 @@ function describeRelease(service: string, instances: readonly Instance[], releas
     severity: state === 'undone' ? 'warning' : 'critical',
     subject: { kind: 'rollout', name: String(revision) },
     what: `Revision ${revision} of ${service} ${outcomes[state]}`,
-    more: node === undefined ? message : `On ${node}: ${message}`,
+    more: [node === undefined ? message : `On ${node}: ${message}`, rollback].filter(Boolean).join('. '),
     at: startedAt,
     actions: [seeAction(`shoal rollout show --revision ${revision}`, `/rollouts/${revision}`)],
     logs: { service, ...(node && { node }), since: startedAt },
@@ -265,7 +268,7 @@ function describeInstances(
 /** Finds the notices that only repeat these faults, or report their effects. */
 export function explainedBy(
   faults: readonly TopologyFault[],
-  { graph, nodes, release }: Snapshot,
+  { graph, nodes, releases }: Snapshot,
   instances: Instances,
 ): (notice: Notice) => boolean {
   const keys = new Set(faults.map(({ notice }) => `${notice.code} ${notice.subject.name}`));
@@ -280,12 +283,13 @@ export function explainedBy(
     for (const { node, symptom } of instances.get(vertex)?.values() ?? [])
       if (symptom === 'unhealthy') add(['node-unhealthy'], node);
   }
-  const hasFailed = keys.has(`rollout-failed ${release?.revision}`);
+  const hasFailed = (revision: number | undefined) => keys.has(`rollout-failed ${revision}`);
+  for (const { revision, restoredBy } of releases)
+    if (restoredBy !== undefined && hasFailed(revision)) add(['revision-restored'], String(restoredBy));
   for (const { name, status, failed } of nodes.values()) {
     if (status === 'down' && faults.some(({ notice }) => notice.subject.kind === 'node'))
       add(['node-down'], name);
-    if (hasFailed && failed?.revision === release?.revision) add(['node-failed'], name);
+    if (hasFailed(failed?.revision)) add(['node-failed'], name);
   }
-  return ({ code, subject }) =>
-    keys.has(`${code} ${subject.name}`) || (hasFailed && code === 'revision-restored');
+  return ({ code, subject }) => keys.has(`${code} ${subject.name}`);
 }

@@ -65,11 +65,11 @@ export function instancesOf(snapshot: Snapshot): Instances {
   return instances;
 }
 
-function reported(service: string, node: NodeView, { release, whyUnlisted }: Snapshot): Instance {
+function reported(service: string, node: NodeView, { releases, whyUnlisted }: Snapshot): Instance {
   const { state, reason } = memberState(node, service, whyUnlisted(service, node.name));
   const status =
     node.connected && !isLost(node) ? node.services.find((one) => one.service === service) : undefined;
-  const rollout = release?.services.has(service) ? release.nodes.get(node.name) : undefined;
+  const rollout = releases.findLast(({ services }) => services.has(service))?.nodes.get(node.name);
   // A change in progress has its own gate.
   const isStarting = rollout === 'offered' && node.retry === undefined;
   const isUnhealthy = state === 'unhealthy' && status !== undefined && !isStarting;

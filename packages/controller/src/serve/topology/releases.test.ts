@@ -19,10 +19,9 @@ t.test("a failed release only quotes the rollback errors in the caller's scope",
     nodes,
   };
   const releases = new Releases({
-    rollouts: { newest },
-    manifests: { content: () => ({}) },
+    rollouts: { current: [newest] },
   } as unknown as ReleasesDeps);
-  const messageFor = async (scope?: ResolvedScope) => (await releases.newest([], scope))?.failure?.message;
+  const messageFor = async (scope?: ResolvedScope) => (await releases.current(scope))[0]?.failure?.message;
   t.equal(await messageFor(), 'broken. Rollback failed: pay/conf: private');
   t.equal(
     await messageFor({

@@ -1,66 +1,65 @@
-import { failureReason, isRolloutEnded, plainText, type RolloutView } from '@shoal/common';
+import { failureReason, isRolloutEnded, plainText } from '@shoal/common';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import { scopedFailure } from '../../changes/scopes/scoped-views.js';
-import { touchedServices } from '../../fleet/rollout/change-summary.js';
-import { isRejected } from '../../fleet/rollout/notice.js';
+import { isRejected, rollbackWords } from '../../fleet/rollout/notice.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../../fleet/rollout/state.js';
-import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { Release } from './snapshot.js';
 
 export interface ReleasesDeps {
-  readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly rollouts: Pick<Rollouts, 'newest' | 'head' | 'list'>;
+  readonly rollouts: Pick<Rollouts, 'current' | 'read'>;
 }
 
-interface Change {
-  readonly revision: number;
-  readonly services: ReadonlySet<string>;
-  /** The rollout that this one undoes, because it went bad after its end. */
-  readonly bad: RolloutView | undefined;
-}
-
-/** Reads what the newest rollout changes, once for each revision. */
+/** The rollouts that can explain what the map shows. */
 export class Releases {
   readonly #deps: ReleasesDeps;
-  #change: Change | undefined;
+  /** By the revision that undoes them: the rollouts that went bad after their end. */
+  readonly #bad = new Map<number, RolloutState | undefined>();
 
   constructor(deps: ReleasesDeps) {
     this.#deps = deps;
   }
 
-  /** Undefined if it has ended well, or was rejected before it changed anything. */
-  async newest(places: readonly NodePlace[], scope: ResolvedScope | undefined): Promise<Release | undefined> {
-    const state = this.#deps.rollouts.newest;
-    if (state === undefined || isRejected(state)) return undefined;
-    if (isRolloutEnded(state.status) && state.status !== 'failed' && !state.policy.isUndo) return undefined;
-    const change = this.#change?.revision === state.revision ? this.#change : await this.#read(state, places);
-    this.#change = change;
-    const release = releaseOf(state, change, scope);
-    const { failure } = release;
-    const quoted = failure?.node === undefined ? [...release.nodes.keys()] : [failure.node];
-    const isShown =
-      scope === undefined || (quoted.length > 0 && quoted.every((node) => scope.has(node, failure?.service)));
-    return isShown ? release : { ...release, failure: undefined };
+  /** Oldest first. Without those that have ended well, or have changed nothing. */
+  async current(scope: ResolvedScope | undefined): Promise<Release[]> {
+    const { rollouts } = this.#deps;
+    const states = rollouts.current.filter(matters);
+    for (const known of this.#bad.keys())
+      if (!states.some(({ revision }) => revision === known)) this.#bad.delete(known);
+    for (const { revision, from, policy } of states)
+      if (policy.isUndo && !this.#bad.has(revision)) this.#bad.set(revision, await rollouts.read(from));
+    return states.map((state) => within(releaseOf(state, this.#bad.get(state.revision), scope), scope));
   }
+}
 
-  async #read({ revision, from, policy }: RolloutState, places: readonly NodePlace[]): Promise<Change> {
-    const { manifests, rollouts } = this.#deps;
-    const bad = policy.isUndo ? (await rollouts.list(2)).find((one) => one.revision === from) : undefined;
-    await Promise.all([from, revision].filter(Boolean).map((number) => manifests.content(number)));
-    const services = touchedServices(
-      places.map((place) => [manifests.at(place, from), manifests.at(place, revision)]),
-    );
-    return { revision, services, bad };
-  }
+/** The release that failed at this service, or else the last one that changes it. */
+export function releaseFor(releases: readonly Release[], service: string): Release | undefined {
+  return (
+    releases.findLast(({ failure }) => failure?.service === service) ??
+    releases.findLast(({ services }) => services.has(service))
+  );
+}
+
+function matters(state: RolloutState): boolean {
+  if (state.queued || isRejected(state)) return false;
+  return !isRolloutEnded(state.status) || state.status === 'failed' || state.policy.isUndo === true;
+}
+
+function within(release: Release, scope: ResolvedScope | undefined): Release {
+  const { failure } = release;
+  const quoted = failure?.node === undefined ? [...release.nodes.keys()] : [failure.node];
+  const isShown =
+    scope === undefined || (quoted.length > 0 && quoted.every((node) => scope.has(node, failure?.service)));
+  return isShown ? release : { ...release, failure: undefined };
 }
 
 function releaseOf(
   state: RolloutState,
-  { services, bad }: Change,
+  bad: RolloutState | undefined,
   scope: ResolvedScope | undefined,
 ): Release {
   const { revision, status, startedAt, endedAt, undone } = state;
+  const services = new Set(state.services);
   const changed = state.nodes.filter(({ batch }) => batch > 0);
   if (bad?.watch !== undefined && (status === 'running' || status === 'succeeded')) {
     return {
@@ -70,6 +69,7 @@ function releaseOf(
       endedAt,
       services,
       nodes: new Map(changed.map((one) => [one.node, one.status === 'succeeded' ? 'undone' : 'undoing'])),
+      restoredBy: revision,
       failure: { service: bad.watch.service, message: plainText(bad.watch.text) },
     };
   }
@@ -89,6 +89,7 @@ function releaseOf(
     endedAt,
     services,
     nodes: new Map(changed.map((one) => [one.node, one.status])),
+    rollback: rollbackWords(state),
     failure: failure
       ? {
           node,

@@ -3,7 +3,7 @@ import type { AlertSettings } from '../../observe/alerts/settings.js';
 import type { RecentCounts, RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import type { Graph } from './graph.js';
 
-/** The newest rollout, while it is in progress or if it went wrong. */
+/** A rollout, while it is in progress or if it went wrong. */
 export interface Release {
   readonly revision: number;
   /** `failed`: nodes may still run it. */
@@ -14,6 +14,10 @@ export interface Release {
   readonly services: ReadonlySet<string>;
   /** The nodes that it changes. */
   readonly nodes: ReadonlyMap<string, RolloutNodeStatus>;
+  /** Where its rollback went wrong. Absent or empty: nowhere. */
+  readonly rollback?: string;
+  /** The revision that undoes it, if it went bad after its rollout. */
+  readonly restoredBy?: number;
   /** Without `node`, it went bad after its rollout. */
   readonly failure: (Pick<FailureView, 'service' | 'message'> & { readonly node?: string }) | undefined;
 }
@@ -37,7 +41,7 @@ export interface Snapshot {
   readonly slow: readonly RecentCounts[];
   readonly limits: Pick<AlertSettings, 'errorRate' | 'minRequests'>;
   readonly alerts: readonly Notice[];
-  readonly release: Release | undefined;
+  readonly releases: readonly Release[];
   /** When a service last failed its clients or changed its primary; 0: not known. */
   readonly interruptedAt: (service: string) => number;
 }

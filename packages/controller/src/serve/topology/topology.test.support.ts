@@ -21,7 +21,6 @@ import {
   times,
 } from '../../observe/telemetry/traffic/traffic.test.support.js';
 import type { OpenTrafficStorage } from '../../observe/telemetry/traffic/traffic-storage.js';
-import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import { node } from '../operations/fake-views.test.support.js';
 import { ClusterTopology, type ClusterTopologyDeps } from './cluster-topology.js';
 
@@ -51,10 +50,18 @@ export class TestCluster {
   alerts: Notice[] = [];
   slow: RecentTraffic[] = [];
   readonly rollouts: {
-    newest: RolloutState | undefined;
+    newest: undefined;
+    wanted: number;
+    current: RolloutState[];
     head: { latest: number; active: number };
-    list: ClusterTopologyDeps['rollouts']['list'];
-  } = { newest: undefined, head: { latest: 2, active: 1 }, list: async () => [] };
+    read: ClusterTopologyDeps['rollouts']['read'];
+  } = {
+    newest: undefined,
+    head: { latest: 2, active: 1 },
+    wanted: 2,
+    current: [],
+    read: async () => undefined,
+  };
   readonly #traffic: OpenTrafficStorage;
   #sequence = 0;
 
@@ -88,13 +95,10 @@ export class TestCluster {
     this.topology = new ClusterTopology({
       manifests: {
         content: async () => ({ spec, blueprints, secrets: {} }),
-        at: (_node, revision) =>
-          ({ manifest: { services: [{ name: 'shop', revision }] } }) as unknown as CompiledManifest,
       },
       rollouts: this.rollouts,
       nodes: {
         views: () => [...this.nodes.values()],
-        places: () => [{ name: 'n2', site: 'berlin' }],
         primaries: { of: () => undefined },
       },
       membership: { member: () => undefined },

@@ -73,7 +73,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: "`shoal demo` sends requests of its own to the cluster. Absent: it doesn't.",
       },
-      rollout: { anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }] },
+      rollout: {
+        anyOf: [{ $ref: '#/components/schemas/Rollout' }, { type: 'null' }],
+        description: 'The newest rollout that runs, or else the newest.',
+      },
+      rollouts: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Rollout' },
+        description:
+          "Those that run or are queued, and failed ones that weren't rolled back. Oldest first. Absent before version 0.4.",
+      },
       causes: {
         type: 'array',
         items: { $ref: '#/components/schemas/Notice' },
@@ -721,6 +730,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only from `rollout.get`, while the canary runs the revision and no other node has started.',
       },
+      services: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The services that it changes. Absent in rollouts from before version 0.4.',
+      },
+      queued: {
+        $ref: '#/components/schemas/Queued',
+        description:
+          'Present while it waits for its turn. Its status is `running` then, and it has no nodes yet.',
+      },
     },
     required: [
       'revision',
@@ -1017,6 +1036,19 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       '4xx': { type: 'integer' },
     },
     required: ['2xx', '3xx', '4xx'],
+    additionalProperties: false,
+  },
+  Queued: {
+    description: "Why a rollout hasn't started.",
+    type: 'object',
+    properties: {
+      behind: {
+        type: 'array',
+        items: { type: 'integer' },
+        description: 'The revisions that it waits for. Empty: it waits for maintenance.',
+      },
+    },
+    required: ['behind'],
     additionalProperties: false,
   },
   Operation: {
@@ -4066,6 +4098,16 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'Only from `rollout.get`, while the canary runs the revision and no other node has started.',
       },
+      services: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The services that it changes. Absent in rollouts from before version 0.4.',
+      },
+      queued: {
+        $ref: '#/components/schemas/Queued',
+        description:
+          'Present while it waits for its turn. Its status is `running` then, and it has no nodes yet.',
+      },
       events: { type: 'array', items: { $ref: '#/components/schemas/StepEvent' } },
     },
     required: [
@@ -4700,7 +4742,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       rollout: {
         type: 'string',
         enum: ['pending', 'offered', 'succeeded', 'failed', 'offline', 'untouched', 'undoing', 'undone'],
-        description: 'Absent unless the newest rollout changes it, and is in progress or has failed.',
+        description: 'Absent unless its last rollout changes it, and is in progress or has failed.',
       },
     },
     required: ['node', 'state', 'health', 'reason'],
@@ -8364,7 +8406,18 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
   'rollout.get': {
     input: {
       type: 'object',
-      properties: { revision: { type: 'integer', minimum: 1, description: 'Default: the newest rollout.' } },
+      properties: {
+        revision: {
+          type: 'integer',
+          minimum: 1,
+          description: 'Default: the newest rollout that runs, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
+        },
+      },
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/RolloutDetail' },
@@ -8394,7 +8447,18 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     description: 'Starts with the steps so far and the rollout. Ends when the rollout ends.',
     input: {
       type: 'object',
-      properties: { revision: { type: 'integer', minimum: 1, description: 'Default: the newest rollout.' } },
+      properties: {
+        revision: {
+          type: 'integer',
+          minimum: 1,
+          description: 'Default: the newest rollout that runs, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
+        },
+      },
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ClusterEvent' },
@@ -8408,7 +8472,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           description:
-            'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
+            'It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
         },
       },
       additionalProperties: false,
@@ -8423,7 +8492,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           description:
-            'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
+            'It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
         },
       },
       additionalProperties: false,
@@ -8438,7 +8512,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           description:
-            'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
+            'It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
         },
       },
       additionalProperties: false,
@@ -8453,7 +8532,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           description:
-            'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
+            'It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
         },
         accept: {
           type: 'boolean',
@@ -8473,7 +8557,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           type: 'integer',
           minimum: 1,
           description:
-            'The expected rollout. If it is no longer the newest, the request is refused. Default: the newest.',
+            'It must be the last rollout of its services. Required if several run. Default: the running one, or else the newest.',
+        },
+        service: {
+          type: 'string',
+          description: 'Instead of `revision`: the running rollout of this service, or else its last one.',
+          maxLength: 63,
         },
         keep: {
           type: 'boolean',
@@ -9343,7 +9432,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: {
       type: 'object',
-      properties: { uploads: { type: 'array', items: { $ref: '#/components/schemas/Upload' } } },
+      properties: {
+        uploads: { type: 'array', items: { $ref: '#/components/schemas/Upload' } },
+        unfinishedBytes: {
+          type: 'integer',
+          description:
+            'The size of all uploads that are in progress or were cut off. It counts towards the quota.',
+        },
+      },
       required: ['uploads'],
       additionalProperties: false,
     },
