@@ -3,6 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { parseAddress } from '@shoal/common';
 import { journalFiles } from './converge/attempt/journal.js';
+import { revisionDirectories } from './converge/attempt/left-journals.js';
 import { convergePaths } from './converge/context/paths.js';
 import { recalledState } from './converge/model/recalled-state.js';
 import { StateFile } from './converge/model/state-file.js';
@@ -22,16 +23,18 @@ export async function replaceLostFiles(deps: Deps, serials: Serials): Promise<vo
   const paths = convergePaths(config.dataDir);
   await secrets.load();
   const state = await loadState(deps, serials);
-  await damage.scan([config.dataDir, dirname(paths.state), paths.attempt, paths.run]);
+  const journals = await revisionDirectories(paths);
+  await damage.scan([config.dataDir, dirname(paths.state), ...journals, paths.run]);
   const isIncomplete =
     !secrets.covers(state.current.manifest) ||
-    Object.values(journalFiles(paths.attempt)).some(isLost) ||
+    journals.flatMap((directory) => Object.values(journalFiles(directory))).some(isLost) ||
     (config.cluster !== undefined && identity.isLost);
   // Without a manifest the agent changes nothing, and the controller offers it again.
   if (isIncomplete) await state.update({ running: null, manifest: null, isLost: true });
-  if ((isIncomplete || state.current.recalled !== undefined) && existsSync(paths.attempt)) {
+  const canResume = !isIncomplete && state.current.recalled === undefined;
+  for (const directory of canResume ? [] : journals.filter(existsSync)) {
     await rm(paths.unfinished, { recursive: true, force: true });
-    await rename(paths.attempt, paths.unfinished);
+    await rename(directory, paths.unfinished);
   }
   await replaceMembers(deps, state);
 }

@@ -5,6 +5,7 @@ import type {
   GatePolicy,
   Manifest,
   NodeReport,
+  OfferPart,
   ReportValues,
   ServiceFileView,
   StepDifference,
@@ -30,11 +31,13 @@ export interface OfferOptions {
   readonly secrets?: readonly SecretValue[];
   /** How to compare traffic after the change; absent: with the defaults. */
   readonly gate?: GatePolicy;
+  /** They replace `retryFailed` and `gate`. Default: none. */
+  readonly parts?: readonly OfferPart[];
 }
 
 /**
- * Applies manifests to this host and tracks the three hashes. Works on one manifest at a time; a new offer
- * replaces the previous one, whose changes are undone. State survives kill -9 at any point: every change is on disk first, with
+ * Applies manifests to this host and tracks the three hashes. The parts of an offer run side by side; a new offer
+ * undoes those whose services it changes again. State survives kill -9 at any point: every change is on disk first, with
  * what is needed to undo it, and `start` resumes from there.
  */
 export interface Converger {

@@ -32,7 +32,7 @@ import { HostAddresses, type Lookup } from './follow/host-addresses.js';
 import { HostConverger } from './host-converger.js';
 import { ImageCleanup } from './images/image-cleanup.js';
 import { PodmanActivity } from './images/podman-activity.js';
-import { afterAttempt } from './loop/after-attempt.js';
+import { cleanUp, reportRetry } from './loop/after-attempt.js';
 import { ConvergeLoop } from './loop/converge-loop.js';
 import { ServiceUpdates } from './loop/service-updates.js';
 import type { ServiceInForce } from './model/state.js';
@@ -99,7 +99,12 @@ export function createConverger(options: ConvergerOptions): Converger {
     ...{ drift, drains, tasks, watcher, traffic, progress, ahead },
   };
   const observed = new ObservedChanges(host.state, listener);
-  const attempts = new Attempts({ ...parts, observed, checkDrain: options.checkDrain });
+  const attempts: Attempts = new Attempts({
+    ...parts,
+    observed,
+    offered: () => loop.lastOffer,
+    checkDrain: options.checkDrain,
+  });
   const updates: ServiceUpdates = new ServiceUpdates({
     ...parts,
     attempts,
@@ -115,8 +120,9 @@ export function createConverger(options: ConvergerOptions): Converger {
     workers,
     updates,
     supply: supply.services,
-    afterAttempt: (outcome, offered, postponed) =>
-      afterAttempt({ ...parts, images }, outcome, offered, postponed),
+    progress,
+    cleanUp: (hasApplied) => cleanUp({ ...parts, images, loop }, hasApplied),
+    reportRetry: (part, retry) => reportRetry({ ...parts, images, loop }, part, retry),
     retry: options.retry,
   });
   const driftRepair = new DriftRepair({ ...parts, attempts });

@@ -128,11 +128,11 @@ export class HostConverger implements Converger {
 
   offer(manifest: Manifest, acceptedHash: string, options: OfferOptions): void {
     const { secrets, loop } = this.#deps;
-    const { retryFailed, attempt = 0, gate } = options;
+    const { retryFailed, attempt = 0, gate, parts = [] } = options;
     secrets.accept(options.secrets ?? []);
     const judged = gate === undefined ? {} : { gate };
     if (manifest.revision >= (this.newestOffered?.revision ?? 0)) this.newestOffered = manifest;
-    loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, ...judged });
+    loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, parts, ...judged });
   }
 
   supply(supply: CredentialBundle): void {

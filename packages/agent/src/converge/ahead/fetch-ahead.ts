@@ -58,10 +58,17 @@ export class FetchAhead {
     });
   }
 
-  /** Call it before an attempt fetches. It waits for the fetching for the attempt's revision, and ends any other. */
-  async finish(revision: number, { signal, superseded, output }: StepContext): Promise<void> {
+  /**
+   * Call it before an attempt fetches. It waits for the fetching for the attempt's revision. It ends any other, unless
+   * `keepsOther`: that may be for a rollout beside this one.
+   */
+  async finish(
+    revision: number,
+    { signal, superseded, output }: StepContext,
+    keepsOther = false,
+  ): Promise<void> {
     const fetch = this.#fetch;
-    if (fetch?.revision !== revision) return await this.drop();
+    if (fetch?.revision !== revision) return keepsOther ? undefined : await this.drop();
     const ended = AbortSignal.any([signal, ...(superseded ? [superseded] : [])]);
     this.#output = output;
     await Promise.race([fetch.done, aborted(ended)]);

@@ -3,7 +3,7 @@ import { throwIfStopped } from '../context/signals.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
 import type { RenderedService } from '../model/rendered.js';
 import { portsStep, refuseTakenPorts } from '../ports/taken-ports.js';
-import { conflictReport, conflictsStep } from '../render/conflicts.js';
+import { conflictReport, conflictsOf, conflictsStep } from '../render/conflicts.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { AttemptContext } from './attempt-context.js';
 import { preflight } from './preflight.js';
@@ -27,8 +27,8 @@ export async function admit(
   // A resumed attempt has already passed some checks.
   const isNew = isRelease && journal.begun().length === 0;
   if (isRelease) {
-    await checkConflicts(services, rendering, attempt);
-    for (const service of services) await checkPorts(service, services, attempt);
+    const all = await claim(services, rendering, attempt);
+    for (const service of services) await checkPorts(service, all, attempt);
   }
   const unmet = isNew ? await findUnmet(services, attempt) : [];
   // An old program would reject its files with a less helpful message. But a validation may explain a missing package.
@@ -39,20 +39,28 @@ export async function admit(
   if (isNew) for (const service of services) await reportReplaced(service, attempt);
 }
 
-async function checkConflicts(
+/** Of two attempts that need the same path, unit or port, the first gets it. Returns all services, with these last. */
+async function claim(
   services: readonly RenderedService[],
   rendering: Rendering,
   attempt: AttemptContext,
-): Promise<void> {
-  const { journal, host, progress } = attempt;
-  const conflicts = await rendering.conflicts(
-    journal.begin.revision < (host.state.current.running?.revision ?? 0),
-  );
+): Promise<RenderedService[]> {
+  const { host, progress, scope, revisions } = attempt;
+  const known = (await rendering.conflicts(scope.isRollback)).filter(({ isKnown }) => isKnown);
+  const others = [...attempt.rendering.inForce(), ...revisions().flatMap((one) => one.rendering.claimed)];
+  const own = [...scope.taken, ...services.map(({ name }) => name)];
+  const all = [...others.filter(({ name }) => !own.includes(name)), ...services];
+  const conflicts = conflictsOf(all, host.supervisor.kind).map((conflict) => ({
+    ...conflict,
+    isKnown: known.some(({ key }) => key === conflict.key),
+  }));
   for (const service of services) {
     const { problem, warnings } = conflictReport(service.name, conflicts);
     if (problem !== undefined) throw reportFailure(service, conflictsStep, new StepError(problem), attempt);
     for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
   }
+  attempt.rendering.claimed = services.filter(({ name }) => scope.changes.includes(name));
+  return all;
 }
 
 async function checkPorts(

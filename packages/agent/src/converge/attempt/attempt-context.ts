@@ -8,7 +8,6 @@ import type { Drains } from '../drain/drains.js';
 import type { CheckDrain } from '../drain/progress.js';
 import type { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { TemplateFacts } from '../model/facts.js';
-import type { Rendering } from '../render/host-rendering.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { HostLocks } from '../workers/host-locks.js';
@@ -17,6 +16,7 @@ import type { AttemptProgress } from './attempt-progress.js';
 import type { AttemptRendering } from './attempt-rendering.js';
 import type { Journal } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
+import type { Scope } from './scope.js';
 import type { Trigger } from './triggers.js';
 
 /** What one attempt works with. Each function names the parts that it uses. */
@@ -24,6 +24,7 @@ export interface AttemptContext {
   readonly trigger: Trigger;
   /** What the attempt applies, and what it has done. */
   readonly journal: Journal;
+  readonly scope: Scope;
   readonly host: HostAccess;
   readonly signals: AttemptSignals;
   readonly progress: AttemptProgress;
@@ -32,8 +33,8 @@ export interface AttemptContext {
   readonly workers: Reservations;
   readonly locks: HostLocks;
   readonly rendering: AttemptRendering;
-  /** What the running revision applies, if there is one. It may be another attempt. */
-  readonly revision: () => Rendering | undefined;
+  /** The running attempts of revisions, with this one if it is one. */
+  readonly revisions: () => readonly Pick<AttemptContext, 'rendering' | 'workers' | 'scope'>[];
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;

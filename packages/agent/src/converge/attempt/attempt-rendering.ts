@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Manifest } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
+import { differsIn } from '../model/part.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { RenderedInForce } from '../render/rendered-in-force.js';
 import type { RenderingCache } from '../render/rendering-cache.js';
-import { isChangedBetween } from './selection.js';
 
 interface Deps {
   readonly host: Pick<HostAccess, 'state'>;
@@ -16,6 +16,8 @@ interface Deps {
 
 /** The desired state of an attempt: as rendered at its start, and updated when members change. */
 export class AttemptRendering {
+  /** The services whose ports, paths and units no other attempt may take. */
+  claimed: readonly RenderedService[] = [];
   readonly #deps: Deps;
   #manifest: Manifest | undefined;
   #rendering: Rendering | undefined;
@@ -43,6 +45,19 @@ export class AttemptRendering {
     return this.#rendering;
   }
 
+  /** Whether another part of an offer was put in force since `load`. */
+  isOvertaken(state: ConvergeState): boolean {
+    return state.manifest !== this.#first.manifest;
+  }
+
+  /** The services in force, including what other parts have changed since `load`. */
+  inForce(): RenderedService[] {
+    const { host, inForce } = this.#deps;
+    return host.state.current.services.flatMap(
+      ({ name }) => inForce.find(name) ?? this.#rendering?.services.find((one) => one.name === name) ?? [],
+    );
+  }
+
   /** The pools to record. Workers may have put newer ones in force. */
   poolsIn(state: ConvergeState): ConvergeState['pools'] {
     const { pools = {} } = this.#rendering ?? {};
@@ -67,7 +82,7 @@ export class AttemptRendering {
   async refresh(service: RenderedService): Promise<RenderedService> {
     const { host, inForce } = this.#deps;
     const { name } = service;
-    if (isChangedBetween(this.#first.manifest, this.#manifest, name)) {
+    if (differsIn(name, this.#first.manifest, this.#manifest ?? null)) {
       const newer = await this.newer(name);
       if (newer) this.follow(newer.all, newer.service);
     } else {

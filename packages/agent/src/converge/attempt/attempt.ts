@@ -8,7 +8,7 @@ import type { AttemptContext } from './attempt-context.js';
 import { serviceInForce } from './new-state.js';
 import { noteOldAnswers } from './rehearse.js';
 import { removeService } from './remove-service.js';
-import { isInScope, servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
+import { servicesToApply, servicesToRemove, stepsToApply } from './selection.js';
 import { ServiceChange } from './service-change.js';
 import { ValidationCache } from './validation-cache.js';
 
@@ -24,11 +24,13 @@ export async function runAttempt(
   all: Rendering,
   attempt: AttemptContext,
 ): Promise<ServiceEvidence__Output[]> {
-  const { journal, host, workers, watcher } = attempt;
+  const { journal, host, workers, watcher, scope } = attempt;
   const before = host.state.current;
-  const services = servicesToApply(all.services, journal.begin, before);
+  const services = servicesToApply(all.services, journal.begin, before).filter(({ name }) =>
+    scope.applies(name),
+  );
   const removed = servicesToRemove(all.services, before, host.supervisor.kind).filter(({ name }) =>
-    isInScope(name, journal.begin),
+    scope.applies(name),
   );
   const validations = new ValidationCache(host.clock);
 
@@ -66,14 +68,18 @@ function hasWorker(service: string, { journal, workers }: AttemptContext): boole
 }
 
 /** A revision also checks the services that it doesn't change, but leaves out those in a long change of their own. */
-async function borrow(service: string, { host, workers, signals }: AttemptContext): Promise<boolean> {
+async function borrow(service: string, { host, workers, signals, scope }: AttemptContext): Promise<boolean> {
+  if (!scope.applies(service)) return false;
   if (await workers.reserve(service, AbortSignal.abort())) return true;
   const timeout = new AbortController();
   void host.clock.sleep(busyMs, AbortSignal.any([timeout.signal, signals.wakes])).then(() => timeout.abort());
   const isReserved = await workers.reserve(service, timeout.signal);
   timeout.abort();
   throwIfStopped(signals);
-  return isReserved;
+  if (scope.applies(service)) return isReserved;
+  await workers.lock(service);
+  workers.release(service);
+  return false;
 }
 
 async function validate(
@@ -81,10 +87,10 @@ async function validate(
   attempt: AttemptContext,
   validations: ValidationCache,
 ): Promise<void> {
-  const { journal, workers, rendering } = attempt;
+  const { journal, workers, rendering, scope } = attempt;
   const { name } = planned;
   const isBorrowed = !hasWorker(name, attempt);
-  if (isBorrowed && !(await workers.reserve(name, AbortSignal.abort()))) return;
+  if (isBorrowed && !(scope.applies(name) && (await workers.reserve(name, AbortSignal.abort())))) return;
   await workers.whileLocked(name, async () => {
     const service = journal.hasBegun(name) ? planned : await rendering.refresh(planned);
     await runPreflight(stepsToApply(service, attempt), attempt, validations);

@@ -4,7 +4,9 @@ import type { AgentStop } from '../context/agent-stop.js';
 import type { Progress } from '../context/progress.js';
 import { attemptSignals } from '../context/signals.js';
 import { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
+import { failedAfter } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
+import { covers, union } from '../model/part.js';
 import { StepFailed } from '../model/step-failed.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { RenderingCache } from '../render/rendering-cache.js';
@@ -19,9 +21,9 @@ import { conclude, concludeLeft, endFailed, unexpectedFailure } from './conclude
 import { joinUpdate } from './join-update.js';
 import type { AttemptBegin } from './journal.js';
 import { confidentialServices, Journal, triggerOf } from './journal.js';
-import { limitRollback, union } from './kept-version.js';
-import { journalDirectory } from './left-journals.js';
-import { servicesToReserve } from './selection.js';
+import { limitRollback } from './kept-version.js';
+import { journalDirectory, markChanging } from './left-journals.js';
+import { Scope, type ScopeDeps } from './scope.js';
 import type { SettleDeps } from './settle.js';
 import { settle } from './settle.js';
 
@@ -29,6 +31,7 @@ import { settle } from './settle.js';
 export interface AttemptsOptions
   extends ConcludeDeps,
     SettleDeps,
+    Pick<ScopeDeps, 'offered'>,
     Pick<AttemptContext, 'drains' | 'checkDrain' | 'tasks' | 'ahead' | 'traffic' | 'facts'> {
   readonly secrets: SecretStore;
   readonly renderings: RenderingCache;
@@ -47,14 +50,19 @@ export class Attempts {
   readonly #tried = new RolledBackIntervals();
   readonly #locks = new HostLocks();
   readonly #running = new Set<AttemptContext>();
-  #revision: Parts | undefined;
+  readonly #revisions = new Set<Parts>();
 
   constructor(options: AttemptsOptions) {
     this.#options = options;
   }
 
   get appliesRevision(): boolean {
-    return this.#revision !== undefined;
+    return this.#revisions.size > 0;
+  }
+
+  /** Whether a revision has the service's worker. */
+  isInRevision(service: string): boolean {
+    return [...this.#revisions].some(({ workers }) => workers.has(service));
   }
 
   /** `rendered`: what to apply; default: a new rendering. */
@@ -66,29 +74,34 @@ export class Attempts {
     const { host } = this.#options;
     const limited = limitRollback(given, host.state.current);
     if (limited && host.state.current.manifest === null) {
-      await host.state.remember({ failed: limited.failed });
+      await host.state.remember((state) => ({
+        failed: failedAfter(state, (name) => covers(given, name), limited.failed),
+      }));
       return { kind: 'failed', failure: limited.failed.failure };
     }
     const begin = { ...given, ...(limited && { later: limited.later }), id: randomUUID() };
-    return this.#withWorkers(begin, undefined, superseded, async (parts) => {
+    return this.#withWorkers(begin, undefined, this.#partsOf(begin, superseded), async (parts) => {
       let journal: Journal;
       try {
         journal = await this.#createJournal({ ...begin, at: host.clock.now() });
       } catch (thrown) {
         const { failure } = StepFailed.of('', 'begin', thrown);
-        return endFailed(begin, { ...failure, undone: true, untouched: true }, this.#options);
+        return endFailed(begin, parts.scope, { ...failure, undone: true, untouched: true }, this.#options);
       }
       return this.#run({ ...parts, journal }, (attempt) => conclude(attempt, this.#options, rendered));
     });
   }
 
-  /** Resumes the attempt or rollback that an earlier agent left unfinished. */
-  resume(journal: Journal, superseded: AbortSignal): Promise<Outcome> {
+  /** Resumes the attempt or rollback that an earlier agent left unfinished. `changes`: those of a revision. */
+  resume(journal: Journal, superseded: AbortSignal, changes?: readonly string[]): Promise<Outcome> {
     const { revision, service } = journal.begin;
     const undoing = journal.failure() !== undefined;
     this.#options.logger.warn({ revision, service, undoing }, 'resuming an interrupted attempt');
-    return this.#withWorkers(journal.begin, journal, superseded, (parts) =>
-      this.#run({ ...parts, journal }, (attempt) => concludeLeft(attempt, this.#options)),
+    return this.#withWorkers(
+      journal.begin,
+      journal,
+      this.#partsOf(journal.begin, superseded, changes),
+      (parts) => this.#run({ ...parts, journal }, (attempt) => concludeLeft(attempt, this.#options)),
     );
   }
 
@@ -109,46 +122,48 @@ export class Attempts {
   async #withWorkers(
     begin: AttemptBegin,
     left: Journal | undefined,
-    superseded: AbortSignal,
+    parts: Parts,
     run: (parts: Parts) => Promise<Outcome>,
   ): Promise<Outcome> {
-    const { progress, logger } = this.#options;
-    const parts = this.#partsOf(begin, superseded);
+    const { host, progress, logger } = this.#options;
     const isRevision = begin.service === undefined;
-    progress.begin(parts.progress, left?.failure() ? 'undoing' : 'converging', begin.hash, isRevision);
-    if (isRevision) this.#revision = parts;
+    progress.begin(
+      parts.progress,
+      left?.failure() ? 'undoing' : 'converging',
+      begin.hash,
+      isRevision ? parts.scope.changes : undefined,
+    );
+    if (isRevision) this.#revisions.add(parts);
     try {
       if (isRevision && !(await this.#reserve(begin, left, parts))) return { kind: 'interrupted' };
       // Even after an unexpected error, drained services must be released.
       const outcome = await run(parts).catch((thrown: unknown) => unexpectedFailure(thrown, logger));
       await parts.workers.lockAll();
+      if (outcome.kind !== 'interrupted') await markChanging(begin, host.paths, false).catch(() => {});
       await settle(begin, outcome, parts, this.#options);
       return outcome;
     } finally {
       if (isRevision) {
-        this.#revision = undefined;
+        this.#revisions.delete(parts);
         for (const name of parts.workers.names) parts.workers.release(name);
       } else progress.end(parts.progress);
     }
   }
 
   /** A revision replaces the running changes of its services. False: one of them is left to the next agent. */
-  async #reserve(
-    begin: AttemptBegin,
-    left: Journal | undefined,
-    { workers, signals }: Parts,
-  ): Promise<boolean> {
+  async #reserve(begin: AttemptBegin, left: Journal | undefined, parts: Parts): Promise<boolean> {
+    const { workers, signals, scope } = parts;
     const state = this.#options.host.state.current;
     const begun = [...state.services, ...begin.manifest.services]
       .map(({ name }) => name)
       .filter((name) => left?.hasTouched(name) || left?.draining().includes(name));
-    const names = union(servicesToReserve(begin.manifest, state), begun, Object.keys(begin.drifted ?? {}));
+    const names = union(scope.changes, begun, Object.keys(begin.drifted ?? {}));
     const isFree = names.every((name) => !this.#options.workers.of(name).isReserved);
     const supersede = (): void => {
       for (const name of union(names, workers.names)) this.#options.workers.of(name).supersede();
     };
     supersede();
-    signals.superseded.addEventListener('abort', () => this.#revision?.workers === workers && supersede());
+    signals.superseded.addEventListener('abort', () => this.#revisions.has(parts) && supersede());
     await Promise.all(
       names.map(async (name) => {
         await workers.reserve(name);
@@ -163,21 +178,26 @@ export class Attempts {
     // Resuming a revision also needs the values of its secrets.
     if (begin.service === undefined) await secrets.save();
     const services = confidentialServices(begin.manifest, host.state.current.services);
+    await markChanging(begin, host.paths, true);
     return Journal.create(journalDirectory(begin, host.paths), begin, { encryption: secrets, services });
   }
 
-  #partsOf(begin: AttemptBegin, superseded: AbortSignal): Parts {
-    const { workers, progress, stop, supply, secrets } = this.#options;
+  #partsOf(begin: AttemptBegin, superseded: AbortSignal, changes = begin.changes ?? []): Parts {
+    const { host, offered, workers, progress, stop, supply, secrets } = this.#options;
     const trigger = triggerOf(begin);
+    const revisions = (): Parts[] => [...this.#revisions];
+    const isChanging = (name: string): boolean =>
+      revisions().some(({ scope }) => scope.changes.includes(name));
     return {
       ...this.#options,
+      scope: new Scope(begin, changes, { state: host.state, offered, isChanging }),
       trigger,
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, begin),
       workers: new Reservations(workers, trigger === 'in-place' ? undefined : begin.service),
       locks: this.#locks,
       rendering: new AttemptRendering(this.#options),
-      revision: () => this.#revision?.rendering.current,
+      revisions,
       tried: this.#tried,
       supply: supply.services,
       redactor: () => secrets.redactor,

@@ -1,9 +1,18 @@
 import type { Logger } from '@shoal/common';
 import { coded, redactTexts } from '@shoal/common';
 import type { HostAccess } from '../context/host-access.js';
-import { attemptSignals, Interrupted, neverSuperseded, Superseded, unlessFor } from '../context/signals.js';
+import {
+  attemptSignals,
+  Interrupted,
+  neverSuperseded,
+  Superseded,
+  unlessReturning,
+} from '../context/signals.js';
+import { failedAfter, failedChange, keptOf } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
+import { isWhole } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
+import { mixManifests } from '../model/running.js';
 import type { ConvergeState, Failure } from '../model/state.js';
 import { isInForce, setStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -19,11 +28,11 @@ import type { AttemptBegin, Journal } from './journal.js';
 import { triggerOf } from './journal.js';
 import { keepMigrated } from './keep-migrated.js';
 import { keepOutAgain, releaseKeptOut } from './kept-out.js';
-import { limitRollback, mixManifests, runningMix, withKept } from './kept-version.js';
+import { limitRollback, withKept } from './kept-version.js';
 import { markEnded, newState } from './new-state.js';
 import { waitForOrphan } from './orphan.js';
 import { rediscoverServices } from './rediscover.js';
-import { isInScope } from './selection.js';
+import type { Scope } from './scope.js';
 import { triggers } from './triggers.js';
 import { undoAttempt } from './undo.js';
 
@@ -74,16 +83,18 @@ async function apply(
   deps: ConcludeDeps,
   rendered: Rendering | undefined,
 ): Promise<void> {
-  const { trigger, journal, host, workers, rendering, tried, redactor } = attempt;
+  const { trigger, journal, host, workers, rendering, scope, tried, redactor } = attempt;
   const { begin } = journal;
   await recallWritten(attempt, deps.rendering);
   await releaseKeptOut(attempt);
   if (trigger === 'start' || trigger === 'stop') await markStopped(trigger === 'stop', attempt);
-  const { manifest: present, running } = host.state.current;
-  const limited = begin.later && limitRollback(begin, host.state.current);
-  // Other services, and their secrets, may have changed since a worker's attempt began.
-  const wanted = begin.service === undefined ? begin.manifest : (present ?? begin.manifest);
-  const manifest = limited && present ? mixManifests(present, wanted, limited.later) : wanted;
+  const { manifest: present } = host.state.current;
+  const { isRollback } = scope;
+  // Other services, and their secrets, may have changed since the attempt began.
+  const manifest =
+    begin.service === undefined
+      ? mixManifests(begin.manifest, present, scope.taken)
+      : (present ?? begin.manifest);
   const first = await rendering.load(manifest, rendered);
   await rediscoverServices(first.services, attempt);
   const evidence = redactTexts(await runAttempt(first, attempt), redactor());
@@ -91,17 +102,27 @@ async function apply(
   if (workers.error !== undefined) throw workers.error;
   const all = rendering.current ?? first;
   const appliedIn = (state: ConvergeState): RenderedService[] =>
-    all.services.filter(
-      (one) =>
-        isInScope(one.name, begin) && (begin.service || workers.has(one.name) || isInForce(one, state)),
+    all.services.filter((one) =>
+      workers.has(one.name)
+        ? !begin.later?.includes(one.name)
+        : scope.applies(one.name) && (begin.service || isInForce(one, state)),
     );
-  await host.state.update((state) => ({
-    ...newState(begin, { ...all, pools: rendering.poolsIn(state) }, appliedIn(state), state),
-    written: withWritten(state.written ?? {}, appliedIn(state), redactor()),
-    ...(limited && { ...runningMix(manifest), kept: limited.kept, failed: limited.failed }),
-    ...(triggers[trigger].isRelease && { evidence }),
-  }));
-  const isRollback = begin.service === undefined && begin.revision < (running?.revision ?? 0);
+  const staysValid = ({ service }: { service: string }): boolean =>
+    !workers.has(service) && !(isWhole(begin) && scope.has(service));
+  await host.state.update((state) => {
+    const limited = begin.later && limitRollback(begin, state);
+    return {
+      ...newState(attempt, { ...all, pools: rendering.poolsIn(state) }, appliedIn(state), state),
+      written: withWritten(state.written ?? {}, appliedIn(state), redactor()),
+      ...(limited && {
+        kept: limited.kept,
+        failed: failedAfter(state, (name) => scope.has(name), limited.failed),
+      }),
+      ...(triggers[trigger].isRelease && {
+        evidence: [...(state.evidence ?? []).filter(staysValid), ...evidence],
+      }),
+    };
+  });
   tried.succeeded(workers.names, host.clock.now(), isRollback);
   deps.inForce.set(appliedIn(host.state.current));
   await cleanUpAfter(journal, deps.logger);
@@ -140,9 +161,7 @@ async function rollBack(failure: Failure, failed: AttemptContext, deps: Conclude
   if (isRelease) await keepMigrated(failure, attempt, deps.rendering);
   await keepOutAgain(attempt);
   if (trigger === 'stop') await host.state.remember(setStopped(journal.begin.service ?? '', false));
-  const replaced = isUpdate
-    ? undefined
-    : unlessFor(host.state.current.running?.hash, failed.signals.superseded);
+  const replaced = isUpdate ? undefined : unlessReturning(failed.signals.superseded);
   const rolledBack = await undoAttempt(failure, attempt, replaced).catch((thrown: unknown) =>
     thrown instanceof Interrupted ? undefined : Promise.reject(thrown),
   );
@@ -151,7 +170,12 @@ async function rollBack(failure: Failure, failed: AttemptContext, deps: Conclude
   const untouched = rolledBack.undone && journal.begun().length === 0 && journal.removing().length === 0;
   tried.failed(workers.names, host.clock.now());
   await forgetMissingClaims(host, false, workers.names);
-  const outcome = await endFailed(journal.begin, untouched ? { ...rolledBack, untouched } : rolledBack, deps);
+  const outcome = await endFailed(
+    journal.begin,
+    attempt.scope,
+    untouched ? { ...rolledBack, untouched } : rolledBack,
+    deps,
+  );
   await journal.end(rolledBack.undone ? undefined : host.paths.unfinished);
   return outcome;
 }
@@ -159,19 +183,22 @@ async function rollBack(failure: Failure, failed: AttemptContext, deps: Conclude
 /** Records an attempt's failure. Only that of a revision is reported to the controller, or retried if it is temporary. */
 export async function endFailed(
   begin: AttemptBegin,
+  scope: Scope,
   cause: Failure,
   { host, logger }: ConcludeDeps,
 ): Promise<Outcome> {
-  const { hash, revision, attempt = 0 } = begin;
   const { isRelease } = triggers[triggerOf(begin)];
-  const { kept } = host.state.current;
+  const isOwn = (name: string): boolean => scope.has(name);
+  const kept = keptOf(host.state.current, isOwn);
   const isPostponed = isRelease && cause.passing === true && cause.undone;
   const failure = kept && isRelease && !isPostponed ? withKept(cause, kept) : cause;
   // An abandoned attempt isn't a failure. Only a failed rollback has to be remembered.
   const isSuperseded = failure.superseded === true && failure.undone && !failure.rollbackFailure;
   const isRemembered = isRelease && !isSuperseded && !isPostponed;
-  const failed = isRemembered ? { failed: { hash, revision, attempt, failure } } : {};
-  const error = await host.state.remember((state) => ({ ...failed, ...markEnded(begin, state) }));
+  const error = await host.state.remember((state) => ({
+    ...(isRemembered && { failed: failedAfter(state, isOwn, failedChange(begin, scope.changes, failure)) }),
+    ...markEnded(begin, state),
+  }));
   if (error !== undefined) logger.error({ err: error }, 'the failure of the attempt could not be saved');
   if (isSuperseded) return { kind: 'superseded' };
   return { kind: isPostponed ? 'postponed' : 'failed', failure };

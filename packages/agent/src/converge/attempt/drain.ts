@@ -29,7 +29,7 @@ type Draining = Pick<
   | 'traffic'
   | 'facts'
   | 'checkDrain'
-  | 'revision'
+  | 'revisions'
 >;
 
 /**
@@ -136,10 +136,15 @@ function isFollowedHere(service: string, { drains, host, journal, facts }: Drain
 }
 
 /** A load balancer on this node records its pools in the state, or in the revision if that has changed it. */
-function isPooledHere(service: string, port: number, { host, revision, facts }: Draining): boolean {
+function isPooledHere(service: string, port: number, { host, revisions, facts }: Draining): boolean {
   const id = backendId({ host: facts().node.address, port });
   const { pools } = host.state.current;
-  return [pools, revision()?.pools ?? pools].every(
+  const newer = revisions().flatMap(({ rendering: { current }, workers }) =>
+    current?.services.some(({ name, asks }) => workers.has(name) && (asks || name === service))
+      ? [current.pools]
+      : [],
+  );
+  return [pools, ...newer].every(
     (all) => Object.hasOwn(all, service) && all[service]?.map(backendId).includes(id),
   );
 }

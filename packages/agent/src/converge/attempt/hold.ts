@@ -22,7 +22,7 @@ const lastRequestsMs = 1000;
 
 type Holding = Pick<
   AttemptContext,
-  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'revision' | 'checkDrain'
+  'journal' | 'host' | 'signals' | 'progress' | 'drains' | 'facts' | 'revisions' | 'checkDrain'
 >;
 
 /** Lets load balancers know that this instance's assets may differ from those of the others. */
@@ -95,10 +95,14 @@ function balancersOf({ members, node, membersFrozen }: TemplateFacts): TemplateF
 }
 
 /** The nodes of load balancers that hold the service's requests, and those that haven't answered. */
-function answersTo(service: string, { facts, revision }: Holding): Record<'holding' | 'silent', string[]> {
+function answersTo(service: string, { facts, revisions }: Holding): Record<'holding' | 'silent', string[]> {
   const { node } = facts();
   // A load balancer that a revision has changed isn't in force yet, so the tags don't show it.
-  const holdsHere = revision()?.services.some(({ asks }) => asks?.[service] === askLevels.all);
+  const holdsHere = revisions().some(({ rendering, workers }) =>
+    rendering.current?.services.some(
+      ({ name, asks }) => workers.has(name) && asks?.[service] === askLevels.all,
+    ),
+  );
   const balancers = balancersOf(facts());
   const answering = (answer: boolean | undefined): string[] =>
     balancers

@@ -2,7 +2,6 @@ import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   diskError,
-  type GatePolicy,
   jsonObject,
   type Manifest,
   readIfExists,
@@ -16,6 +15,7 @@ import { mirror, writeMirrored } from '../../host/mirrored-file.js';
 import type { ProcessIdentity } from '../../host/proc-stat.js';
 import { type Encryption, isConfidential, noEncryption } from '../model/encryption.js';
 import type { Purpose } from '../model/outcome.js';
+import type { Part } from '../model/part.js';
 import type { RenderedDrain, RenderedStep } from '../model/rendered.js';
 import type { Failure, ServiceInForce } from '../model/state.js';
 import type { Backends } from '../rehearsal/backends.js';
@@ -25,7 +25,7 @@ import type { UndoRecord } from '../steps/index.js';
 import type { Trigger } from './triggers.js';
 
 /** Why and with what an attempt was started. */
-export interface AttemptBegin {
+export interface AttemptBegin extends Part {
   /** Random. */
   readonly id: string;
   /** In milliseconds since the epoch; absent in files of earlier versions. */
@@ -49,14 +49,16 @@ export interface AttemptBegin {
    * a rollback must leave them alone; absent: none.
    */
   readonly later?: readonly string[];
-  readonly hash: string;
-  readonly revision: number;
-  /** The controller's number for the offer; absent in files of earlier versions. */
-  readonly attempt?: number;
-  readonly manifest: Manifest;
-  /** How to compare traffic after the change; absent: with the defaults. */
-  readonly gate?: GatePolicy;
+  /** The services that a revision has from its start to its end. Absent in files before version 0.4. */
+  readonly changes?: readonly string[];
 }
+
+/** The name of the journal among those of the workers. Undefined: it is the node's, which version 0.3 can finish. */
+export function journalName({ service, only, changes = [] }: AttemptBegin): string | undefined {
+  return only ? `${changes[0]}${partSuffix}` : service;
+}
+
+export const partSuffix = '.part';
 
 /** Why an attempt runs. */
 export function triggerOf({ trigger, purpose, asked }: Omit<AttemptBegin, 'id'>): Trigger {

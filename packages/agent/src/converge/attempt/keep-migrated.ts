@@ -1,10 +1,13 @@
+import { failedAfter, failedChange, keptOf } from '../model/failures.js';
+import { union } from '../model/part.js';
+import { mixManifests } from '../model/running.js';
 import type { Failure } from '../model/state.js';
 import type { HostRendering } from '../render/host-rendering.js';
 import { decideAction, wantedOf } from '../steps/service-action.js';
 import { withWritten } from '../written/written-files.js';
 import type { AttemptContext } from './attempt-context.js';
 import { forgetSteps } from './clean-up.js';
-import { mixManifests, runningMix, union, withKept } from './kept-version.js';
+import { withKept } from './kept-version.js';
 import { serviceInForce } from './new-state.js';
 import { retireTasks } from './retire-tasks.js';
 import { retireUnits } from './retire-units.js';
@@ -17,13 +20,13 @@ export async function keepMigrated(
 ): Promise<void> {
   const { journal, host, drains, watcher, workers } = attempt;
   const saved = () => {
-    const { by } = host.state.current.kept ?? {};
-    return by?.attempt === journal.begin.id ? by.services : undefined;
+    const { by, byParts = [] } = host.state.current.kept ?? {};
+    return [by, ...byParts].find((one) => one?.attempt === journal.begin.id)?.services;
   };
   if (saved() === undefined) await putInForce(failure, attempt, rendering);
   const names = saved() ?? [];
   await forgetSteps(journal.release(names)).catch(() => {});
-  drains.distrust();
+  drains.distrust(workers.names);
   await watcher.watch(host.state.current.services, (name) => names.includes(name));
   for (const name of names) workers.unlock(name, 'old');
 }
@@ -33,8 +36,8 @@ async function putInForce(
   attempt: AttemptContext,
   rendering: HostRendering,
 ): Promise<void> {
-  const { journal, host, workers } = attempt;
-  const { id, manifest, hash, revision, attempt: number = 0 } = journal.begin;
+  const { journal, host, workers, scope } = attempt;
+  const { id, manifest, only } = journal.begin;
   const migrated: string[] = [];
   for (const { service } of journal.migrated())
     if (await isSwitched(service, attempt)) migrated.push(service);
@@ -46,7 +49,9 @@ async function putInForce(
   const passed = order.slice(0, Math.max(0, order.indexOf(last))).filter((name) => journal.hasBegun(name));
   const names = union(passed, migrated);
   for (const name of names) await workers.lock(name);
-  const all = attempt.rendering.current ?? (await rendering.render(manifest));
+  const all =
+    attempt.rendering.current ??
+    (await rendering.render(mixManifests(manifest, host.state.current.manifest, scope.changes)));
   const services = all.services.filter(({ name }) => names.includes(name));
   for (const service of services.filter(({ name }) => name === last)) {
     await retireTasks(service, attempt).catch(() => {});
@@ -58,25 +63,33 @@ async function putInForce(
   );
   await host.state.remember((before) => {
     const stillRefused = before.kept?.refused.filter((name) => !names.includes(name));
+    const by = { attempt: id, services: names };
+    const byOthers = before.kept?.byParts?.filter((one) => !one.services.some((name) => scope.has(name)));
     const kept = {
+      ...before.kept,
       migrated: union(before.kept?.migrated, migrated),
       refused: union(stillRefused, migrated.includes(last) ? [last] : []),
       answers: { ...before.kept?.answers, [last]: journal.oldAnswers(last) },
-      by: { attempt: id, services: names },
+      ...(only ? { byParts: [...(byOthers ?? []), by] } : { by }),
     };
+    const own = keptOf({ ...before, kept }, (name) => scope.has(name)) ?? kept;
     return {
-      ...runningMix(mixManifests(manifest, before.manifest, names)),
+      ...scope.runningWith(names, before),
       services: [...new Map([...before.services, ...inForce].map((one) => [one.name, one])).values()],
       written: withWritten(before.written ?? {}, services, attempt.redactor()),
       pools: {
         ...before.pools,
         ...(attempt.rendering.current ? attempt.rendering.poolsIn(before) : all.pools),
       },
-      evidence: [],
+      evidence: before.evidence?.filter(({ service }) => !scope.has(service)) ?? [],
       kept,
       // Without it, the controller could take the new hash for a success.
       ...(!failure.passing && {
-        failed: { hash, revision, attempt: number, failure: withKept(failure, kept) },
+        failed: failedAfter(
+          before,
+          (name) => scope.has(name),
+          failedChange(journal.begin, scope.changes, withKept(failure, own)),
+        ),
       }),
     };
   });

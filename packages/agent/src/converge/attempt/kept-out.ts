@@ -1,13 +1,17 @@
+import { union } from '../model/part.js';
+import { revisionOf } from '../model/running.js';
 import type { AttemptContext } from './attempt-context.js';
-import { union } from './kept-version.js';
 
 // Agents of version 0.2 stopped a service whose change failed after its task, and restored its old files.
 
 /** Call it before a manifest is applied. A newer revision starts such services. */
-export async function releaseKeptOut({ journal, host, drains }: AttemptContext): Promise<void> {
-  const { keptOut = [], running } = host.state.current;
+export async function releaseKeptOut({ journal, host, drains, scope }: AttemptContext): Promise<void> {
+  const state = host.state.current;
   const { purpose, revision } = journal.begin;
-  if (keptOut.length === 0 || purpose !== 'manifest' || revision <= (running?.revision ?? 0)) return;
+  const keptOut = scope.changes.filter(
+    (name) => state.keptOut?.includes(name) && revision > revisionOf(name, state),
+  );
+  if (keptOut.length === 0 || purpose !== 'manifest') return;
   for (const service of keptOut) {
     await journal.append({ kind: 'draining', service });
     drains.begin(service);

@@ -1,7 +1,8 @@
 import type { GatePolicy, Manifest } from '@shoal/common';
 import t from 'tap';
+import { mixManifests } from '../model/running.js';
 import type { ConvergeState } from '../model/state.js';
-import { limitRollback, mixManifests } from './kept-version.js';
+import { limitRollback } from './kept-version.js';
 
 function manifest(revision: number, version: string): Manifest {
   const services = [

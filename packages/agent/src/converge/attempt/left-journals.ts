@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@shoal/common';
 import { listIfExists } from '@shoal/common';
@@ -7,7 +7,7 @@ import type { ConvergePaths } from '../context/paths.js';
 import type { Encryption } from '../model/encryption.js';
 import { cleanUpAfter } from './clean-up.js';
 import type { AttemptBegin } from './journal.js';
-import { confidentialServices, Journal } from './journal.js';
+import { confidentialServices, Journal, journalName, partSuffix } from './journal.js';
 import { hasEnded } from './new-state.js';
 
 interface Deps {
@@ -17,20 +17,49 @@ interface Deps {
 }
 
 /** Where an attempt has its journal. An update in place runs beside a change of the same service. */
-export function journalDirectory({ service, trigger }: AttemptBegin, paths: ConvergePaths): string {
-  if (service === undefined) return paths.attempt;
-  return join(paths.workers, trigger === 'in-place' ? `${service}.in-place` : service);
+export function journalDirectory(begin: AttemptBegin, paths: ConvergePaths): string {
+  const name = journalName(begin);
+  if (name === undefined) return paths.attempt;
+  return join(paths.workers, begin.trigger === 'in-place' ? `${name}.in-place` : name);
 }
 
-/** The attempts that an earlier agent has left unfinished: those of workers first, then the node's. */
+/**
+ * Version 0.3 deletes the journal of a part that names its services. An empty folder for each of them makes it apply all
+ * their steps again. Call this while the part has their workers.
+ */
+export async function markChanging(
+  { only, changes = [] }: AttemptBegin,
+  paths: ConvergePaths,
+  isChanging: boolean,
+): Promise<void> {
+  for (const name of only ? changes : []) {
+    const path = join(paths.workers, name);
+    await (isChanging
+      ? mkdir(path, { recursive: true, mode: 0o700 })
+      : rm(path, { recursive: true, force: true }));
+  }
+}
+
+/** The folders in which revisions may have a journal. */
+export async function revisionDirectories({ attempt, workers }: ConvergePaths): Promise<string[]> {
+  const parts = (await listIfExists(workers)).filter((name) => name.endsWith(partSuffix));
+  return [...parts.map((name) => join(workers, name)), attempt];
+}
+
+/** The attempts that an earlier agent has left unfinished: those of workers first, then those of revisions. */
 export async function openLeftJournals(deps: Deps): Promise<Journal[]> {
   const { host, logger } = deps;
   const { state, paths } = host;
+  const revisions: (Journal | undefined)[] = [];
+  for (const directory of await revisionDirectories(paths)) revisions.push(await open(directory, deps));
+  const marked = revisions.flatMap((one) =>
+    one?.begin.only && !hasEnded(one.begin, state.current) ? (one.begin.changes ?? []) : [],
+  );
   const journals: (Journal | undefined)[] = [];
-  for (const name of await listIfExists(paths.workers)) journals.push(await openOfWorker(name, deps));
-  journals.push(await open(paths.attempt, deps));
+  for (const name of await listIfExists(paths.workers))
+    if (!name.endsWith(partSuffix) && !marked.includes(name)) journals.push(await openOfWorker(name, deps));
   const left: Journal[] = [];
-  for (const journal of journals.filter((one) => one !== undefined)) {
+  for (const journal of [...journals, ...revisions].filter((one) => one !== undefined)) {
     if (hasEnded(journal.begin, state.current)) await cleanUpAfter(journal, logger);
     else left.push(journal);
   }

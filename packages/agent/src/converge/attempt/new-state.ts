@@ -1,3 +1,5 @@
+import { failedAfter, keptOf } from '../model/failures.js';
+import { namesIn, union } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import { isInForce } from '../model/state.js';
@@ -5,43 +7,69 @@ import { originsOf } from '../rehearsal/origins.js';
 import type { Rendering } from '../render/host-rendering.js';
 import { hostsLinesOf } from '../steps/hosts-lines.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import type { AttemptBegin } from './journal.js';
+import type { AttemptContext } from './attempt-context.js';
+import { type AttemptBegin, journalName, partSuffix } from './journal.js';
 
 type Fields = Partial<Omit<ConvergeState, 'format'>>;
 
 /** What changes in the state when an attempt succeeds. `applied`: those of the rendered services that it has put in force. */
 export function newState(
-  begin: AttemptBegin,
+  attempt: Pick<AttemptContext, 'journal' | 'scope' | 'rendering'>,
   rendering: Rendering,
   applied: readonly RenderedService[],
   before: ConvergeState,
 ): Fields {
+  const {
+    scope,
+    journal: { begin },
+  } = attempt;
   const isWorker = begin.service !== undefined;
-  const services = (isWorker ? before : rendering).services.flatMap(({ name }) => {
+  const running = isWorker ? undefined : scope.runningWith(scope.taken, before);
+  const names = running ? namesIn(running.manifest) : before.services.map(({ name }) => name);
+  const services = names.flatMap((name) => {
     const service = applied.find((one) => one.name === name);
     return service ? serviceInForce(service) : (before.services.find((old) => old.name === name) ?? []);
   });
   const stopped = before.stopped?.filter((name) => services.some((one) => one.name === name));
-  const keptOut = before.keptOut?.filter(
-    (name) => stopped?.includes(name) || (isWorker && name !== begin.service),
-  );
+  const keptOut = before.keptOut?.filter((name) => stopped?.includes(name) || !scope.has(name));
+  const isResolved = begin.purpose === 'manifest' || (keptOut?.length === 0 && !!before.keptOut?.length);
+  const after = { ...before, services };
   return {
-    ...(isWorker ? afterChange(begin, rendering, { ...before, services }) : afterRevision(begin, rendering)),
+    ...running,
+    ...(isWorker ? afterChange(begin, rendering, after) : afterRevision(attempt, rendering, after)),
+    ...(isResolved && {
+      failed: failedAfter(before, (name) => scope.has(name) || (isWorker && !before.failed?.services)),
+    }),
+    ...(begin.purpose === 'manifest' && { kept: keptOf(before, (name) => !scope.has(name)) }),
     ...(!isWorker && before.isLost && { isLost: false }),
     services,
     ...(stopped && { stopped }),
     ...(keptOut && { keptOut }),
-    ...(keptOut?.length === 0 && !!before.keptOut?.length && { failed: null }),
     ...markEnded(begin, before),
   };
 }
 
+/** A rendering only adds to what all services share, unless it describes all of them. */
 function afterRevision(
-  { hash, revision, manifest, purpose }: AttemptBegin,
-  { pools, ports, sizes, proxies }: Rendering,
+  { scope, rendering }: Pick<AttemptContext, 'scope' | 'rendering'>,
+  { services, pools, ports, sizes, proxies }: Rendering,
+  state: ConvergeState,
 ): Fields {
-  const resolved = purpose === 'manifest' && { failed: null, kept: undefined };
-  return { running: { hash, revision }, manifest, pools, ports, sizes, proxies, ...resolved };
+  if (
+    !rendering.isOvertaken(state) &&
+    services.every((one) => scope.applies(one.name) || isInForce(one, state))
+  )
+    return { pools, ports, sizes, proxies };
+  const [oldPorts, newPorts] = [state.ports, ports].map((one) => new Map(Object.entries(one)));
+  const used = (name: string) => [...new Set([oldPorts, newPorts].flatMap((one) => one?.get(name) ?? []))];
+  return {
+    pools: { ...pools, ...state.pools },
+    ports: Object.fromEntries(
+      union(Object.keys(state.ports), Object.keys(ports)).map((name) => [name, used(name)]),
+    ),
+    sizes: { ...sizes, ...state.sizes },
+    proxies: [...new Map([...proxies, ...state.proxies].map((node) => [node.name, node])).values()],
+  };
 }
 
 /** What all services share is only recorded from a rendering that no revision has overtaken. */
@@ -55,13 +83,13 @@ function afterChange(
 }
 
 /** Records that the attempt's outcome is in the state, so that the next agent doesn't resume it. */
-export function markEnded(
-  { id, service }: AttemptBegin,
-  { endedChanges = {}, services }: ConvergeState,
-): Fields {
-  if (service === undefined) return { endedAttempt: id };
-  const others = Object.entries(endedChanges).filter(([name]) => services.some((one) => one.name === name));
-  return { endedChanges: Object.fromEntries([...others, [service, id]]) };
+export function markEnded(begin: AttemptBegin, { endedChanges = {}, services }: ConvergeState): Fields {
+  const journal = journalName(begin);
+  if (journal === undefined) return { endedAttempt: begin.id };
+  const others = Object.entries(endedChanges).filter(
+    ([name]) => name.endsWith(partSuffix) || services.some((one) => one.name === name),
+  );
+  return { endedChanges: Object.fromEntries([...others, [journal, begin.id]]) };
 }
 
 export function hasEnded({ id }: AttemptBegin, { endedAttempt, endedChanges = {} }: ConvergeState): boolean {

@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-import type { Manifest } from '@shoal/common';
 import { withoutSupplied } from '../certificates/supplied.js';
 import { isPreparation } from '../container/preparation.js';
 import type { HostAccess } from '../context/host-access.js';
@@ -8,38 +6,6 @@ import { type ConvergeState, isInForce, type ServiceInForce } from '../model/sta
 import type { AttemptBegin, Journal } from './journal.js';
 import type { Trigger } from './triggers.js';
 import { triggers } from './triggers.js';
-
-/** Whether the attempt may change the service. */
-export function isInScope(name: string, { service = name, later = [] }: Omit<AttemptBegin, 'id'>): boolean {
-  return service === name && !later.includes(name);
-}
-
-/** Whether two manifests differ in a service. */
-export function isChangedBetween(
-  before: Manifest | null,
-  after: Manifest | undefined,
-  service: string,
-): boolean {
-  const [old, next] = [before, after].map((one) => one?.services.find(({ name }) => name === service));
-  return !isDeepStrictEqual(old, next);
-}
-
-/**
- * The services that a revision must have from its start to its end: those that it changes, and those that an earlier
- * failure has left unsettled.
- */
-export function servicesToReserve(manifest: Manifest, state: ConvergeState): string[] {
-  const { failed, kept, keptOut = [] } = state;
-  const isHalfUndone = failed?.failure.undone === false && kept === undefined;
-  const unsettled = [...(kept?.refused ?? []), ...keptOut];
-  return [...new Set([...state.services, ...manifest.services].map(({ name }) => name))].filter(
-    (name) =>
-      isHalfUndone ||
-      state.manifest === null ||
-      unsettled.includes(name) ||
-      isChangedBetween(state.manifest, manifest, name),
-  );
-}
 
 /** The services that an attempt works on. Before version 0.4, an update or repair covered all that differed. */
 export function servicesToApply(
@@ -52,7 +18,7 @@ export function servicesToApply(
     begin.purpose === 'manifest' ||
     !isInForce(service, state) ||
     Object.hasOwn(begin.drifted ?? {}, service.name);
-  return services.filter((service) => isInScope(service.name, begin) && isMeant(service));
+  return services.filter(isMeant);
 }
 
 /**

@@ -5,6 +5,7 @@ import { isPreparation } from '../container/preparation.js';
 import { Interrupted, Superseded, throwIfStopped } from '../context/signals.js';
 import type { StepContext } from '../context/step-handler.js';
 import { inPlace } from '../drain/guards.js';
+import { isWhole } from '../model/part.js';
 import type { NotifyingFiles, RenderedDrain, RenderedService, RenderedStep } from '../model/rendered.js';
 import { isInForce, isStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';
@@ -259,12 +260,16 @@ export class ServiceChange {
   }
 
   async #fetch(step: RenderedStep): Promise<void> {
-    const { trigger, ahead, journal, locks, signals, revision } = this.#attempt;
+    const { trigger, ahead, journal, locks, signals, revisions } = this.#attempt;
     const context = this.#context(step);
     this.#fetched.add(step.id);
     // What was fetched ahead belongs to the running revision.
-    if (isFetched(step) && (triggers[trigger].isRelease || !revision()))
-      await ahead.finish(journal.begin.revision, context);
+    if (isFetched(step) && (triggers[trigger].isRelease || revisions().length === 0))
+      await ahead.finish(
+        journal.begin.revision,
+        context,
+        step.type === 'download' && !isWhole(journal.begin),
+      );
     const ready = (): Promise<void> => readyStep(step, context);
     await (step.type === 'image' ? locks.forStep('image', ready, { signals }) : ready());
   }

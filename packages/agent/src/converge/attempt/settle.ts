@@ -7,7 +7,6 @@ import type { Workers } from '../workers/workers.js';
 import type { AttemptContext } from './attempt-context.js';
 import type { AttemptBegin } from './journal.js';
 import type { ObservedChanges } from './observed-changes.js';
-import { isInScope } from './selection.js';
 
 /** What depends on the services in force. */
 export interface SettleDeps {
@@ -15,7 +14,9 @@ export interface SettleDeps {
   readonly watcher: ServiceWatcher;
   readonly observed: ObservedChanges;
   readonly supply: NodeSupply;
-  readonly drift: { attemptEnded(purpose: Purpose, outcome: Outcome): void };
+  readonly drift: {
+    attemptEnded(purpose: Purpose, outcome: Outcome, isApplied: (service: string) => boolean): void;
+  };
   readonly logger: Logger;
 }
 
@@ -26,23 +27,25 @@ export async function settle(
   attempt: Omit<AttemptContext, 'journal'>,
   { workers, watcher, observed, supply, drift, logger }: SettleDeps,
 ): Promise<void> {
-  const { host, drains, tasks, rendering } = attempt;
+  const { host, drains, tasks, rendering, scope } = attempt;
   const { service, purpose } = begin;
   const { names } = attempt.workers;
-  const applied = rendering.current?.services.filter(({ name }) => isInScope(name, begin));
-  drift.attemptEnded(purpose, outcome);
+  const applied = rendering.current?.services.filter(({ name }) => scope.applies(name));
+  drift.attemptEnded(purpose, outcome, (name) => scope.applies(name));
   supply.applied(applied ?? [], purpose, outcome);
   if (outcome.kind === 'interrupted') return;
   if (outcome.kind === 'failed')
     logger.warn(redactTexts(outcome.failure, attempt.redactor()), 'applying the configuration failed');
-  if (outcome.kind === 'done')
-    logger.info({ ...host.state.current.running, service }, 'configuration applied');
-  if (service === undefined) drains.distrust();
+  const { hash, revision } = host.state.current.running ?? {};
+  if (outcome.kind === 'done') logger.info({ hash, revision, service }, 'configuration applied');
+  if (service === undefined) drains.distrust(names);
   drains.stop(host.state.current.stopped ?? []);
   for (const name of names) drains.forget(name);
   tasks.watch();
   const isRenewed = (name: string): boolean =>
-    service === undefined ? names.includes(name) || !workers.of(name).isReserved : name === service;
+    service === undefined
+      ? names.includes(name) || (scope.applies(name) && !workers.of(name).isReserved)
+      : name === service;
   await watcher.watch(host.state.current.services, isRenewed);
   observed.ended(names);
 }

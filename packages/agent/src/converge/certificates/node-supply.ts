@@ -4,6 +4,7 @@ import { CertificateKeeper, type KeeperOptions } from '../../trust/certificates/
 import { Issuer, type SignCertificate } from '../../trust/certificates/issuer.js';
 import { type CredentialBundle, heldOf } from '../../trust/certificates/supply.js';
 import type { HostAccess } from '../context/host-access.js';
+import { unsettledServices } from '../model/failures.js';
 import type { Outcome, Purpose } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import { CandidateSelector } from './candidate-selector.js';
@@ -84,7 +85,7 @@ export class NodeSupply {
     if (outcome.kind === 'done') {
       for (const { name } of services) this.#halfUndone.delete(name);
       if (purpose === 'manifest') {
-        this.#halfUndone.clear();
+        if (unsettledServices(this.#options.host.state.current).length === 0) this.#halfUndone.clear();
         this.#parts.selector.retryNow();
       }
       // Candidates that had to wait are next.

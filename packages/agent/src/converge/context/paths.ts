@@ -8,7 +8,7 @@ export interface ConvergePaths {
   readonly state: string;
   /** The journal and backups of the revision that is being applied. */
   readonly attempt: string;
-  /** The same for the changes of single services. Version 0.3 looks here too, if an upgrade returns to it. */
+  /** The same for the changes of single services, and for parts that name theirs. Version 0.3 looks here too, if an upgrade returns to it. */
   readonly workers: string;
   /** The last attempt whose rollback failed in part, or that lost files kept from resuming; kept for people. */
   readonly unfinished: string;

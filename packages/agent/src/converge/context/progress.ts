@@ -6,14 +6,18 @@ import type { ConvergeListener } from './listener.js';
 /** What the converger is doing now. */
 export type Phase = 'converging' | 'gating' | 'undoing';
 
+type Changes = readonly string[];
+
 /** Reports what the converger is doing: the phase for the report, and events without secrets. */
 export class Progress {
   readonly #clock: Clock;
   readonly #listener: ConvergeListener;
   readonly #secrets: Encryption;
-  /** By attempt. A revision comes first. */
-  #running = new Map<object, { phase: Phase; readonly hash: string }>();
-  #hasRevision = false;
+  /** By attempt. Only a revision has `changes`. Revisions come first. */
+  readonly #running = new Map<
+    object,
+    { phase: Phase; readonly hash: string; readonly changes: Changes | undefined }
+  >();
 
   constructor(options: { clock: Clock; listener: ConvergeListener; secrets: Encryption }) {
     this.#clock = options.clock;
@@ -26,10 +30,14 @@ export class Progress {
     return this.#running.values().next().value;
   }
 
-  begin(attempt: object, phase: Phase, hash: string, isRevision: boolean): void {
-    if (isRevision) this.#running = new Map();
-    this.#hasRevision ||= isRevision;
-    this.#running.set(attempt, { phase, hash });
+  /** The phase of the revision that changes the service. */
+  phaseOf(service: string): Phase | undefined {
+    return [...this.#running.values()].find(({ changes }) => changes?.includes(service))?.phase;
+  }
+
+  begin(attempt: object, phase: Phase, hash: string, changes: Changes | undefined): void {
+    if (changes) this.#forget(undefined);
+    this.#running.set(attempt, { phase, hash, changes });
     this.#listener.reportChanged();
   }
 
@@ -46,9 +54,13 @@ export class Progress {
   }
 
   /** The caller reports the revision's outcome. Changes that other services have begun don't hide it. */
-  endRevision(): void {
-    if (this.#hasRevision) this.#running.clear();
-    this.#hasRevision = false;
+  endRevision(changes: Changes): void {
+    this.#forget(changes);
+    this.#forget(undefined);
+  }
+
+  #forget(changes: Changes | undefined): void {
+    for (const [attempt, one] of this.#running) if (one.changes === changes) this.#running.delete(attempt);
   }
 
   event(event: Omit<StepEvent, 'atMs' | 'text'> & { readonly text: string }): void {

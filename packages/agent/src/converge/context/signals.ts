@@ -11,11 +11,14 @@ export interface AttemptSignals extends Pick<AgentStop, 'stopping' | 'ending'> {
 /** For rollbacks: a newer manifest doesn't stop them. */
 export const neverSuperseded: AbortSignal = new AbortController().signal;
 
-/** Follows `superseded`, unless the requested manifest has this hash. The loop gives that as the signal's reason. */
-export function unlessFor(hash: string | undefined, superseded: AbortSignal): AbortSignal {
+/** The reason of `superseded` if the newer offer only asks for what ran before the attempt. */
+export const returnsToRunning = 'return';
+
+/** Follows `superseded`, unless its reason is `returnsToRunning`. */
+export function unlessReturning(superseded: AbortSignal): AbortSignal {
   const controller = new AbortController();
   const follow = (): void => {
-    if (superseded.reason !== hash) controller.abort();
+    if (superseded.reason !== returnsToRunning) controller.abort();
   };
   if (superseded.aborted) follow();
   else superseded.addEventListener('abort', follow, { once: true });

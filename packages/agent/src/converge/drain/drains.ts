@@ -71,8 +71,8 @@ export class Drains {
     this.updateStandby();
   }
 
-  distrust(): void {
-    this.#trusted.clear();
+  distrust(services: readonly string[]): void {
+    for (const service of services) this.#trusted.delete(service);
     this.updateStandby();
   }
 
@@ -102,6 +102,10 @@ export class Drains {
   /** By how much the controller should extend the running attempt's deadline. */
   get extraTimeMs(): number {
     return [...this.#extraTimeMs.values()].reduce((sum, ms) => sum + ms, 0);
+  }
+
+  extraTimeOf(service: string): number {
+    return this.#extraTimeMs.get(service) ?? 0;
   }
 
   needTime(service: string, ms: number): void {

@@ -121,10 +121,11 @@ export class DriftLedger {
     }
   }
 
-  /** A new manifest was applied, so there is no drift and no history. */
-  clear(): void {
-    this.#tracked = [];
-    this.#histories.clear();
+  /** A new manifest was applied to these services, so they have no drift and no history. */
+  clear(isApplied: (service: string) => boolean = () => true): void {
+    this.#tracked = this.#tracked.filter(({ service }) => !isApplied(service));
+    for (const key of this.#histories.keys())
+      if (isApplied(key.split('/')[0] ?? '')) this.#histories.delete(key);
   }
 
   /** Confirmed drift, for the report. */

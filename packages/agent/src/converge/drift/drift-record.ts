@@ -62,9 +62,9 @@ export class DriftRecord {
   }
 
   /** After an attempt, earlier results may be outdated. */
-  attemptEnded(purpose: Purpose, outcome: Outcome): void {
+  attemptEnded(purpose: Purpose, outcome: Outcome, isApplied: (service: string) => boolean): void {
     this.#finder.reset();
-    if (purpose === 'manifest' && outcome.kind === 'done') this.ledger.clear();
+    if (purpose === 'manifest' && outcome.kind === 'done') this.ledger.clear(isApplied);
   }
 
   /**

@@ -5,11 +5,21 @@ import type { Journal } from '../attempt/journal.js';
 import { openLeftJournals } from '../attempt/left-journals.js';
 import type { ServiceSupply } from '../certificates/service-supply.js';
 import type { HostAccess } from '../context/host-access.js';
+import type { ConvergeListener } from '../context/listener.js';
+import type { Progress } from '../context/progress.js';
+import { returnsToRunning } from '../context/signals.js';
 import type { Encryption } from '../model/encryption.js';
 import type { Outcome } from '../model/outcome.js';
-import type { Job } from '../workers/service-worker.js';
+import { covers, differences, isWhole, type Part, union } from '../model/part.js';
 import type { Workers } from '../workers/workers.js';
-import { effectOf, isRefused, offerOf, type PendingOffer } from './pending-offer.js';
+import {
+  changesOf,
+  effectOf,
+  type PendingOffer,
+  type PendingPart,
+  partsOf,
+  replaces,
+} from './pending-offer.js';
 import { RetrySchedule, type ScheduledRetry } from './retry-schedule.js';
 import type { ServiceUpdates } from './service-updates.js';
 
@@ -17,74 +27,93 @@ export interface LoopOptions {
   readonly host: Pick<HostAccess, 'state' | 'paths' | 'clock'>;
   readonly secrets: Encryption;
   readonly logger: Logger;
+  readonly listener: Pick<ConvergeListener, 'reportChanged'>;
+  readonly progress: Pick<Progress, 'endRevision'>;
   /** Waits between retries after temporary failures. Default: 5 s to 2 minutes. */
   readonly retry?: BackoffLimits | undefined;
   readonly attempts: Pick<Attempts, 'begin' | 'resume'>;
   readonly workers: Pick<Workers, 'of' | 'idle'>;
   readonly updates: Pick<ServiceUpdates, 'complete' | 'replaceExpired'>;
   readonly supply: Pick<ServiceSupply, 'withExpired'>;
-  readonly afterAttempt: (outcome?: Outcome, offered?: Manifest, postponed?: ScheduledRetry) => Promise<void>;
+  /** Called while no part is applied. `hasApplied`: one has succeeded since the last call. */
+  readonly cleanUp: (hasApplied: boolean) => Promise<void>;
+  readonly reportRetry: (part: Part, retry: ScheduledRetry) => void;
+}
+
+/** A part from its first attempt to its outcome. */
+interface Lane {
+  readonly part: Part;
+  /** No other lane has these services. */
+  readonly changes: readonly string[];
+  readonly retries: RetrySchedule;
+  readonly superseded: AbortController;
+  /** Version 0.3 began it. Its journal doesn't list its services, so no other may change meanwhile. */
+  readonly isExclusive: boolean;
+  /** False: it waits for a retry. */
+  isRunning: boolean;
 }
 
 /**
- * Runs what concerns the whole node, one task at a time: first an unfinished revision of an earlier agent, then the
- * latest offer, a due retry, and finally cleanups. Everything else is for the workers.
+ * Applies the parts of the latest offer side by side, each as soon as no earlier attempt has its services. Jobs for the
+ * whole node, such as cleanups, run while no part does. Everything else is for the workers.
  */
 export class ConvergeLoop {
   readonly #options: LoopOptions;
-  /** Holds an offer that will be retried. */
-  readonly #retrySchedule: RetrySchedule;
   /** The attempts of an earlier agent. */
   #left: Journal[] = [];
-  #unfinished: Journal | undefined;
-  #offer: PendingOffer | undefined;
   #lastOffer: PendingOffer | undefined;
-  /**
-   * A manifest was just applied, but members may have changed meanwhile, so it has to be rendered once more.
-   */
-  #completes = false;
-  #jobs: Job[] = [];
+  #pending = new Set<PendingPart>();
+  readonly #lanes = new Set<Lane>();
+  /** They have succeeded, but members may have changed meanwhile, so the services are rendered once more. */
+  readonly #completing = new Set<Lane>();
+  readonly #jobs: (() => Promise<unknown>)[] = [];
+  /** While it runs, no part starts. */
+  #job: Promise<void> | undefined;
+  readonly #tasks = new Set<Promise<void>>();
+  #hasApplied = false;
   #processedAttempt = 0;
   #isStarted = false;
   #stopped = false;
-  #working: Promise<void> | undefined;
-  /**
-   * The current task: the content hash that it leads to, and what aborts it when another one is requested.
-   */
-  #currentTask: { readonly hash: string | undefined; readonly superseded: AbortController } | undefined;
 
   constructor(options: LoopOptions) {
     this.#options = options;
-    this.#retrySchedule = new RetrySchedule(options.host.clock, () => this.#run(), options.retry);
   }
 
   /** Reads the unfinished attempts of an earlier agent. */
   async open(): Promise<readonly Journal[]> {
     this.#left = await openLeftJournals(this.#options);
-    this.#unfinished = this.#left.find(({ begin }) => begin.service === undefined);
+    for (const { begin } of this.#left)
+      if (begin.service === undefined) this.#addLane(begin, begin.changes, begin.changes === undefined);
     return this.#left;
   }
 
   /** Resumes those attempts, and then takes offers. */
   start(): void {
     const { workers, attempts, logger } = this.#options;
+    this.#supersede();
     for (const journal of this.#left) {
-      const { service } = journal.begin;
-      if (service === undefined) continue;
-      void workers
-        .of(service)
-        .run((superseded) => attempts.resume(journal, superseded))
-        .catch((err: unknown) => logger.error({ err, service }, 'resuming failed unexpectedly'));
+      const { service = '' } = journal.begin;
+      const lane = [...this.#lanes].find(({ part }) => part === journal.begin);
+      if (lane) this.#runLane(lane, () => attempts.resume(journal, lane.superseded.signal, lane.changes));
+      else
+        void workers
+          .of(service)
+          .run((superseded) => attempts.resume(journal, superseded))
+          .catch((err: unknown) => logger.error({ err, service }, 'resuming failed unexpectedly'));
     }
     this.#isStarted = true;
     this.#run();
   }
 
   offer(offer: PendingOffer): void {
-    this.#offer = offer;
+    const { host, listener } = this.#options;
     this.#lastOffer = offer;
+    this.#pending = new Set(partsOf(offer, host.state.current));
     this.#supersede();
-    this.#run();
+    this.tidy();
+    if (!offer.parts?.length) return;
+    this.#processedAttempt = offer.attempt;
+    listener.reportChanged();
   }
 
   /** The last offer since the agent started. */
@@ -92,170 +121,224 @@ export class ConvergeLoop {
     return this.#lastOffer;
   }
 
-  /** Aborts the current task if the next offer has other content and will be applied. */
-  #supersede(): void {
-    const offer = this.#offer;
-    const hash = this.#currentTask?.hash;
-    if (offer === undefined || hash === undefined || hash === offer.hash) return;
-    if (isRefused(offer, this.#options.host.state.current)) return;
-    this.#currentTask?.superseded.abort(offer.hash);
-  }
-
-  /** Has `afterAttempt` called soon. */
+  /** Has `cleanUp` called soon. */
   tidy(): void {
-    if (this.#jobs.length === 0) this.enqueue(async () => undefined);
+    if (this.#jobs.length === 0) this.#jobs.push(async () => {});
+    this.#run();
   }
 
-  /** Runs the job when nothing else is left to do. */
-  enqueue(job: Job): void {
+  /** Runs the job when no part is applied. */
+  enqueue(job: () => Promise<unknown>): void {
     this.#jobs.push(job);
     this.#run();
   }
 
   /** Like `enqueue`, and resolves with the job's result. */
-  runJob(job: Job): Promise<Outcome | undefined> {
-    return new Promise((resolve, reject) => {
-      this.enqueue(async (superseded) => {
-        try {
-          const outcome = await job(superseded);
-          resolve(outcome);
-          return outcome;
-        } catch (thrown) {
-          reject(thrown);
-          return undefined;
-        }
-      });
-    });
+  runJob<T>(job: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => this.enqueue(() => job().then(resolve, reject)));
   }
 
-  /** Whether the last manifest still has to be updated to the current members. */
-  get completes(): boolean {
-    return this.#completes;
-  }
-
-  /** Number of the last processed offer; 0: none. */
+  /** Number of the last processed offer; 0: none. One with parts counts at once, because `changing` shows them. */
   get processedAttempt(): number {
     return this.#processedAttempt;
   }
 
-  /** Content hash of the next task; undefined if no offer or unfinished attempt is waiting. */
+  get isBusy(): boolean {
+    return this.#pending.size + this.#lanes.size + this.#completing.size > 0;
+  }
+
+  /** The content hash that the parts lead to; undefined if none runs or waits. */
   get awaits(): string | undefined {
-    return this.#offer?.hash ?? this.#unfinished?.begin.hash ?? this.postponed?.offer.hash;
+    if (this.#pending.size + this.#lanes.size === 0) return undefined;
+    return this.#lastOffer?.hash ?? [...this.#lanes].at(-1)?.part.hash;
   }
 
-  /** The attempt that will be retried because its failure is temporary; undefined if none. */
-  get postponed(): ScheduledRetry | undefined {
-    return this.#retrySchedule.current;
+  /** The services whose change runs or waits. */
+  get changing(): readonly string[] {
+    const state = this.#options.host.state.current;
+    const due = [...this.#pending].filter((part) => effectOf(part, state) === 'apply');
+    const begun = [...this.#lanes, ...this.#completing].map(({ changes }) => changes);
+    return union(...begun, ...due.map((part) => changesOf(part, state)));
   }
 
-  /** Starts nothing new, and resolves when the current task and all workers have ended. */
+  /** The attempts that are retried because their failure is temporary. */
+  get postponed(): readonly (ScheduledRetry & Pick<Lane, 'changes'>)[] {
+    return [...this.#lanes].flatMap(({ retries: { current }, changes }) =>
+      current ? { ...current, changes } : [],
+    );
+  }
+
+  /** The manifests of which something may still be applied. */
+  get manifests(): readonly (Manifest | undefined)[] {
+    return [this.#lastOffer?.manifest, ...[...this.#lanes].map(({ part }) => part.manifest)];
+  }
+
+  /** Starts nothing new, and resolves when all attempts, jobs and workers have ended. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#retrySchedule.clear();
-    await this.#working;
-    this.#retrySchedule.clear();
+    await Promise.all(this.#tasks);
+    for (const lane of this.#lanes) this.#remove(lane);
     await this.#options.workers.idle();
     for (const journal of this.#left) await journal.close();
   }
 
-  /** Works until nothing is left to do. */
+  /** Ends the attempts that the last offer replaces. */
+  #supersede(): void {
+    const state = this.#options.host.state.current;
+    const busy = [...this.#lanes].flatMap(({ changes }) => changes);
+    for (const lane of this.#lanes) {
+      const part = [...this.#pending].find((one) => replaces(one, lane, busy, state));
+      if (part === undefined) continue;
+      const isReturn = !differences(part.manifest, state.manifest).some((name) => covers(part, name));
+      if (lane.isRunning) lane.superseded.abort(isReturn ? returnsToRunning : undefined);
+      else this.#remove(lane);
+    }
+  }
+
+  /** Starts whatever can start now. */
   #run(): void {
-    if (this.#working !== undefined || !this.#isStarted || this.#stopped) return;
-    this.#working = this.#work().finally(() => {
-      this.#working = undefined;
-      if (this.#unfinished || this.#offer || this.#jobs.length > 0) this.#run();
+    if (!this.#isStarted || this.#stopped || this.#job !== undefined) return;
+    for (const part of this.#pending) if (this.#job === undefined) this.#take(part);
+    if (this.#job !== undefined) return;
+    for (const lane of this.#lanes) if (lane.retries.take()) this.#runLane(lane, () => this.#attempt(lane));
+    const job = [...this.#lanes].some(({ isRunning }) => isRunning) ? undefined : this.#jobs.shift();
+    if (job === undefined) return;
+    this.#runJob(async () => {
+      await job();
+      await this.#options.cleanUp(this.#hasApplied);
+      this.#hasApplied = false;
     });
   }
 
-  async #work(): Promise<void> {
-    const { logger } = this.#options;
-    while (!this.#stopped) {
-      const next = this.#next();
-      if (next === undefined) return;
-      try {
-        await this.#afterAttempt(await next().catch((thrown: unknown) => unexpectedFailure(thrown, logger)));
-      } catch (err) {
-        logger.error({ err }, 'cleaning up after a change failed');
-      } finally {
-        this.#currentTask = undefined;
-      }
+  /** Deals with a part, unless it has to wait for an attempt. */
+  #take(pending: PendingPart): void {
+    const state = this.#options.host.state.current;
+    const { retryFailed: _, ...part } = pending;
+    const effect = effectOf(pending, state);
+    const changes = changesOf(part, state);
+    // Parts that name no services share a journal.
+    const needsJournal = !part.only && (isWhole(part) || effect === 'apply');
+    const rivals = [...this.#lanes].filter(
+      (lane) => lane.isExclusive || (needsJournal && !lane.part.only) || overlaps(part, lane),
+    );
+    if (rivals.some((lane) => repeats(part, changes, lane))) {
+      this.#pending.delete(pending);
+      return;
+    }
+    if (rivals.some((lane) => lane.isRunning || !overlaps(part, lane))) return;
+    for (const lane of rivals) this.#remove(lane);
+    if (typeof effect === 'object') {
+      this.#runJob(() => this.#note(pending));
+      return;
+    }
+    this.#pending.delete(pending);
+    if (effect === 'ignore') this.#processed(part);
+    else {
+      const lane = this.#addLane(part, changes);
+      this.#runLane(lane, () => this.#attempt(lane).finally(() => this.#processed(part)));
     }
   }
 
-  #afterAttempt(outcome: Outcome | undefined): Promise<void> {
-    return this.#options.afterAttempt(outcome, this.#lastOffer?.manifest, this.postponed);
+  /** Records a part that already runs. */
+  async #note(part: PendingPart): Promise<void> {
+    const { host, logger } = this.#options;
+    const err = await host.state.remember((state) => {
+      const effect = effectOf(part, state);
+      return typeof effect === 'object' ? effect : {};
+    });
+    if (err !== undefined) logger.warn({ err }, 'the revision could not be saved');
+    this.#pending.delete(part);
+    this.#processed(part);
   }
 
-  /** Returns what aborts when a manifest with other content is requested. */
-  #startTask(hash: string | undefined): AbortSignal {
-    const superseded = new AbortController();
-    this.#currentTask = { hash, superseded };
-    this.#supersede();
-    return superseded.signal;
+  #processed(part: Part): void {
+    if (isWhole(part) && !this.#lastOffer?.parts?.length) this.#processedAttempt = part.attempt ?? 0;
   }
 
-  #next(): (() => Promise<Outcome | undefined>) | undefined {
-    const { attempts, host } = this.#options;
-    const unfinished = this.#unfinished;
-    if (unfinished !== undefined) {
-      this.#unfinished = undefined;
-      const { begin } = unfinished;
-      const superseded = this.#startTask(begin.hash);
-      return async () => this.#ended(offerOf(begin), await attempts.resume(unfinished, superseded));
-    }
-    const offer = this.#offer;
-    if (offer !== undefined) {
-      this.#offer = undefined;
-      this.#retrySchedule.clear();
-      const superseded = this.#startTask(offer.hash);
-      return () =>
-        this.#take(offer, superseded).finally(() => {
-          this.#processedAttempt = offer.attempt;
-        });
-    }
-    const again = this.#retrySchedule.take();
-    if (again !== undefined) {
-      const superseded = this.#startTask(again.hash);
-      return () => this.#take({ ...again, retryFailed: true }, superseded);
-    }
-    const superseded = this.#startTask(host.state.current.running?.hash);
-    if (!this.#completes) {
-      const job = this.#jobs.shift();
-      return job === undefined ? undefined : () => job(superseded);
-    }
-    return async () => {
-      await this.#options.updates.complete(superseded).finally(() => {
-        this.#completes = false;
-      });
-      return undefined;
-    };
+  #addLane(part: Part, given: readonly string[] | undefined, isExclusive = false): Lane {
+    const { host, retry } = this.#options;
+    const changes = given ?? changesOf(part, host.state.current);
+    const retries = new RetrySchedule(host.clock, () => this.#run(), retry);
+    const lane = { part, changes, retries, superseded: new AbortController(), isExclusive, isRunning: true };
+    this.#lanes.add(lane);
+    return lane;
   }
 
-  async #take(offer: PendingOffer, superseded: AbortSignal): Promise<Outcome | undefined> {
-    const { host, attempts } = this.#options;
-    const effect = effectOf(offer, host.state.current);
-    if (effect === 'ignore') return undefined;
-    if (effect !== 'apply') {
-      const err = await host.state.remember(effect);
-      if (err !== undefined) this.#options.logger.warn({ err }, 'the revision could not be saved');
-      return undefined;
-    }
-    // Without a wait here, no report calls the node idle between an offer and its attempt.
-    if (this.#options.supply.withExpired().length > 0) {
-      await this.#options.updates.replaceExpired();
+  #remove(lane: Lane): void {
+    lane.retries.clear();
+    this.#lanes.delete(lane);
+  }
+
+  async #attempt({ part, changes, superseded }: Lane): Promise<Outcome> {
+    const { supply, updates, attempts } = this.#options;
+    if (supply.withExpired().length > 0) {
+      await updates.replaceExpired();
       if (this.#stopped) return { kind: 'interrupted' };
     }
-    const { retryFailed: _, ...given } = offer;
-    const begin = { ...given, purpose: 'manifest', revision: offer.manifest.revision } as const;
-    const outcome = await attempts.begin(begin, superseded);
-    this.#completes = outcome.kind === 'done';
-    return this.#ended(offer, outcome);
+    return attempts.begin({ ...part, purpose: 'manifest', changes }, superseded.signal);
   }
 
-  /** Schedules a retry for a temporary failure. Any other outcome cancels it. */
-  #ended(offer: PendingOffer, outcome: Outcome): Outcome {
-    if (outcome.kind === 'postponed' && !this.#stopped) this.#retrySchedule.failed(offer, outcome.failure);
-    else this.#retrySchedule.clear();
-    return outcome;
+  #runLane(lane: Lane, attempt: () => Promise<Outcome>): void {
+    lane.isRunning = true;
+    const outcome = attempt().catch((thrown: unknown) => unexpectedFailure(thrown, this.#options.logger));
+    void this.#track(outcome.then((one) => this.#ended(lane, one)));
   }
+
+  async #ended(lane: Lane, outcome: Outcome): Promise<void> {
+    const { progress, updates, reportRetry } = this.#options;
+    progress.endRevision(lane.changes);
+    lane.isRunning = false;
+    if (outcome.kind === 'interrupted') return;
+    if (outcome.kind === 'postponed' && !lane.superseded.signal.aborted)
+      reportRetry(lane.part, lane.retries.failed(outcome.failure));
+    else this.#remove(lane);
+    if (outcome.kind === 'done') this.#completing.add(lane);
+    this.#hasApplied ||= outcome.kind === 'done';
+    this.tidy();
+    await this.#job;
+    if (outcome.kind !== 'done') return;
+    try {
+      if (!this.#stopped) await updates.complete();
+    } finally {
+      this.#completing.delete(lane);
+    }
+  }
+
+  #runJob(job: () => Promise<void>): void {
+    // Not at once, because a job may enqueue another.
+    const done = Promise.resolve().then(job);
+    this.#job = this.#track(
+      done.finally(() => {
+        this.#job = undefined;
+      }),
+    );
+  }
+
+  /** Goes on after the work, and reports its result. */
+  #track(work: Promise<void>): Promise<void> {
+    const { listener, logger } = this.#options;
+    const task = work
+      .catch((err: unknown) => logger.error({ err }, 'cleaning up after a change failed'))
+      .then(() => {
+        this.#tasks.delete(task);
+        this.#run();
+        listener.reportChanged();
+      });
+    this.#tasks.add(task);
+    return task;
+  }
+}
+
+function overlaps(part: Part, { changes }: Lane): boolean {
+  return changes.length === 0 ? !part.only : changes.some((name) => covers(part, name));
+}
+
+/** The controller lists all parts in each offer. That neither restarts an attempt nor shortens its wait for a retry. */
+function repeats(part: Part, changes: readonly string[], lane: Lane): boolean {
+  return (
+    !isWhole(part) &&
+    !lane.superseded.signal.aborted &&
+    (part.attempt ?? 0) <= (lane.part.attempt ?? 0) &&
+    changes.every((name) => lane.changes.includes(name))
+  );
 }

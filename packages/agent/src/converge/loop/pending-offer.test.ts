@@ -1,7 +1,7 @@
 import { t } from 'tap';
 import type { ConvergeState, Failure } from '../model/state.js';
 import { manifestOf } from '../testing/harness.test.support.js';
-import { effectOf, type PendingOffer } from './pending-offer.js';
+import { effectOf, type PendingPart } from './pending-offer.js';
 
 const failure: Failure = { service: 'toy', step: 'run', message: 'no', output: '', undone: true };
 
@@ -14,14 +14,14 @@ const state = (part: Partial<ConvergeState> = {}): ConvergeState => ({
   ...part,
 });
 
-const offer = (hash: string, revision: number, more: Partial<PendingOffer> = {}): PendingOffer => ({
-  ...{ hash, manifest: manifestOf(revision), retryFailed: false, attempt: 3 },
+const offer = (hash: string, revision: number, more: Partial<PendingPart> = {}): PendingPart => ({
+  ...{ hash, revision, manifest: manifestOf(revision), retryFailed: false, attempt: 3 },
   ...more,
 });
 
 t.test('what an offer changes', async (t) => {
   const halfUndone = { hash: 'bad', revision: 2, attempt: 2, failure: { ...failure, undone: false } };
-  const table: readonly (readonly [why: string, PendingOffer, ConvergeState, unknown])[] = [
+  const table: readonly (readonly [why: string, PendingPart, ConvergeState, unknown])[] = [
     ['new content is applied', offer('new', 3), state(), 'apply'],
     ['also as the first', offer('new', 1), state({ running: null, failed: null }), 'apply'],
     ['what failed here is not', offer('bad', 3), state(), 'ignore'],

@@ -1,14 +1,12 @@
 import { Backoff, type BackoffLimits } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import type { Failure } from '../model/state.js';
-import type { PendingOffer } from './pending-offer.js';
 
 /** Waits between attempts after temporary failures, milliseconds. */
 const defaultLimits: BackoffLimits = { first: 5000, longest: 120_000 };
 
-/** A manifest that will be retried. */
+/** An attempt that will be retried. */
 export interface ScheduledRetry {
-  readonly offer: PendingOffer;
   readonly failure: Failure;
   /** Number of the next attempt: 2 after the first. */
   readonly attempt: number;
@@ -17,7 +15,7 @@ export interface ScheduledRetry {
 }
 
 /**
- * Holds an offer after a temporary failure until its retry is due. Retries are unlimited: only another offer
+ * Says when a part is tried again after a temporary failure. Retries are unlimited: only another offer
  * or a lasting failure ends them.
  */
 export class RetrySchedule {
@@ -41,23 +39,24 @@ export class RetrySchedule {
   }
 
   /** The attempt failed: schedules the next one, with a longer wait each time. */
-  failed(offer: PendingOffer, failure: Failure): void {
+  failed(failure: Failure): ScheduledRetry {
     const attempt = (this.#current?.attempt ?? 1) + 1;
     const waitMs = Math.round(this.#backoff.next());
-    this.#current = { offer, failure, attempt, nextAt: this.#clock.now() + waitMs };
+    this.#current = { failure, attempt, nextAt: this.#clock.now() + waitMs };
     const { signal } = this.#waiting;
     void this.#clock.sleep(waitMs, signal).then(() => {
       if (signal.aborted) return;
       this.#isDue = true;
       this.#due();
     });
+    return this.#current;
   }
 
-  /** The offer to retry now; undefined if none is due. */
-  take(): PendingOffer | undefined {
-    if (!this.#isDue) return undefined;
+  /** Whether to retry now. True only once for each failure. */
+  take(): boolean {
+    const isDue = this.#isDue;
     this.#isDue = false;
-    return this.#current?.offer;
+    return isDue;
   }
 
   /** Cancels retries: it worked, failed for good, or something else is requested. */

@@ -23,7 +23,7 @@ import { RestartScheduler } from './restart-scheduler.js';
 export interface ServiceUpdatesOptions {
   readonly host: HostAccess;
   readonly workers: Workers;
-  readonly attempts: Pick<Attempts, 'begin' | 'join' | 'appliesRevision'>;
+  readonly attempts: Pick<Attempts, 'begin' | 'join' | 'appliesRevision' | 'isInRevision'>;
   readonly renderings: RenderingCache;
   readonly supply: Pick<NodeSupply, 'services'>;
   readonly facts: () => TemplateFacts;
@@ -70,13 +70,13 @@ export class ServiceUpdates {
   }
 
   /** Call it after a revision, during which members may have changed. */
-  async complete(superseded: AbortSignal): Promise<void> {
-    const { host, workers } = this.#options;
+  async complete(): Promise<void> {
+    const { host, workers, attempts } = this.#options;
     const end = new AbortController();
     await this.#look();
     await Promise.race([
-      workers.idle(),
-      host.clock.sleep(completeMs, AbortSignal.any([end.signal, superseded])),
+      workers.idle(workers.busy.filter(({ name }) => !attempts.isInRevision(name))),
+      host.clock.sleep(completeMs, end.signal),
     ]);
     end.abort();
     await this.#recordPools();
@@ -84,7 +84,7 @@ export class ServiceUpdates {
 
   /** Call it before a revision, whose rollback would restore the expired certificates. */
   async replaceExpired(): Promise<void> {
-    const { workers, renderings, supply } = this.#options;
+    const { workers, renderings, supply, attempts } = this.#options;
     const digests = (): string =>
       supply.services
         .withExpired()
@@ -92,7 +92,9 @@ export class ServiceUpdates {
         .join();
     for (let before = ''; before !== digests(); ) {
       before = digests();
-      const expired = supply.services.withExpired().map(({ name }) => workers.of(name));
+      const expired = supply.services
+        .withExpired()
+        .flatMap(({ name }) => (attempts.isInRevision(name) ? [] : workers.of(name)));
       renderings.clear();
       for (const worker of expired) worker.factsChanged();
       await workers.idle(expired);

@@ -146,20 +146,38 @@ export interface KeptVersions {
   /** `OldAnswers` by service, to judge a retry. */
   readonly answers?: Readonly<Record<string, unknown>>;
   /** The id of the last attempt whose own rollback left services out, and their names. */
-  readonly by?: { readonly attempt: string; readonly services: readonly string[] };
+  readonly by?: KeptBy | undefined;
+  /** The same for the parts of an offer that name their services. */
+  readonly byParts?: readonly KeptBy[];
+}
+
+interface KeptBy {
+  readonly attempt: string;
+  readonly services: readonly string[];
+}
+
+/** An offer, or a part of one, that has failed. */
+export interface FailedChange {
+  readonly hash: string;
+  readonly revision: number;
+  /** The controller's number for the offer; absent in files of earlier versions. */
+  readonly attempt?: number;
+  readonly failure: Failure;
+  /** The offered hash of each service that it would have changed. Absent in files before version 0.4. */
+  readonly services?: Readonly<Record<string, string>>;
 }
 
 /** What the converger knows about this host. The file is replaced as a whole, so it is always consistent. */
 export interface ConvergeState {
   readonly format: 1;
-  readonly running: { readonly hash: string; readonly revision: number } | null;
-  readonly failed: {
+  readonly running: {
     readonly hash: string;
     readonly revision: number;
-    /** The controller's number for the offer; absent in files of earlier versions. */
-    readonly attempt?: number;
-    readonly failure: Failure;
+    /** The revision that last changed a service, if that is an earlier one. */
+    readonly since?: Readonly<Record<string, number>>;
   } | null;
+  /** The newest failure. Those of other services are inside it, so that version 0.3 ends all of them with it. */
+  readonly failed: (FailedChange & { readonly earlier?: readonly FailedChange[] }) | null;
   /** The manifest in force. It is rendered again when members change. */
   readonly manifest: Manifest | null;
   readonly services: readonly ServiceInForce[];
@@ -177,7 +195,7 @@ export interface ConvergeState {
   readonly drained: readonly string[];
   /** Services that operators stopped. Absent: none. */
   readonly stopped?: readonly string[];
-  /** Absent: nothing. It ends when a revision succeeds. */
+  /** Absent: nothing. It ends for a service when a revision of that service succeeds. */
   readonly kept?: KeptVersions | undefined;
   /** Services that version 0.2 put in `stopped`, because their change failed after a task. Absent: none. */
   readonly keptOut?: readonly string[];
@@ -195,7 +213,7 @@ export interface ConvergeState {
   readonly recalled?: readonly ServiceStatus[] | undefined;
   /** Id of the last finished attempt. If its files still exist, they only have to be deleted. */
   readonly endedAttempt: string;
-  /** The same for the attempts of workers, by service. Absent: none. */
+  /** The same for the attempts of workers and parts, by the name of their journal. Absent: none. */
   readonly endedChanges?: Readonly<Record<string, string>>;
 }
 

@@ -27,7 +27,7 @@ export interface PortUser {
 
 /**
  * Throws a StepError if a service that will change needs a port that another service of the manifest also
- * needs, or that another process uses. `services`: all of the manifest, in their order.
+ * needs, or that another process uses. `services`: all of the node, in the order of their changes.
  */
 export async function refuseTakenPorts(
   service: RenderedService,

@@ -1,4 +1,4 @@
-import { type NodeReport, redactTexts } from '@shoal/common';
+import { type NodeReport, redactTexts, type ServiceChangeState } from '@shoal/common';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Progress } from '../context/progress.js';
@@ -8,6 +8,8 @@ import type { FollowWatch } from '../follow/follow-watch.js';
 import type { ConvergeLoop } from '../loop/converge-loop.js';
 import type { ScheduledRetry } from '../loop/retry-schedule.js';
 import type { Encryption } from '../model/encryption.js';
+import { failureOf, failuresOf } from '../model/failures.js';
+import { hashIn, namesIn, union } from '../model/part.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 
 /** The parts that know something for the report. */
@@ -29,10 +31,18 @@ const names = { converging: 'CONVERGING', gating: 'GATING', undoing: 'UNDOING' }
 export function buildReport(deps: ReportDeps): NodeReport {
   const { host, secrets, progress, loop, watcher, drains, drift, follow, supply } = deps;
   const { running, failed, evidence = [], services, recalled } = host.state.current;
-  const { awaits, completes, lastOffer, postponed } = loop;
+  const {
+    awaits,
+    isBusy,
+    lastOffer,
+    postponed: [postponed],
+  } = loop;
   // With work waiting, the node isn't idle: that work may replace what is running.
-  const phase = progress.current?.phase ?? (awaits !== undefined || completes ? 'converging' : 'idle');
-  const lastFailed = failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
+  const phase = progress.current?.phase ?? (isBusy ? 'converging' : 'idle');
+  const changes = serviceChanges(deps);
+  const lastFailed = lastOffer?.parts?.length
+    ? changes.some(({ service = '', failedHash }) => failedHash === hashIn(lastOffer.manifest, service))
+    : failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
   const certificates = follow.certificates.map(({ service, path, expiresAt }) => ({
     service,
     path,
@@ -54,11 +64,36 @@ export function buildReport(deps: ReportDeps): NodeReport {
     draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],
     ...(drains.extraTimeMs > 0 && { extraTimeMs: drains.extraTimeMs }),
     retry: postponed === undefined ? null : retryOf(postponed),
+    changes: { services: changes },
     drifts: { found: drift.report() },
     certificates: { found: certificates },
     supply: supply.report(),
   };
   return redactTexts(report, secrets.redactor);
+}
+
+function serviceChanges({ host, loop, progress, drains }: ReportDeps): ServiceChangeState[] {
+  const state = host.state.current;
+  const { changing, postponed, lastOffer } = loop;
+  const failures = failuresOf(state).map(({ services }) => Object.keys(services));
+  return union(namesIn(state.manifest), changing, ...failures).map((service) => {
+    const phase = progress.phaseOf(service) ?? (changing.includes(service) ? 'converging' : undefined);
+    const failed = failureOf(service, state);
+    const retry = postponed.find(({ changes }) => changes.includes(service));
+    return {
+      service,
+      runningHash: hashIn(state.manifest, service),
+      state: phase ? names[phase] : 'IDLE',
+      ...(phase && { extraTimeMs: drains.extraTimeOf(service) }),
+      ...(retry && { retry: retryOf(retry) }),
+      ...(failed && {
+        failedHash: failed.services[service] || hashIn((lastOffer ?? state).manifest, service),
+        failedRevision: failed.revision,
+        failedAttempt: failed.attempt ?? 0,
+        failure: failed.failure,
+      }),
+    };
+  });
 }
 
 function retryOf({ failure, attempt, nextAt }: ScheduledRetry): NonNullable<NodeReport['retry']> {

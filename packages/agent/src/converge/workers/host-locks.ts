@@ -6,13 +6,16 @@ import { Lock } from './lock.js';
 
 // Locks are taken in this order, so they can't deadlock:
 //
-// 1. The loop, which applies one revision at a time. Only revisions claim ports, paths and units.
-// 2. Workers. Only a revision reserves more than one.
+// 1. The loop, which gives a service to one part of an offer at a time. Only parts claim ports, paths and units.
+// 2. Workers. A part reserves those of its own services first. It then waits only briefly for any other.
 // 3. One of the locks below, or a slot, for the time of one step.
 // 4. systemd's reload, or the state file.
 
-/** How many services run a step at once, apart from pool updates and rollbacks. */
+/** How many services run a command, download or unpack at once, apart from pool updates and rollbacks. */
 export const slots: number = 4;
+
+/** Other steps are quick or only wait. A restart must not queue behind builds while its requests are held. */
+const heavySteps: readonly RenderedStep['type'][] = ['exec', 'download', 'archive'];
 
 /** What the services of a host share. */
 export class HostLocks {
@@ -38,8 +41,7 @@ export class HostLocks {
     work: () => Promise<T>,
     { needsSlot = false, signals }: { readonly needsSlot?: boolean; readonly signals?: AttemptSignals } = {},
   ): Promise<T> {
-    // A wait step may be waiting for another service.
-    const lock = this.#byType[type] ?? (needsSlot && type !== 'wait' ? this.#slots : undefined);
+    const lock = this.#byType[type] ?? (needsSlot && heavySteps.includes(type) ? this.#slots : undefined);
     if (lock === undefined) return work();
     if (!(await lock.acquire(signals?.wakes)) && signals) throwIfStopped(signals);
     try {

@@ -10,6 +10,7 @@ import {
   openText,
   type Redactor,
   readIfExists,
+  SerialQueue,
   ShoalError,
   sealText,
 } from '@shoal/common';
@@ -51,6 +52,7 @@ export class SecretStore {
   #redactor: Redactor = noRedactor;
   #keyRedactor: Redactor = noRedactor;
   #saved = '';
+  readonly #saves = new SerialQueue();
   #isLoaded = false;
 
   /** `dataDir`: the agent's. Nothing is read before `load`. */
@@ -140,7 +142,11 @@ export class SecretStore {
   }
 
   /** Saved when it resolves. */
-  async save(): Promise<void> {
+  save(): Promise<void> {
+    return this.#saves.run(() => this.#save());
+  }
+
+  async #save(): Promise<void> {
     const ids = [...this.#values.keys()].sort().join();
     if (ids === this.#saved) return;
     const { sealing } = this.#known();
