@@ -30,7 +30,7 @@ export function healthFacts({ health }: AgentConfig, address: string): HealthFac
 /** What this node gossips about itself. */
 export function gossipFacts({ node, identity, lease, converger, releases }: AgentModules): NodeFacts {
   const { manifest } = converger.inForce();
-  const { runningRevision, services } = converger.report();
+  const { runningHash, runningRevision, services } = converger.report();
   const { tier, state, expiresAt, trustedTime } = lease.summary;
   return {
     clusterId: identity.current?.clusterId ?? standaloneClusterId,
@@ -39,6 +39,7 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
     tier,
     lease: { state, leftMs: (expiresAt ?? trustedTime) - trustedTime },
     revision: Number(runningRevision ?? 0),
+    mix: converger.hasParts ? runningHash : undefined,
     services: (services ?? []).map(({ service = '', health = '' }) => ({ name: service, health })),
     pooled: (manifest?.services ?? [])
       .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)

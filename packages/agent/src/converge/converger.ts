@@ -92,6 +92,8 @@ export interface Converger {
     Partial<Pick<ConvergeState, 'pools' | 'ports' | 'isLost'>>;
   /** The highest revision that was offered since the agent started, even if it was rolled back. */
   readonly newestOffered?: Manifest | undefined;
+  /** Whether the last offer had parts. */
+  readonly hasParts?: boolean;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
   observed(): readonly ObservedService[];

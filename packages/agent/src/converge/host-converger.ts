@@ -135,6 +135,10 @@ export class HostConverger implements Converger {
     loop.offer({ manifest, hash: acceptedHash, retryFailed, attempt, parts, ...judged });
   }
 
+  get hasParts(): boolean {
+    return Boolean(this.#deps.loop.lastOffer?.parts?.length);
+  }
+
   supply(supply: CredentialBundle): void {
     this.#deps.supply.accept(supply);
   }

@@ -53,7 +53,7 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
     const own = {
       rev,
       ...versionTag(new Map([['shop', rev]])),
-      ...(phase && phaseTag(new Map([['shop', phase]]))),
+      ...(phase && phaseTag(new Map([['shop', phase]]), 1)),
     };
     return { ...member, tags: { ...member.tags, ...own } };
   };

@@ -13,14 +13,15 @@ type Tags = Readonly<Record<string, string>>;
 export type ReleasePhase = (typeof phases)[number];
 const phases = ['draining', 'finishing', 'restarting', 'changing'] as const;
 
-/** More would push the node's services out of its tags. */
-const mostEntries = 5;
-
-/** The tag `chg`: the phases of the services that changed last. None without phases. */
-export function phaseTag(services: ReadonlyMap<string, ReleasePhase>): Tags {
-  const entries = [...services].map(([service, phase]) => keyOf(service) + phase.charAt(0));
+/** The tag `chg`: the phases of at most so many services. Held requests matter most, then drains. None without phases. */
+export function phaseTag(services: ReadonlyMap<string, ReleasePhase>, mostEntries: number): Tags {
+  const entries = [...services]
+    .toSorted(([, a], [, b]) => urgency[a] - urgency[b])
+    .map(([service, phase]) => keyOf(service) + phase.charAt(0));
   return entries.length === 0 ? {} : { chg: entries.slice(-mostEntries).join() };
 }
+
+const urgency = { changing: 0, draining: 1, finishing: 2, restarting: 3 } as const;
 
 export function phaseOf(tags: Tags, service: string): ReleasePhase | undefined {
   const mark = entryOf(tags['chg'], service);
@@ -38,13 +39,23 @@ export function versionTag(versions: ReadonlyMap<string, string>): Tags {
   return entries.length === 0 ? {} : { rel: entries.join() };
 }
 
+/** The tag `mix`. While rollouts run side by side, nodes with the same `rev` can have different versions. */
+export function mixTag(hash: string | undefined): Tags {
+  return hash ? { mix: hash.slice(0, 4) } : {};
+}
+
+/** Members with the same result have the same version of each service, apart from overrides. */
+export function revisionIdOf({ rev, mix = '' }: Tags): string {
+  return `${rev} ${mix}`.trim();
+}
+
 /** Undefined if the agent is older, or the tag didn't fit. */
 export function versionOf(tags: Tags, service: string): string | undefined {
   return entryOf(tags['rel'], service);
 }
 
 /** The tag `hold` of a load balancer's node: for each service that asks for it, whether its requests are held. */
-export function holdTag(answers: ReadonlyMap<string, boolean>): Tags {
+export function holdTag(answers: ReadonlyMap<string, boolean>, mostEntries: number): Tags {
   const entries = [...answers].map(([service, isHeld]) => keyOf(service) + Number(isHeld));
   return { hold: entries.slice(0, mostEntries).join() };
 }

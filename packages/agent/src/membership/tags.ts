@@ -11,7 +11,7 @@ import {
 } from '@shoal/common';
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 import { refusedTag } from './refused-tag.js';
-import { holdTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
+import { holdTag, isHolding, mixTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
 
 /** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
 export type LeaveTags = { readonly next: string } | { readonly removed: '1' };
@@ -25,6 +25,8 @@ export interface NodeFacts {
   /** State of its lease, and the remaining time, milliseconds. */
   readonly lease: { readonly state: LeaseState; readonly leftMs: number };
   readonly revision: number;
+  /** The running hash, if the last offer had parts. */
+  readonly mix?: string | undefined;
   /** Service name to health. */
   readonly services: readonly { readonly name: string; readonly health: string }[];
   /** Services that other nodes look for. They come first if not all fit. Default: none. */
@@ -53,13 +55,28 @@ type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
- * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel` and `hold` (see release-tags.ts),
+ * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel`, `mix` and `hold` (see release-tags.ts),
  * `drain` as `web,api` or `*` if anything drains,
  * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
  * `+3`. If that isn't enough, the site's name is cut.
  */
 export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
+  const { phases = new Map(), holdAnswers = new Map() } = facts;
+  const held = [...phases.values()].filter(isHolding).length;
+  const wanted = Math.min(releaseEntries.most, Math.max(phases.size, holdAnswers.size));
+  for (let entries = wanted; entries > releaseEntries.least; entries -= 1) {
+    const tags = tagsWith(facts, entries, limit);
+    // Only held requests are worth pushing services out of `svc`.
+    if (!(allServicesTag in tags) || (entries <= held && 'chg' in tags)) return tags;
+  }
+  return tagsWith(facts, releaseEntries.least, limit);
+}
+
+/** How many entries `chg` and `hold` have room for. */
+const releaseEntries = { least: 5, most: 24 } as const;
+
+function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
   const { draining = [], pooled = [] } = facts;
   const base = {
     role: 'agent',
@@ -69,11 +86,12 @@ export function nodeTags(facts: NodeFacts, limit: number = maxTagBytes): Tags {
     tier: facts.tier,
     lease: leaseTag(facts.lease.state, facts.lease.leftMs),
     rev: String(facts.revision),
+    ...mixTag(facts.mix),
     ...primaryTag(facts.primaries ?? []),
     ...refusedTag(facts.refused ?? []),
     ...(facts.surges && surgeTag(facts.surges)),
-    ...(facts.phases && phaseTag(facts.phases)),
-    ...(facts.holdAnswers && holdTag(facts.holdAnswers)),
+    ...(facts.phases && phaseTag(facts.phases, entries)),
+    ...(facts.holdAnswers && holdTag(facts.holdAnswers, entries)),
     ...facts.leaveTags,
   };
   const services = facts.services.map(({ name, health }) => ({

@@ -26,7 +26,8 @@ export async function changeHost(
     if (step.type === 'service') watcher.changing(service.name);
     return applyStep(step, { ...context, signal, isJudged: validations.isFresh(service, step.id, journal) });
   };
-  const text = await locks.forStep(step.type, apply, { ...triggers[trigger], signals });
+  const needsSlot = triggers[trigger].needsSlot === true && !attempt.drains.phases.isHeld(service.name);
+  const text = await locks.forStep(step.type, apply, { needsSlot, signals });
   await verify(step, service, attempt);
   progress.event(service.name, step.id, 'done', text);
 }

@@ -260,7 +260,11 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
       clock: systemClock,
     },
     secrets: noEncryption,
-    logger: createLogger({ name: 'test', level: 'silent' }),
+    logger: Object.assign(createLogger({ name: 'test', level: 'silent' }), {
+      error: (fields: unknown) => void settled.push(fields),
+    }),
+    listener: { reportChanged: () => {} },
+    progress: { endRevision: () => {} },
     workers: { of: () => assert.fail('no journal is left'), idle: async () => {} },
     supply: { withExpired: () => [] },
     attempts: {
@@ -271,7 +275,8 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
       resume: () => Promise.reject(new Error('not asked for')),
     },
     updates: { complete: async () => {}, replaceExpired: async () => {} },
-    afterAttempt: async (outcome) => void settled.push(outcome),
+    cleanUp: async () => {},
+    reportRetry: () => assert.fail('nothing is retried'),
   });
   const manifest = manifestOf(1);
   loop.offer({ manifest, hash: 'h', retryFailed: false, attempt: 1 });
@@ -279,8 +284,8 @@ t.test('what goes wrong beside the steps leaves nobody waiting', async (t) => {
   loop.offer({ manifest, hash: 'i', retryFailed: false, attempt: 2 });
   t.equal(loop.awaits, 'i', 'what comes next is known while something else is under way');
   go();
-  await until('the end', () => settled.length === 2);
-  t.match(settled, [{ kind: 'failed', failure: { message: /the disk went away/, undone: false } }]);
+  await until('the end', () => loop.processedAttempt === 2 && !loop.isBusy);
+  t.match(settled, Array(2).fill({ err: { message: /the disk went away/ } }));
   t.equal(loop.awaits, undefined);
   await loop.stop();
 });

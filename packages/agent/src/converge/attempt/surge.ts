@@ -16,7 +16,7 @@ export async function needsSurge(
   attempt: AttemptContext,
 ): Promise<boolean> {
   if (drain?.surge === undefined || attempt.drains.isAsked(name)) return false;
-  return !(await isServedElsewhere(name, drain, attempt));
+  return !(await isServedElsewhere(name, drain, attempt)) && attempt.drains.reserveSurge(name);
 }
 
 /**

@@ -4,6 +4,9 @@ import { ReleasePhases } from './release-phases.js';
 /** Means all services of the node. */
 export const everyService = '*';
 
+/** More second copies wouldn't fit into the node's tags. */
+const mostSurges = 10;
+
 /**
  * The services of this node that load balancers shouldn't use, because an attempt will interrupt them, an
  * operator drained them, or their version was refused. All are announced with the gossip tag `drain`.
@@ -12,6 +15,7 @@ export class Drains {
   readonly phases: ReleasePhases;
   readonly #changing = new Set<string>();
   readonly #surges = new Map<string, SurgePorts>();
+  readonly #surging = new Set<string>();
   readonly #changed: () => void;
   readonly #findStandby: () => readonly string[];
   readonly #trusted = new Set<string>();
@@ -92,10 +96,17 @@ export class Drains {
     return this.#surges;
   }
 
+  /** Reserves room for a second copy until it stops. False: there is none. */
+  reserveSurge(service: string): boolean {
+    if (this.#surging.size < mostSurges) this.#surging.add(service);
+    return this.#surging.has(service);
+  }
+
   /** Announces a service's second copy. Undefined: it is about to stop. */
   surge(service: string, ports: SurgePorts | undefined): void {
     if (ports === undefined) this.#surges.delete(service);
     else this.#surges.set(service, ports);
+    this.#surging[ports ? 'add' : 'delete'](service);
     this.#changed();
   }
 
@@ -116,6 +127,7 @@ export class Drains {
   /** The service's attempt has ended. */
   forget(service: string): void {
     this.#extraTimeMs.delete(service);
+    this.#surging.delete(service);
     this.phases.end(service);
     if (this.#surges.has(service)) this.surge(service, undefined);
     this.end(service);

@@ -1,5 +1,5 @@
 import t from 'tap';
-import type { ReleasePhase } from '../../membership/release-tags.js';
+import { holdsRequests, phaseOf, type ReleasePhase } from '../../membership/release-tags.js';
 import { maxTagBytes, type NodeFacts, nodeTags } from '../../membership/tags.js';
 import { templateMember } from '../template/context.js';
 import { askLevel, askLevels, assetSources, type Instance } from './release-routing.js';
@@ -26,6 +26,12 @@ t.test('load balancers only ask during a release', async (t) => {
     ['another service has changed', 'none', a, node('b', { revision: 2 })],
     ['an override', 'none', a, node('b', { versions })],
     ['two versions', 'assets', a, node('b', { revision: 2, versions })],
+    [
+      'two versions beside a later rollout',
+      'assets',
+      node('a', { mix: '1234' }),
+      node('b', { mix: 'abcd', versions }),
+    ],
     ['an unknown version', 'assets', a, node('b', { revision: 2, versions: undefined })],
     ['one of two changes', 'assets', a, node('b', inPhase('changing'))],
     ['the only one changes', 'none', node('b', inPhase('changing'))],
@@ -52,6 +58,33 @@ t.test('assets come from the pool, and from instances that drain for a change', 
     'before its rehearsal',
   );
 });
+
+t.test(
+  'ten releases at once are all announced, and held requests come first if there is no room',
+  async (t) => {
+    const tagsOf = (count: number, phaseAt: (at: number) => ReleasePhase) => {
+      const names = Array.from({ length: count }, (_, at) => `shop-${at}`);
+      const { tags } = node('a', {
+        mix: 'abcd',
+        services: [...names, 'lb'].map((name) => ({ name, health: 'healthy' })),
+        phases: new Map(names.map((name, at) => [name, phaseAt(at)])),
+        draining: names.filter((_, at) => phaseAt(at) === 'draining'),
+        holdAnswers: new Map(
+          names.filter((_, at) => phaseAt(at) === 'restarting').map((name) => [name, true]),
+        ),
+      });
+      return names.slice(0, 10).map((name) => [phaseOf(tags, name), holdsRequests(tags, name)]);
+    };
+    t.strictSame(
+      tagsOf(10, () => 'draining'),
+      Array(10).fill(['draining', undefined]),
+    );
+    t.strictSame(
+      tagsOf(40, (at) => (at < 10 ? 'restarting' : 'changing')),
+      Array(10).fill(['restarting', true]),
+    );
+  },
+);
 
 t.test('the tags of a release never exceed the limit', async (t) => {
   const names = Array.from({ length: 200 }, (_, at) => `service-${at}`);

@@ -1,7 +1,13 @@
 import { hasSurge, servingMembers, type TemplateMember, withSurges } from '@shoal/common';
 import type { PoolMember } from '../../membership/pool.js';
 import { runsRefused } from '../../membership/refused-tag.js';
-import { isHolding, phaseOf, type ReleasePhase, versionOf } from '../../membership/release-tags.js';
+import {
+  isHolding,
+  phaseOf,
+  type ReleasePhase,
+  revisionIdOf,
+  versionOf,
+} from '../../membership/release-tags.js';
 
 export type Instance = TemplateMember & PoolMember;
 
@@ -37,7 +43,7 @@ export function askLevel(members: readonly Instance[], service: string): number 
   const areSeveral = running.length > 1 || running.some(hasSurge);
   const isChanging = running.some((one) => livePhase(one, service) !== undefined);
   // At the same revision, only overrides make versions differ, and those last.
-  const revisions = new Set(running.map(({ tags }) => tags['rev']));
+  const revisions = new Set(running.map(({ tags }) => revisionIdOf(tags)));
   const isMixed = revisions.size > 1 && new Set(running.map((one) => versionId(one, service))).size > 1;
   return areSeveral && (isChanging || isMixed) ? askLevels.assets : askLevels.none;
 }
@@ -60,5 +66,5 @@ export function assetSources(members: readonly Instance[], service: string, port
 }
 
 function versionId({ tags }: Instance, service: string): string {
-  return versionOf(tags, service) ?? `revision ${tags['rev']}`;
+  return versionOf(tags, service) ?? `revision ${revisionIdOf(tags)}`;
 }

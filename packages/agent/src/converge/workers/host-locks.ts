@@ -11,11 +11,8 @@ import { Lock } from './lock.js';
 // 3. One of the locks below, or a slot, for the time of one step.
 // 4. systemd's reload, or the state file.
 
-/** How many services run a command, download or unpack at once, apart from pool updates and rollbacks. */
+/** How many services run a step at once, apart from pool updates, rollbacks, and services whose requests are held. */
 export const slots: number = 4;
-
-/** Other steps are quick or only wait. A restart must not queue behind builds while its requests are held. */
-const heavySteps: readonly RenderedStep['type'][] = ['exec', 'download', 'archive'];
 
 /** What the services of a host share. */
 export class HostLocks {
@@ -41,7 +38,8 @@ export class HostLocks {
     work: () => Promise<T>,
     { needsSlot = false, signals }: { readonly needsSlot?: boolean; readonly signals?: AttemptSignals } = {},
   ): Promise<T> {
-    const lock = this.#byType[type] ?? (needsSlot && heavySteps.includes(type) ? this.#slots : undefined);
+    // A wait step may be waiting for another service.
+    const lock = this.#byType[type] ?? (needsSlot && type !== 'wait' ? this.#slots : undefined);
     if (lock === undefined) return work();
     if (!(await lock.acquire(signals?.wakes)) && signals) throwIfStopped(signals);
     try {

@@ -100,7 +100,7 @@ t.test("a hold and a second copy keep the clients' connections", { skip }, async
   await follow(nodes('a', 'a', surgeTag(new Map([['gateway', { port: 18401, replaces: 18400 }]]))));
   t.equal(await reached(), 'copy');
   t.equal(questions.length, 0);
-  await follow(nodes('a', '', phaseTag(new Map([['gateway', 'restarting']]))));
+  await follow(nodes('a', '', phaseTag(new Map([['gateway', 'restarting']]), 1)));
   t.equal(await reached(), 'a');
   t.equal(questions.length, 40, 'the agent is asked once about each request');
   await follow(nodes('a'));

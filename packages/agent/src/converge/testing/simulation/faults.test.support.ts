@@ -40,6 +40,14 @@ export const triggers: Readonly<Record<string, Trigger>> = {
     begin: (host) => host.offer(manifestOf(1, db('1'), app('1'), lb('1'))),
     runs: ['restart app'],
   },
+  'three parts, of which one fails': {
+    begin: (host) => {
+      host.revise(db('2'), app('1'), lb('1'));
+      host.release(app('2', '2'));
+      host.release(lb('bad'));
+    },
+    runs: ['restart db', 'migrate app', 'restart app', 'reload lb'],
+  },
   pool: { begin: (host) => host.changePeers({ two: 'db:h' }), runs: ['reload lb'] },
   members: {
     begin: (host) => host.changePeers({ two: 'db:h,witness:h' }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { hasCode, type ManifestService, manifestHash } from '@shoal/common';
+import { hasCode, type ManifestService, manifestHash, serviceHash } from '@shoal/common';
 import type { Failure } from '../../model/state.js';
 import type { Action, SimulatedHost } from './simulated-host.test.support.js';
 
@@ -19,8 +19,11 @@ export async function settle(host: SimulatedHost): Promise<string[]> {
 
 /** Whether the node reports a rollback that has failed itself. Its services may then be in any state. */
 export function hasFailedRollback({ converger }: SimulatedHost): boolean {
-  const { failure } = converger.report();
-  return !!failure && (!!failure.rollbackFailure || hasCode(failure as Failure, 'rollback-failed'));
+  const report = converger.report();
+  return [report, ...(report.changes?.services ?? [])].some(
+    ({ failure }) =>
+      !!failure && (!!failure.rollbackFailure || hasCode(failure as Failure, 'rollback-failed')),
+  );
 }
 
 /** What is wrong with taking this action now. */
@@ -44,9 +47,13 @@ function* wrongAtRest(host: SimulatedHost): Generator<string> {
   const { manifest, kept, stopped = [] } = converger.inForce();
   if (state !== 'IDLE' && state !== 'FAILED') return yield `it stays ${state}`;
   const hashes = manifests.map((one) => manifestHash(one));
-  if ((state === 'IDLE' ? runningHash : failedHash) !== hashes.at(-1)) yield 'the last offer has no outcome';
+  const hasFailedPart = state === 'FAILED' && host.parts.length > 0;
+  if (hasFailedPart) yield* withoutOutcome(host);
+  else if ((state === 'IDLE' ? runningHash : failedHash) !== hashes.at(-1))
+    yield 'the last offer has no outcome';
   if (manifest && runningHash !== manifestHash(manifest)) yield 'it reports another manifest than it has';
-  if (manifest && !kept && !hashes.includes(runningHash)) yield 'it runs a mix of revisions';
+  if (manifest && !kept && !hasFailedPart && !hashes.includes(runningHash))
+    yield 'it runs a mix of revisions';
   const schemas = machine.migrations.filter(({ result }) => result === 'success').map(({ schema }) => schema);
   const ids = machine.migrations.map(({ id }) => id);
   if ([schemas, ids].some((all) => new Set(all).size < all.length)) yield 'a migration ran twice';
@@ -59,6 +66,14 @@ function* wrongAtRest(host: SimulatedHost): Generator<string> {
   for (const service of services) yield* halfChanged(host, service);
   for (const [name, unit] of machine.units)
     if (unit.state === 'active' && !services.some((one) => one.name === name)) yield `${name} still runs`;
+}
+
+function* withoutOutcome({ converger, manifests }: SimulatedHost): Generator<string> {
+  for (const entry of manifests.at(-1)?.services ?? []) {
+    const { runningHash, failedHash } =
+      converger.report().changes?.services?.find(({ service }) => service === entry.name) ?? {};
+    if (![runningHash, failedHash].includes(serviceHash(entry))) yield `${entry.name} has no outcome`;
+  }
 }
 
 function* halfChanged(host: SimulatedHost, { name, params, steps }: ManifestService): Generator<string> {

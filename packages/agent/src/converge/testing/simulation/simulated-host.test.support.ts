@@ -1,9 +1,11 @@
 import {
   createLogger,
+  type GatePolicy,
   type Manifest,
   type ManifestService,
   type MemberView,
   manifestHash,
+  type OfferPart,
   surgeTag,
 } from '@shoal/common';
 import { systemClock } from '../../../host/clock.js';
@@ -42,6 +44,9 @@ export class SimulatedHost {
   certificate: KeyPair = issued;
   /** All that were offered. */
   readonly manifests: Manifest[] = [];
+  /** Of the last offer. */
+  parts: readonly OfferPart[] = [];
+  #gate: GatePolicy = {};
   readonly actions: Action[] = [];
   /** Actions and events with their times, for people. */
   readonly trace: string[] = [];
@@ -69,6 +74,7 @@ export class SimulatedHost {
     if (from === undefined) return;
     this.peers = { ...from.peers };
     this.manifests = [...from.manifests];
+    this.parts = from.parts;
     this.#runs = structuredClone(from.#runs);
   }
 
@@ -109,7 +115,23 @@ export class SimulatedHost {
     this.offer(manifestOf(this.manifests.length + 1, ...services));
   }
 
-  offer(manifest: Manifest): void {
+  /** Offers a service as a part of its own, beside the parts of the last offer. */
+  release(service: ManifestService, more: Pick<OfferPart, 'revision' | 'gate'> = {}): void {
+    const { services = [], revision = 0 } = this.manifests.at(-1) ?? {};
+    const attempt = this.manifests.length + 1;
+    const rest: OfferPart = { revision, attempt: attempt - 1, gate: { observeMs: 500 } };
+    const others = (this.parts.length > 0 ? this.parts : [rest]).filter(
+      (one) => !one.services?.includes(service.name),
+    );
+    const gate = { observeMs: 500, ...more.gate };
+    const parts = [...others, { services: [service.name], revision: attempt, attempt, ...more, gate }];
+    const entries = new Map([...services, service].map((one) => [one.name, one]));
+    this.offer(manifestOf(Math.max(...parts.map((one) => Number(one.revision))), ...entries.values()), parts);
+  }
+
+  offer(manifest: Manifest, parts: readonly OfferPart[] = [], gate: GatePolicy = {}): void {
+    this.parts = parts;
+    this.#gate = gate;
     this.note(`OFFERED revision ${manifest.revision}`);
     this.manifests.push(manifest);
     this.#sendManifest();
@@ -178,7 +200,12 @@ export class SimulatedHost {
 
   #sendManifest(): void {
     const manifest = this.manifests.at(-1);
-    const options = { retryFailed: false, attempt: this.manifests.length, gate: { observeMs: 500 } };
+    const options = {
+      retryFailed: false,
+      attempt: this.manifests.length,
+      gate: { observeMs: 500, ...this.#gate },
+      parts: this.parts,
+    };
     if (manifest) this.converger.offer(manifest, manifestHash(manifest), options);
   }
 
