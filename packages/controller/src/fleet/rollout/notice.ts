@@ -11,7 +11,7 @@ import {
 } from '@shoal/common';
 import { canAccept } from './after-task.js';
 import { nodeNames } from './node-names.js';
-import { requestWords } from './requests.js';
+import { requestWords, restoreCommand } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
 
 type Words = Pick<Notice, 'text' | 'actions'>;
@@ -106,11 +106,11 @@ function action(
   return { code: `rollout-${what}`, text, command, link: `/rollouts/${revision}` };
 }
 
-function restoreAction(revision: number, text: string): NoticeAction {
+function restoreAction(state: RolloutState, revision: number, text: string): NoticeAction {
   return {
     code: 'revision-restore',
     text,
-    command: `shoal revision restore ${revision}`,
+    command: restoreCommand(state, revision),
     link: `/revisions/${revision}`,
   };
 }
@@ -229,12 +229,12 @@ function endWords(state: RolloutState, newest: number): Words {
   const canUndo = migrated.length === 0 && !undone && (left.length > 0 || stuck.length > 0);
   return words(
     isOld
-      ? [restoreAction(revision, 'Apply this revision again')]
+      ? [restoreAction(state, revision, 'Apply this revision again')]
       : [
           ...(canAccept(state) ? [action(state, 'accept')] : []),
           ...(isRejected(state) || migrated.length > 0 ? [correctAction(revision)] : []),
           ...(migrated.length > 0
-            ? [restoreAction(state.from, 'Or, if the old version still works, restore it')]
+            ? [restoreAction(state, state.from, 'Or, if the old version still works, restore it')]
             : []),
           ...(canUndo ? [action(state, 'abort', 'Undo its changes')] : []),
           action(

@@ -31,10 +31,22 @@ export async function placeRollout(
     const all = [...new Set([...services, ...running.flatMap((one) => one.services ?? [])])].sort();
     return { state: { ...owning, services: all }, replaces: running };
   }
-  const isAlone = isWhole && !targets.hasExceptions && running.every((one) => covers(owning, one));
+  // The watch's restore starts from the revision that went bad.
+  const bad =
+    begun.policy.isUndo &&
+    current.findLast((one) => one.watch && sharedServices(one, owning).length > 0)?.revision;
+  const isAlone =
+    isWhole &&
+    (bad ?? head.active) === head.active &&
+    !targets.hasExceptions &&
+    running.every((one) => covers(owning, one));
   if (isAlone && begun.policy.only?.length !== 0) return { state: owning, replaces: running };
 
-  const state = { ...owning, from: await changes.before(services, begun.revision), isPartial: true } as const;
+  const state = {
+    ...owning,
+    from: bad ?? (await changes.before(services, begun.revision)),
+    isPartial: true,
+  } as const;
   const { replaces, behind, waits } = turnOf(state, running, limit);
   if (behind.length === 0) return { state, replaces };
   if (running.filter((one) => one.queued && !replaces.includes(one)).length >= longestQueue)

@@ -44,6 +44,12 @@ export function requestWords({ what, by, at }: RolloutRequestView): string {
   return `${by} ${done[what]} it at ${utcTime(at)}`;
 }
 
+/** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
+export function restoreCommand({ isPartial, policy, services = [] }: RolloutState, revision: number): string {
+  const names = policy.only ?? (isPartial ? services : []);
+  return `shoal revision restore ${revision}${names.map((name) => ` --service ${name}`).join('')}`;
+}
+
 function refuse(state: RolloutState, cause: ErrorReason, why: string, hint: string): ShoalError {
   const { revision, status, request } = state;
   const who = request === null ? '' : ` (${requestWords(request)})`;
@@ -215,7 +221,7 @@ function abort(before: RolloutState, state: RolloutState, observation: Observati
       before,
       'rollout-after-task',
       `a task of ${before.migrated.join(', ')} has begun to run, and the old version may not work after it`,
-      `${isEnded ? '' : 'To stop here: shoal rollout abort --keep. '}If you are sure that it works: shoal revision restore ${before.from}`,
+      `${isEnded ? '' : 'To stop here: shoal rollout abort --keep. '}If you are sure that it works: ${restoreCommand(before, before.from)}`,
     );
   if (isEnded && before.undone)
     throw refuse(

@@ -78,8 +78,7 @@ export class RolloutQueue {
   /** Later revisions contain the change of a rollout that has failed, and lack one that is retried. */
   async #correctSpec(): Promise<void> {
     const { rollouts, takeBack } = this.#deps;
-    const key = (): string =>
-      `${rollouts.wanted} ${rollouts.current.filter((one) => !isWanted(one) && one.status !== 'succeeded').map((one) => one.revision)}`;
+    const key = (): string => JSON.stringify([rollouts.head, rollouts.current.map(isWanted)]);
     if (this.#corrected === key()) return;
     if (rollouts.head.base !== undefined || rollouts.current.some(({ isPartial }) => isPartial)) {
       const services = await rollouts.changes.outdatedIn(rollouts.wanted);

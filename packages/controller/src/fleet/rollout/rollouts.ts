@@ -233,7 +233,7 @@ export class Rollouts {
   /** Starts a queued rollout. Its deadline counts from now. */
   async start(queued: RolloutState, replaces: readonly RolloutState[], at: number): Promise<void> {
     const { revision, policy, services = [], needs = [], startedAt } = queued;
-    const from = await this.changes.before(services, revision);
+    const from = policy.isUndo ? queued.from : await this.changes.before(services, revision);
     const state = {
       ...beginRollout({ revision, from, at, policy }),
       services,

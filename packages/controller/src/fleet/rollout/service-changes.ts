@@ -69,7 +69,10 @@ export class ServiceChanges {
       if (all.some((name) => !refused.includes(name)))
         services = all.filter((name) => !refused.includes(name));
     }
-    return { services, isWhole: all.every((name) => services.includes(name)) };
+    return {
+      services,
+      isWhole: [...all, ...(await this.#lagging())].every((name) => services.includes(name)),
+    };
   }
 
   /** The services that differ between two revisions. */
@@ -165,6 +168,15 @@ export class ServiceChanges {
         ...this.needs(theirs, [content]).filter((name) => own.includes(name)),
       ].join();
     return links(await manifests.content(failed.from)) !== links(await manifests.content(queued.revision));
+  }
+
+  /** The services whose last release some node isn't known to run yet. Undoing a whole revision there would undo that too. */
+  async #lagging(): Promise<string[]> {
+    const base = baseRevision(this.#rollouts.head);
+    const found: string[] = [];
+    for (const good of new Set(this.#deps.targets.all.map((target) => target.good)))
+      if (good > 0 && good < base) found.push(...(await this.between(good, base)));
+    return found;
   }
 
   #wantedOf(service: string): number {
