@@ -8,7 +8,7 @@ import { convergePaths } from '../context/paths.js';
 import type { RenderedAdopted, RenderedService } from '../model/rendered.js';
 import { StateFile } from '../model/state-file.js';
 import { notifyingFiles } from '../steps/service-action.js';
-import { manifestOf, startHost } from '../testing/harness.test.support.js';
+import { hostDirectory, manifestOf, startHost } from '../testing/harness.test.support.js';
 import { deleteSecretFiles } from './delete-secrets.js';
 import { keepEdits } from './edits.js';
 import { withWritten } from './written-files.js';
@@ -18,7 +18,7 @@ const read = (path: string) => readFileSync(path, 'utf8');
 
 /** A host, and a service without a process that writes `plain`, and a secret into `open` and `closed`. */
 async function scene(t: Test) {
-  const directory = t.testdir({ 'users-data': 'rows' });
+  const directory = hostDirectory(t, { 'users-data': 'rows' });
   const at = (name: string) => join(directory, name);
   const start = () => startHost(t, { dataDir: at('data'), driftIntervalMs: 50 });
   let host = await start();
