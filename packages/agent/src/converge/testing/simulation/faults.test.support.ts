@@ -55,6 +55,13 @@ export const triggers: Readonly<Record<string, Trigger>> = {
   reload: { begin: command('lb', 'reload'), runs: ['reload lb'] },
   stop: { begin: command('app', 'stop'), runs: ['stop app'] },
   start: { prepare: command('app', 'stop'), begin: command('app', 'start'), runs: ['start app'] },
+  'restart beside a revision': {
+    begin: (host) => {
+      host.revise(db('1'), app('2'), lb('1'));
+      setTimeout(() => command('db', 'restart')(host), 100);
+    },
+    runs: ['restart db', 'restart app'],
+  },
   repair: {
     prepare: repairing,
     begin: (host) => {
@@ -83,7 +90,7 @@ export interface Run {
 }
 
 /** A host that is ready for the trigger. */
-export async function prepare(trigger: Trigger): Promise<SimulatedHost> {
+export async function prepare(trigger: Pick<Trigger, 'prepare'>): Promise<SimulatedHost> {
   const host = new SimulatedHost();
   await host.play(async () => {
     for (const step of [revise(db('1'), app('1'), lb('1')), trigger.prepare]) {

@@ -32,7 +32,7 @@ export function* wrongAction(host: SimulatedHost, { name, kind }: Action): Gener
   if (verb.endsWith('start') && service.startsWith('app') && machine.filesOf('app').conf !== machine.schema)
     yield `${name} for schema ${machine.filesOf('app').conf}, but the data has ${machine.schema}`;
   if (verb !== 'restart' || !machine.units.get(service)?.isHealthy) return;
-  const isServedElsewhere = Object.values(host.peers).some((tag) => tag.includes(`${service}:h`));
+  const isServedElsewhere = Object.values(host.peers).some((tag) => tag.split(',').includes(`${service}:h`));
   if (isServedElsewhere && !converger.draining().includes(service)) yield `${name} without a drain`;
   const last = actions.findLast((action) => /^end of (hand-over|restart) db/.test(action.name));
   if (service === 'db' && last?.name !== 'end of hand-over db') yield `${name} without a hand-over`;
@@ -75,7 +75,8 @@ function* halfChanged(host: SimulatedHost, { name, params, steps }: ManifestServ
     yield `${name} lacks its build`;
   const [pool, certificate = '', copy] = files.conf?.split(' ') ?? [];
   const pooled = { lb: 'app', db: 'witness' }[name];
-  if (pooled && pool !== serving(host, pooled)) yield `${name} has the members "${pool}"`;
+  // A pool never becomes empty.
+  if (pooled && pool !== (serving(host, pooled) || pool)) yield `${name} has the members "${pool}"`;
   if (copy) yield `${name} still uses a copy`;
   if (name === 'lb' && !machine.disk.text(certificate)?.includes(host.certificate.chain.trim()))
     yield 'lb lacks the newest certificate';

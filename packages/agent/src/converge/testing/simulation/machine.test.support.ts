@@ -73,7 +73,13 @@ export class Machine {
       case 'apt-cache':
         return {
           code: 0,
-          lines: args.flatMap((name) => [`${name}:`, '  Candidate: 2', '     2 500', '     1 500']),
+          lines: args.flatMap((name) => [
+            `${name}:`,
+            '  Candidate: 2',
+            '     2 500',
+            '     1 500',
+            '     bad 500',
+          ]),
         };
       case 'dpkg-query':
         return { code: this.packages.has(last) ? 0 : 1, lines: [`installed ${this.packages.get(last)}`] };

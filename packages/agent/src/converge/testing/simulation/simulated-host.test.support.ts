@@ -89,6 +89,8 @@ export class SimulatedHost {
       if (this.process.isKilled) {
         this.process.respawn();
         this.#startAgent();
+        // It takes requests only once it has started.
+        await this.process.advance();
       } else if (condition()) return true;
     }
     return false;
@@ -116,11 +118,13 @@ export class SimulatedHost {
   }
 
   renewCertificate(): void {
+    this.note('RENEWED');
     this.certificate = renewed;
     this.#sendCertificate();
   }
 
   changePeers(peers: Record<string, string>): void {
+    this.note(`PEERS ${JSON.stringify(peers)}`);
     Object.assign(this.peers, peers);
     this.converger.factsChanged();
   }
