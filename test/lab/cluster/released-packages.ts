@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { cacheDirectory, cached } from '../machine/base.js';
 
 /** 0.3.0. */
-const lastRelease = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
+export const lastRelease = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
 const repository = join(import.meta.dirname, '../../../..');
 
 /**

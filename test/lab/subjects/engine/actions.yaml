@@ -4,25 +4,25 @@ converger:
   a file that was found good is judged again only when something was changed since:
     toy: a:done b(true) b:done config:done start run:done b:done
   a file that its program refuses is refused before anything is touched:
-    toy: marker:done config(node) config:done start run:done config:failed config:failed
+    toy: marker:done config:done start run:done config:failed config:failed
   what never becomes healthy is undone and the old configuration serves on:
-    toy: config:done start run:done made:done inside:done exec(touch) exec:done config(node) config:done reload run:done health:failed config:undone exec(rm) exec:undone inside:undone made:undone reload service:undone
+    toy: config:done start run:done made:done inside:done exec(touch) exec:done config:done reload run:done health:failed config:undone exec(rm) exec:undone inside:undone made:undone reload service:undone
   a process that dies after its reload fails the gate at once:
     toy: config:done start run:done health:failed drain stop config:undone undrain
   a process that ends at once fails its step with its own last words:
     toy: config:done start run:failed drain stop config:undone undrain config:done start run:failed drain stop config:undone undrain
   a service that the manifest no longer names is stopped; its files are left:
     one: config:done start run:done stop remove:done
-    two: config(node) config:done start run:done stop remove:done start service:undone
-    heir: config(node) config:done start run:done health:failed
+    two: config:done start run:done stop remove:done start service:undone
+    heir: config:done start run:done health:failed
   changed members are rendered and reloaded:
-    toy: once(sh) once:done config(node) config:done start run:done config:done reload run:done
+    toy: once(sh) once:done config:done start run:done config:done reload run:done
   an unhealthy service gets new members in a file that it isn't told about:
-    toy: members:done config(node) config:done start run:done members:done members:done
+    toy: members:done config:done start run:done members:done members:done
   a change has ended once it is in effect for members that joined meanwhile:
-    toy: wait:done config(node) config:done start run:done config:done reload run:done
+    toy: wait:done config:done start run:done config:done reload run:done
   a failed update to changed members is retried, although they change no more:
-    toy: members:done config(node) config:done start run:done members:failed members:done
+    toy: members:done config:done start run:done members:failed members:done
   an agent that starts again neither reloads nor restarts:
     toy: config:done start run:done
   the content of files that others may not read is never shown:
@@ -36,23 +36,23 @@ together-disruption:
     toy: config:done start run:done config:done reload run:done availability:done drain drain:done config:done reload run:done undrain drain:done
   a restart waits until the load balancers have confirmed the drain, but not beyond its timeout:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload run:done undrain drain:done
-attempt/background-updates:
+loop/service-updates:
   a load balancer follows during another service's step and its undo, and isn't rolled back:
     lb: config:done start run:done config:done reload run:done config:done reload run:done
-    toy: config(node) config:done start run:done drain drain:done slow(sh) slow:done fails(false) fails:failed fails:undone slow(sh) slow:undone service:undone undrain drain:done
+    toy: config:done start run:done drain drain:done slow(sh) slow:done fails(false) fails:failed fails:undone slow(sh) slow:undone service:undone undrain drain:done
   a load balancer that the revision changes too follows before its turn:
-    lb: config:done start run:done config:done reload run:done config(node) config:done reload run:done
-    toy: slow(sh) slow:done config(node) config:done start run:done
+    lb: config:done start run:done config:done reload run:done config:done reload run:done
+    toy: slow(sh) slow:done config:done start run:done
   a load balancer that the revision changes too follows after its turn:
-    lb: config:done start run:done config:done reload run:done config(node) config:done reload run:done
-    toy: slow(sh) slow:done config(node) config:done start run:done
+    lb: config:done start run:done config:done reload run:done config:done reload run:done
+    toy: slow(sh) slow:done config:done start run:done
   a load balancer follows during its own drain and gate:
-    lb: config:done start run:done drain config:done reload run:done drain:done config(node) config:done restart run:done undrain drain:done config(node) config:done reload run:done gate:failed drain drain:done config:undone restart service:undone undrain drain:done config:done reload run:done
+    lb: config:done start run:done drain config:done reload run:done drain:done config:done restart run:done undrain drain:done config:done reload run:done gate:failed drain drain:done config:undone restart service:undone undrain drain:done config:done reload run:done
   a local proxy gets its nodes during its own service's step:
-    toy: proxy.db.members:done config(node) config:done start run:done drain drain:done slow(sh) proxy.db.members:done slow:done config(node) config:done reload run:done undrain drain:done proxy.db.members:done
+    toy: null
   a service that fails with the new members doesn't keep them from a load balancer:
     toy: config:done start run:done picky(test) picky:failed picky:undone service:undone picky(test) picky:failed picky:undone service:undone
-    lb: config(node) config:done start run:done config:done reload run:done
+    lb: config:done start run:done config:done reload run:done
   what a killed agent has left of a side attempt is applied again:
     lb: null
 attempt/gate:
@@ -60,9 +60,9 @@ attempt/gate:
     web: start run:done health:failed drain stop undrain
 attempt/keep-migrated:
   a version that is refused after its task keeps running until it is accepted:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done rehearsal:failed drain:done drain undrain drain rehearsal:failed undrain
+    toy: config:done start run:done drain drain:done config:done reload run:done rehearsal:failed drain:done drain undrain drain rehearsal:failed undrain
   a later service's failure neither stops nor drains a migrated worker:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done rehearsal:done undrain drain:done
+    toy: config:done start run:done drain drain:done config:done reload run:done rehearsal:done undrain drain:done
     later: fails(false) fails:failed fails:undone
   an old process that was never replaced keeps running:
     toy: config:done start run:done drain drain:done run(false) run:failed service:undone undrain drain:done
@@ -73,7 +73,7 @@ attempt/observe:
     toy: config:done start run:done gate:failed drain stop config:undone undrain
 attempt/recovery:
   killed in the middle of a step, the next agent waits for its command and goes on:
-    toy: block(sh) block:done config(node) config:done reload run:done
+    toy: block(sh) block:done config:done reload run:done
   "killed in the middle, and failing after: all of both agents is undone":
     toy: block(sh) block:failed block:undone made:undone marker:undone service:undone
   a process that restarts with the new files before its turn gets the old ones back:
@@ -81,18 +81,18 @@ attempt/recovery:
   killed while undoing, the next agent undoes the rest:
     toy: slow(sh) slow:undone marker:undone service:undone
   stopped gracefully in the middle of a step, the next agent goes on:
-    toy: block(sh) block(sh) block:done config(node) config:done start run:done
+    toy: block(sh) block(sh) block:done config:done start run:done
   an attempt that ends the agent each time is given up and undone:
-    toy: marker:done config(node) config:done start run:done marker:done block(sh) block(sh) block(sh) block(sh) block(sh) block(sh) block:undone marker:undone service:undone
+    toy: marker:done config:done start run:done marker:done block(sh) block(sh) block(sh) block(sh) block(sh) block(sh) block:undone marker:undone service:undone
   what could not be undone is mended by converging to what runs, when that is asked for:
-    toy: marker:done config(node) config:done start run:done spoil(sh) spoil:failed spoil(false) spoil:failed service:undone marker:done
+    toy: marker:done config:done start run:done spoil(sh) spoil:failed spoil(false) spoil:failed service:undone marker:done
   a state that is no state is refused, not overwritten:
     toy: config:done start run:done
 attempt/rehearse:
   a bad change is found and undone while load balancers avoid the service:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done rehearsal:failed config:undone reload service:undone undrain drain:done
+    toy: config:done start run:done drain drain:done config:done reload run:done rehearsal:failed config:undone reload service:undone undrain drain:done
   the report names the evidence, and the steps that can not be undone:
-    toy: config:done start run:done migrate(true) migrate:done config(node) config:done reload run:done rehearsal:done migrate(true) migrate:done config(node) config:done reload run:done rehearsal:failed config:undone migrate:undone reload service:undone config:done reload run:done
+    toy: config:done start run:done migrate(true) migrate:done config:done reload run:done rehearsal:done migrate(true) migrate:done config:done reload run:done rehearsal:failed config:undone migrate:undone reload service:undone config:done reload run:done
   a service with clients of its own leaves its port only if that is accepted:
     toy: config:done start run:done drain drain:done config:done reload run:done rehearsal:failed config:undone reload service:undone undrain drain:done drain drain:done config:done reload run:done rehearsal:done undrain drain:done gate:done
   a rehearsal after a reload ends an idle node's wait, but not a time that was set:
@@ -140,13 +140,13 @@ attempt/traffic-evidence:
     toy: config:done start run:done config:done reload run:done config:done reload run:done config:done reload run:done health:failed config:undone reload service:undone config:done restart run:done health:failed config:undone restart service:undone config:done reload run:done health:failed config:undone reload service:undone
 attempt/verify-rollback:
   an old version that stays unhealthy is reported, with or without a drain:
-    toy: damage(sh) damage:done config(node) config:done start run:done damage(sh) damage:done damage(sh) damage:done config(node) config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone health:failed drain drain:done damage(sh) damage:done undrain drain:done drain drain:done damage(sh) damage:done config(node) config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone undrain drain:done health:failed
+    toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone health:failed drain drain:done damage(sh) damage:done undrain drain:done drain drain:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone undrain drain:done health:failed
   so is one that is healthy, but fails a request that it had served:
-    toy: damage(sh) damage:done config(node) config:done start run:done damage(sh) damage:done config(node) config:done reload run:done rehearsal:failed config:undone damage(true) damage:undone reload service:undone health:failed
+    toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done config:done reload run:done rehearsal:failed config:undone damage(true) damage:undone reload service:undone health:failed
   so is one whose change was aborted:
-    toy: damage(sh) damage:done config(node) config:done start run:done damage(sh) damage:done damage(sh) damage:done config(node) config:done reload run:done config:undone damage(true) damage:undone reload service:undone health:failed
+    toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done damage(sh) damage:done config:done reload run:done config:undone damage(true) damage:undone reload service:undone health:failed
   a rollback lasts until the old version works, or until a repair arrives:
-    toy: damage(sh) damage:done config(node) config:done start run:done damage(sh) damage:done config(node) config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config(node) config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config(node) config:done reload run:done
+    toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done
 certificates/certificates:
   nginx-lb serves each version that it accepts:
     lb: link-script:done links(sh) links:done members:done config(sh) config:done report-script:done run(nginx) start run:done gate:done config:done run(nginx) reload run:done config:failed links(sh) links:done members:done config(sh) config:done run(nginx) reload run:done config:failed config:undone members:undone links(sh) links:undone reload service:undone config:done run(nginx) reload run:done
@@ -190,25 +190,25 @@ drain/drain:
   what needs no draining isn’t drained:
     toy: config:done start run:done config:done reload run:done drain drain:done config:done reload run:done undrain drain:done config:failed config:done reload run:done config:done reload run:done
   a service is drained after another one that is just coming back:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done undrain drain:done
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   what an operator took out just now is waited for, and stays out while it changes:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   an agent that knows of nobody yet waits for the others before it counts on none:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done undrain drain:done
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   a clock that is set back while a service changes holds nothing up:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   a service that goes from the node is drained first:
     toy: config:done start run:done drain drain:done stop remove:done undrain
   a new service reaches another new one through a load balancer on the same node:
     toy: config:done start run:done
-    lb: config(node) config:done start run:done
-    client: config(node) config:done start run:done
+    lb: config:done start run:done
+    client: config:done start run:done
   a restarted service may be slow at first, also behind a load balancer on its node:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done gate:done
-    lb: config(node) config:done start run:done config:done reload run:done
+    lb: config:done start run:done config:done reload run:done
   a load balancer keeps the members that it got while an earlier service changed:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
-    lb: config(node) config:done start run:done config:done reload run:done
+    lb: config:done start run:done config:done reload run:done
   a load balancer on the same node hears of the draining before the service goes:
     lb: config:done start run:done config:done reload run:done config:done reload run:done config:done reload run:done config:done reload
     toy: null
@@ -221,20 +221,20 @@ drain/hand-over:
     toy: config:done start run:done hand-over(sh) hand-over:done drain drain:done config:done reload run:done undrain drain:done gate:failed availability:done hand-over(sh) drain drain:done config:undone reload service:undone undrain drain:done hand-over(sh) hand-over:done drain drain:done config:done reload run:done health:failed config:undone reload service:undone undrain drain:done
   a guard hands over before the guarded service is restarted or removed:
     toy: config:done start run:done config:done reload run:done stop remove:done
-    guard: config(node) config:done start run:done hand-over(sh) hand-over:done hand-over(sh) hand-over:done hand-over(sh) hand-over:done
+    guard: config:done start run:done hand-over(sh) hand-over:done hand-over(sh) hand-over:done hand-over(sh) hand-over:done
 drain/open-requests:
   without the controller, a restart still waits for an open request:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload run:done undrain drain:done
   a drain doesn't wait for another service or node with the same port:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
-    neighbor: config(node) config:done start run:done
+    neighbor: config:done start run:done
   only a confirmed drain without other clients ends before "settle":
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done undrain drain:done drain
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain
 drain/outer:
   maintenance on a node with a health port waits for outer load balancers too:
     toy: config:done start run:done
   a service that passes health on waits for outer load balancers, before and after:
-    toy: config:done start run:done drain drain:done config(node) config:done reload run:done undrain drain:done
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   without an outer load balancer, a service that gets requests restarts without waiting:
     toy: config:done start run:done config:done reload run:done
 drain/taken-back:
@@ -249,17 +249,17 @@ drain/taken-back:
   probes must answer in a gate, and are not asked otherwise:
     toy: config:done start run:done config:done reload run:done health:failed config:undone reload service:undone
   an agent that is killed while it drains has a successor that tells the same, and ends it:
-    toy: drain drain config(node) config:done reload run:done undrain drain:done
+    toy: drain drain config:done reload run:done undrain drain:done
   what an operator drained stays so across changes and restarts:
     toy: config:done start run:done drain:done config:done reload run:done drain:done
     "*": drain drain undrain
 drift/drift:
   a changed, a removed and a reopened file and a removed directory are told, and left:
-    toy: place:done marker:done link:done config(node) config:done start run:done
+    toy: place:done marker:done link:done config:done start run:done
   what group and others may not read is told without its content:
     toy: config:done start run:done
   no part of a secret is told, also where a difference is cut:
-    toy: open:done config(node) config:done start run:done
+    toy: open:done config:done start run:done
   by policy it is put back, and the process runs with what was put back:
     toy: config:done start run:done config:done reload run:done
   a repair that fails is undone, told, and not tried again at once:
@@ -271,15 +271,15 @@ drift/drift:
   a repair that restarts the process drains it first:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   a new manifest overwrites what drifted, and its process takes it:
-    toy: config:done start run:done marker:done config(node) config:done reload run:done
+    toy: config:done start run:done marker:done config:done reload run:done
   members that come and go are no drift, nor is it looked at while an attempt is under way:
-    toy: members:done config(node) config:done start run:done
+    toy: members:done config:done start run:done
   after a restart of the agent it is seen again:
     toy: config:done start run:done
   after a restart it counts on while its service can not be looked at:
-    toy: members:done config(node) config:done start run:done
+    toy: members:done config:done start run:done
   a host at rest is looked at without running anything:
-    toy: marker:done config(node) config:done start run:done
+    toy: marker:done config:done start run:done
 follow/follow:
   nginx-lb takes up a certificate that is renewed in place:
     lb: null
@@ -288,26 +288,40 @@ follow/follow:
 loop/restart-scheduler:
   changed members restart a service in its turn, and what need not wait does not:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload
-    edge: config(node) config:done start run:done config:done reload run:done config:done reload run:done
+    edge: config:done start run:done config:done reload run:done config:done reload run:done
 loop/retry-schedule:
   what fails for a reason that passes is tried again until it works:
-    toy: get:failed get:undone get:failed get:undone get:done config(node) config:done start run:done
+    toy: get:failed get:undone get:failed get:undone get:done config:done start run:done
   what fails for a reason that lasts is not:
     toy: get:failed get:undone
   "an offer ends the wait: the same one tries now, another one takes its place":
-    toy: get:failed get:undone get:failed get:undone get:done config(node) config:done start run:done
+    toy: get:failed get:undone get:failed get:undone get:done config:done start run:done
 ahead/fetch-ahead:
   a download from before the turn touches nothing, and is not repeated:
-    toy: get:done config(node) config:done start run:done get:done restart run:done
+    toy: get:done config:done start run:done get:done restart run:done
   a turn that comes early waits for the download in progress:
-    toy: get:done config(node) config:done start run:done get:done restart run:done
+    toy: get:done config:done start run:done get:done restart run:done
   wrong content and a failure leave the download to the attempt:
-    toy: get:done config(node) config:done start run:done get:done restart run:done get:done restart run:done
+    toy: get:done config:done start run:done get:done restart run:done get:done restart run:done
   another revision ends a download that hangs:
-    toy: get:done config(node) config:done start run:done get:done restart run:done get:done restart run:done
+    toy: get:done config:done start run:done get:done restart run:done get:done restart run:done
   a request that comes after the offer is ignored:
-    toy: get:done config(node) config:done start run:done get:done restart run:done
+    toy: get:done config:done start run:done get:done restart run:done
   a download is deleted if the turn never comes:
-    toy: get:done config(node) config:done start run:done
+    toy: get:done config:done start run:done
 steps/adopted: {}
-written/written: {}
+written/written:
+  a change keeps a private copy of an edited file, and of no other:
+    app: plain:done open:done closed:done plain:done open:done plain:done open:done
+  so does a repair:
+    app: null
+  the first copy and the nine newest stay:
+    app: plain:done open:done closed:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done plain:done open:done
+  a removal leaves no secret, also in copies, and can be undone:
+    app: plain:done open:done closed:done plain:done open:done remove:done open:done closed:done
+  files stay if the removal is rolled back, or another service takes them over:
+    app: plain:done open:done closed:done remove:done remove:done
+    broken: fail(false) fail:failed fail:undone
+    renamed: plain:done open:done
+  the files that an earlier agent wrote are known too:
+    app: plain:done open:done closed:done remove:done

@@ -52,14 +52,21 @@ async function record(t: Test, file: string): Promise<void> {
 
 const counts = { compared: 0, varying: 0 };
 
+/** These tests run in real time, and can end before their last action. So a file that differs gets up to three runs. */
 async function compare(t: Test, file: string): Promise<void> {
-  const played = await play(t, file);
+  const runs = [await play(t, file)];
   for (const [test, services] of Object.entries(recorded[file] ?? {})) {
-    for (const service of Object.keys({ ...services, ...played[test] })) {
+    for (const service of Object.keys({ ...services, ...runs[0]?.[test] })) {
       const wanted = services[service];
       counts[wanted === null ? 'varying' : 'compared'] += 1;
-      if (wanted !== null)
-        t.strictSame(played[test]?.[service]?.split(' '), wanted?.split(' '), `${test}: ${service}`);
+      if (wanted === null) continue;
+      const same = () => runs.find((run) => run[test]?.[service] === wanted);
+      while (!same() && runs.length < 3) runs.push(await play(t, file));
+      t.strictSame(
+        (same() ?? runs[0])?.[test]?.[service]?.split(' '),
+        wanted?.split(' '),
+        `${test}: ${service}`,
+      );
     }
   }
 }

@@ -38,7 +38,9 @@ export function createRecordedConverger(test: string | undefined, options: Conve
   const converger = createConverger({
     ...options,
     run: wrapping(run, (command, more) => {
-      if (more.onSpawn) more.onLine?.(marker + basename(command[0] ?? ''));
+      // A file's validation is repeated if the last one was a while ago.
+      if (more.onSpawn && !command.join().includes('.shoal-staged.'))
+        more.onLine?.(marker + basename(command[0] ?? ''));
       return run(command, more);
     }),
     listener: {
