@@ -89,7 +89,7 @@ export const subjects: readonly Subject[] = [
       blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/nginx/ shared/web/'),
       agent('converge/drain/ observe/traffic/'),
     ],
-    [lab('requests/requests-table.')],
+    [lab('requests/requests-table. requests/requests-upgrade.')],
   ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
   subject(
