@@ -113,6 +113,14 @@ t.test('four services run steps at once, and neither a pool nor a rollback waits
   });
 });
 
+t.test("a drain doesn't wait for a service that is behind with another pool", (t) =>
+  simulate(t, [db('1'), app('1'), lb('1')], async (host, expect) => {
+    host.changePeers({ two: 'db:h,witness:h', three: 'db:h' });
+    host.revise(db('2'), app('2'), lb('2'));
+    await expect('the revision', () => host.converger.report().runningRevision === 2);
+  }),
+);
+
 t.test('services that wait for their drain take no slot', (t) => {
   const names = ['a', 'b', 'c', 'd', 'e'];
   return simulate(t, [...names.map((name) => plain(name, '1')), app('1')], async (host, expect) => {

@@ -229,16 +229,22 @@ export class ServiceUpdates {
     return true;
   }
 
-  /** The controller asks which pools are in use. So they are recorded once every service that can has followed them. */
+  /** The controller asks which pools are in use. So each is recorded once those of its users that can have followed it. */
   async #recordPools(): Promise<void> {
     const { state } = this.#options.host;
     const { manifest } = state.current;
     const all = await this.#render();
-    const isDue = (now: ConvergeState): boolean | undefined =>
-      now.manifest === manifest &&
-      all?.services.every((one) => isInForce(one, now) || this.#later.has(one.name));
-    if (all && isDue(state.current) && !isDeepStrictEqual(all.pools, state.current.pools))
-      await state.remember((now) => (isDue(now) ? { pools: all.pools } : {}));
+    const followed = (now: ConvergeState): ConvergeState['pools'] => {
+      if (all === undefined || now.manifest !== manifest) return now.pools;
+      const behind = all.services.filter((one) => !isInForce(one, now) && !this.#later.has(one.name));
+      if (behind.length === 0) return all.pools;
+      const due = Object.entries(all.pools).filter(
+        ([pool]) => !behind.some(({ name }) => all.usesPool(name, pool)),
+      );
+      return { ...now.pools, ...Object.fromEntries(due) };
+    };
+    if (!isDeepStrictEqual(followed(state.current), state.current.pools))
+      await state.remember((now) => ({ pools: followed(now) }));
   }
 
   /** `#look` reports a failure. */

@@ -22,6 +22,8 @@ export interface Rendering {
   readonly services: readonly RenderedService[];
   /** The service pools that templates received. */
   readonly pools: ConvergeState['pools'];
+  /** Whether a service may depend on one of these pools. */
+  readonly usesPool: (service: string, pool: string) => boolean;
   /** The ports that load balancers use. */
   readonly ports: ConvergeState['ports'];
   /** The service sizes that templates received. */
@@ -114,6 +116,7 @@ export class HostRendering {
     return {
       services,
       pools: pools.received,
+      usesPool: (service, pool) => pools.isUsedBy(service, pool),
       ports: pools.ports,
       sizes,
       proxies: [...proxies.values()],

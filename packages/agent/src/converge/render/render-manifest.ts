@@ -11,6 +11,9 @@ import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
 import { admittedAddresses, firewallSteps } from './firewall.js';
 import { RenderError, renderService } from './render-service.js';
+import type { RenderedPools } from './rendered-pools.js';
+
+type Pools = Pick<RenderedPools, keyof PoolMemory>;
 
 /**
  * Renders all services of a manifest. Also creates their directories, because programs that validate a
@@ -26,7 +29,7 @@ export async function renderManifest(
     readonly runsDirectory?: string;
     /** See the template context. */
     readonly keyedDigest?: DigestOf;
-    readonly pools: PoolMemory;
+    readonly pools: Pools;
     readonly sizeOf: SizeOf;
     readonly proxiesOn: ProxiesOn;
     /** The certificates and challenges of a service; default none. Throws StepFailed. */
@@ -37,7 +40,7 @@ export async function renderManifest(
   for (const service of manifest.services) {
     const directory = options.directoryOf(service.name);
     const supplied = await options.suppliedOf?.(service);
-    const pools = withOwnNode(options.pools, facts, services);
+    const pools = withOwnNode(service.name, options.pools, facts, services);
     const context = templateContext(supplied?.service ?? service, facts, { ...options, directory, pools });
     try {
       const whole = withFirewall(withProxies(service, facts, options.supervisor), facts);
@@ -81,12 +84,13 @@ function withFirewall(
  * Until then, this node stands in for its empty pool. Otherwise a new login or backend would answer 503.
  */
 function withOwnNode(
-  pools: PoolMemory,
+  user: string,
+  pools: Pools,
   facts: TemplateFacts,
   earlier: readonly RenderedService[],
 ): PoolMemory {
   return {
-    took: (service, pool) => pools.took(service, pool),
+    took: (service, pool) => pools.took(service, pool, user),
     usesPort: (service, port) => pools.usesPort(service, port),
     last(service) {
       const known = pools.last(service);

@@ -11,6 +11,7 @@ export class RenderedPools implements PoolMemory {
   readonly #enrolled: EnrolledNodes | undefined;
   readonly #received: Record<string, readonly TemplateMember[]> = {};
   readonly #ports: Record<string, readonly number[]> = {};
+  readonly #uses = new Set<string>();
 
   constructor(inForce: Pools, enrolled?: EnrolledNodes) {
     this.#enrolled = enrolled;
@@ -22,8 +23,14 @@ export class RenderedPools implements PoolMemory {
     return pool && this.#enrolled ? stillEnrolled(pool, this.#enrolled).map(templateMember) : pool;
   }
 
-  took(service: string, pool: readonly TemplateMember[]): void {
+  /** `user`: the service whose templates took it. Default: it may be any. */
+  took(service: string, pool: readonly TemplateMember[], user = '*'): void {
     this.#received[service] = pool;
+    this.#uses.add(`${user} ${service}`);
+  }
+
+  isUsedBy(user: string, service: string): boolean {
+    return this.#uses.has(`${user} ${service}`) || this.#uses.has(`* ${service}`);
   }
 
   usesPort(service: string, port: number): void {
