@@ -61,9 +61,9 @@ class Converter {
     );
   }
 
-  /** Description, default and examples of a key: its own note, else that of the same key in any step. */
+  /** Description, default and examples of a key: its own note, else that of the same key in any step or in `rollout`. */
   noted(path, schema) {
-    const shared = path.replace(/^(steps\[\])\.\w+\./, '$1.*.');
+    const shared = path.replace(/^(steps\[\])\.\w+\./, '$1.*.').replace(/^services\.\*\.(?=rollout\.)/, '');
     const found = [path, shared].find((candidate) => this.notes[candidate] !== undefined);
     if (found === undefined) {
       this.missing.push(path);

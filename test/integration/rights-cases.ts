@@ -142,6 +142,18 @@ export const cases: Readonly<Record<string, Case>> = {
       return { revision: 1 };
     },
   },
+  'release.list': { aim: ({ service }) => ({ service }), names: 'service' },
+  'release.deploy': {
+    aim: ({ service }) => ({ service, upload: 'none' }),
+    names: 'service',
+    fails: /^upload-unsupported$/,
+  },
+  ...each('release.plan release.restore', {
+    async aim(target, world) {
+      await world.rollOut(specChanging(target));
+      return { service: target.service, revision: 1 };
+    },
+  }),
   'service.scale': {
     aim: ({ service }) => ({ name: service, count: 1 }),
     names: 'whole service',

@@ -68,6 +68,7 @@ export async function agents(
   controller: RunningController,
   names: readonly string[],
   takesCertificates = false,
+  runsApplications = false,
 ): Promise<FakeAgent[]> {
   const { token } = await controller.parts.tokens.create({
     ttlMs: 60_000,
@@ -82,6 +83,7 @@ export async function agents(
     );
     t.teardown(() => agent.close());
     agent.takesCertificates = takesCertificates;
+    agent.runsApplications = runsApplications;
     await agent.connect();
     made.push(agent);
   }

@@ -2,6 +2,7 @@ import { counts } from './changes/counts/feature.js';
 import { databases } from './changes/databases/feature.js';
 import { git } from './changes/git/feature.js';
 import { images } from './changes/images/feature.js';
+import { releases } from './changes/releases/feature.js';
 import { routes } from './changes/routes/feature.js';
 import { uploads } from './changes/uploads/feature.js';
 import { acme } from './edge/acme/feature.js';
@@ -71,6 +72,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(packages)
   .add(images)
   .add(uploads)
+  .add(releases)
   .add(upgrades)
   .add(access)
   .add(sso)

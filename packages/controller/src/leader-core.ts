@@ -16,6 +16,7 @@ import { LossDetector } from './changes/loss-detector.js';
 import { NodeChanges } from './changes/node-changes.js';
 import { AbsenceTracker } from './changes/placement/absence-tracker.js';
 import { Placer } from './changes/placement/placer.js';
+import { ServiceEdits } from './changes/releases/service-edits.js';
 import { createDisclose } from './changes/scopes/disclose.js';
 import { Scopes } from './changes/scopes/scopes.js';
 import { SpecChanges } from './changes/spec-changes.js';
@@ -105,6 +106,7 @@ export interface CoreModules {
   readonly checker: SpecChecker;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
+  readonly serviceEdits: ServiceEdits;
   readonly nodeChanges: NodeChanges;
   readonly library: BlueprintLibrary;
   readonly vault: Vault;
@@ -236,6 +238,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const taskReports = new TaskReports({ taskRuns, nodes, targets, manifests, turnSince, now });
   const driver = new RolloutDriver({
     migrated: migrations(manifests, taskRuns),
+    takeBack: (change) => specChanges.takeBack(change),
     recheck: async (revision) =>
       checker.checkStored(asWritten(await manifests.content(revision)), await revisions.record(revision)),
     watcher,
@@ -294,7 +297,9 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releases,
     blueprints: () => library.current(),
   });
+  const serviceEdits = new ServiceEdits({ revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({
+    serviceEdits,
     releases,
     taskRuns,
     watcher,
@@ -326,6 +331,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     now,
   });
   const specChanges = new SpecChanges({
+    serviceEdits,
     releases,
     checker,
     resolver,
@@ -382,6 +388,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     checker,
     planner,
     specChanges,
+    serviceEdits,
     nodeChanges,
     library,
     vault,

@@ -162,6 +162,10 @@ Services:
     remedy: >-
       Remove the comments, check the plan, and apply the spec again. A JSON file that you load with `!include` can keep
       its comments, if you apply it with a newer `shoal` command.
+  changes-pending:
+    shows: ["Not rolled out yet: …"]
+    means: A secret has a new value, or a blueprint has a newer version. Commands about other services don't roll that out.
+    remedy: Apply the spec again at a time when these services may restart. If the cluster follows Git, run `shoal git retry`.
   blueprint-faulty:
     shows: ["… uses …, in which …"]
     means: The service runs an old version of a built-in blueprint, which has the known fault that the message describes.

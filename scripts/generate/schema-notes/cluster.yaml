@@ -36,6 +36,7 @@ services.*.extends:
 services.*.needs:
   description: Services that this one depends on. They are changed before it, both on each node and in a rollout, and are stopped after it.
   examples: [[auth]]
+services.*.rollout: Overrides keys of the spec's `rollout` for changes of this service. In a change of several services, it applies only if all of them have the same.
 services.*.restartAfterUpdates: Overrides rollout.restartAfterUpdates for this service.
 services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.

@@ -27,6 +27,7 @@ export type NoticeCode =
   | 'change-bad'
   | 'change-rejected'
   | 'check-failed'
+  | 'changes-pending'
   | 'client-errors-high'
   | 'clock-wrong'
   | 'console-certificate-expired'

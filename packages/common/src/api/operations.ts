@@ -23,6 +23,7 @@ import type { MaintenanceOperations } from './operations/maintenance-operations.
 import type { NameOperations } from './operations/name-operations.js';
 import type { PackageOperations } from './operations/package-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
+import type { ReleaseOperations } from './operations/release-operations.js';
 import type { RolloutOperations } from './operations/rollout-operations.js';
 import type { RouteOperations } from './operations/route-operations.js';
 import type {
@@ -77,6 +78,7 @@ export type {
   PackageOperations,
   PoolOperations,
   RecoveryOperations,
+  ReleaseOperations,
   RolloutOperations,
   RouteOperations,
   SecondFactorOperations,
@@ -136,6 +138,7 @@ export interface OperationTypes
     PackageOperations,
     ImageOperations,
     UploadOperations,
+    ReleaseOperations,
     UpgradeOperations,
     UserOperations,
     AdditionOperations,

@@ -36,6 +36,7 @@ export type * from './views/maintenance-views.js';
 export type * from './views/node-views.js';
 export type * from './views/operation-views.js';
 export type * from './views/recovery-views.js';
+export type * from './views/release-views.js';
 export type * from './views/revision-views.js';
 export type * from './views/rollout-views.js';
 export type * from './views/second-factor-views.js';

@@ -10,6 +10,7 @@ import {
   type RevisionCommit,
   type RolloutPolicy,
   type RolloutStrategy,
+  rolloutSettings,
   ShoalError,
   type Spec,
   uploadUses,
@@ -22,7 +23,6 @@ import type { Transaction } from '../base/store/store.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { beginRollout } from '../fleet/rollout/state.js';
-import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import {
   asWritten,
@@ -38,19 +38,21 @@ import type { OpenedAttachments } from './attachments.js';
 import type { Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { LossDetector } from './loss-detector.js';
+import { settingsWarnings } from './releases/settings-warnings.js';
+import type { Subset } from './releases/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
 import type { ResolvedPlacement, SpecResolver } from './spec-resolver.js';
 import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
 
 export interface CommitsDeps {
-  readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant'>;
+  readonly resolver: Pick<SpecResolver, 'place' | 'keepForeign' | 'dormant' | 'ownership'>;
   readonly creations: Creations;
   readonly losses: Pick<LossDetector, 'check'>;
-  readonly scopes: Pick<Scopes, 'admit'>;
+  readonly scopes: Pick<Scopes, 'admit' | 'checkOwned'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
   readonly manifests: Pick<Manifests, 'content' | 'parsed'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'commit'>;
+  readonly rollouts: Pick<Rollouts, 'wanted' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly logger: Logger;
   readonly now: () => number;
@@ -88,6 +90,13 @@ export interface Change extends SpecText {
   /** See `Policy`. */
   readonly accept?: readonly string[];
   readonly isUndo?: true;
+  readonly isUrgent?: true;
+  /** Default: the services of `subset`. */
+  readonly only?: readonly string[];
+  /** Default: the whole spec is meant. */
+  readonly subset?: Subset | undefined;
+  /** See `RevisionView`. */
+  readonly isCorrection?: true;
   /** The audit record. Default: `spec.apply`. */
   readonly audited?: { readonly operation: string; readonly input: Readonly<Record<string, unknown>> };
   /** Don't create what is missing from the spec's `create`. */
@@ -105,7 +114,7 @@ export class Commits {
   }
 
   /**
-   * Must be called within the queue. `spec`: as it was written. A running rollout is superseded.
+   * Must be called within the queue. `spec`: as it was written.
    * @throws ShoalError `conflict`, `permission_denied` outside the author's scope, `invalid_input` for a count
    */
   async commit(input: Change, spec: Spec, blueprints: BlueprintSet, actor: Author): Promise<ApplyResult> {
@@ -115,12 +124,19 @@ export class Commits {
     await this.checkBase(input.basedOn, latest);
     const snapshot = snapshotBlueprints(spec, blueprints);
     const creation = await creations.prepare({ spec, blueprints }, actor.name, input);
-    const content = { spec, blueprints, secrets: input.secrets ?? creation.versions() };
+    const content = { spec, blueprints, secrets: input.secrets ?? creation.versions(input.subset) };
     const versions = await this.#deps.scopes.admit(content, actor, {
       isRestore: input.secrets !== undefined,
       created: creation.created,
     });
     const { decisions, places } = await this.#decide(input, content, actor);
+    const decided = withDecisions({ ...content, secrets: versions }, decisions);
+    const { owned, only } = await this.#deps.resolver.ownership(
+      decided,
+      actor.scope,
+      input.only ?? input.subset?.services,
+    );
+    await this.#deps.scopes.checkOwned(asWritten(decided), owned, actor);
     const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
     const { sent = input.spec } = input;
     const record: RevisionRecord = {
@@ -139,27 +155,30 @@ export class Commits {
       secrets: versions,
       ...decisions,
       ...(input.commit && { commit: input.commit }),
+      ...(input.isCorrection && { isCorrection: true }),
     };
     const keySets = await this.#deps.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;
-    if (isComplete && (await this.#isSame(record, latest))) {
+    if (isComplete && owned.length === 0 && (await this.#isSame(record, latest))) {
       const { warnings } = creation;
       return { revision: latest, changed: false, ...(warnings.length > 0 && { warnings }) };
     }
-    const { reason, file, strategy, accept, isUndo } = input;
+    const { reason, file, strategy, accept, isUndo, isUrgent } = input;
     // An author who names the base revision has seen the changes of others.
     const mayRevert = input.allowReverts === true || input.basedOn !== undefined;
     const losses = input.confirmed
       ? []
-      : await this.#deps.losses.check(
-          withDecisions(content, decisions),
-          actor.name,
-          mayRevert,
-          input.reverts,
-        );
-    const running = active === 0 ? undefined : await this.#deps.manifests.content(active);
+      : await this.#deps.losses.check(decided, actor.name, mayRevert, input.reverts, input.subset?.services);
+    const { wanted } = rollouts;
+    const running = wanted === 0 ? undefined : await this.#deps.manifests.content(wanted);
     const removed = removedDatabaseWarnings(running, content);
-    const warnings = [...creation.warnings, ...places.warnings, ...losses, ...removed];
+    const warnings = [
+      ...creation.warnings,
+      ...places.warnings,
+      ...losses,
+      ...removed,
+      ...settingsWarnings(spec, owned),
+    ];
     const { number: revision, specHash, createdAt: at } = record;
     const created = allStaged([creation.staged({ actor, revision, at }), keySets]);
     const audit = auditWrite({
@@ -179,10 +198,18 @@ export class Commits {
       },
       outcome: 'ok',
     });
-    const settings = policyOf(input.policy ?? { ...spec.rollout, ...(strategy && { strategy }) });
-    const policy = { ...settings, ...(accept && { accept }), ...(isUndo && { isUndo, watchMs: 0 }) };
+    const settings = policyOf(
+      input.policy ?? { ...rolloutSettings(spec, owned), ...(strategy && { strategy }) },
+    );
+    const policy = {
+      ...settings,
+      ...(accept && { accept }),
+      ...(isUndo && { isUndo, watchMs: 0 }),
+      ...(isUrgent && { isUrgent }),
+      ...(only && { only }),
+    };
     const rollout = beginRollout({ revision, from: active, at, policy });
-    const summary = summarizeRevision(await this.#running(active), { ...record, spec });
+    const summary = summarizeRevision(await this.#withSpec(wanted), { ...record, spec });
     const together = typeof input.together === 'function' ? input.together(revision) : input.together;
     const writes = [
       ...created.writes,
@@ -194,7 +221,7 @@ export class Commits {
     ];
     const compare = [...created.compare, ...(together?.compare ?? [])];
     this.#deps.manifests.parsed(input.spec, spec);
-    await rollouts.commit(rollout, withDecisions({ ...content, secrets: versions }, decisions), head, {
+    await rollouts.commit(rollout, decided, head, {
       writes,
       compare,
       committed: created.committed,
@@ -209,10 +236,10 @@ export class Commits {
     };
   }
 
-  async #running(active: number): Promise<RevisionWithSpec | undefined> {
-    if (active === 0) return undefined;
+  async #withSpec(revision: number): Promise<RevisionWithSpec | undefined> {
+    if (revision === 0) return undefined;
     const { revisions, manifests } = this.#deps;
-    return { ...(await revisions.record(active)), spec: asWritten(await manifests.content(active)).spec };
+    return { ...(await revisions.record(revision)), spec: asWritten(await manifests.content(revision)).spec };
   }
 
   async #decide(
@@ -224,7 +251,7 @@ export class Commits {
     places: ResolvedPlacement;
   }> {
     const { resolver } = this.#deps;
-    const open = { content, text: input, scope, isGenerated: input.isGenerated };
+    const open = { content, text: input, scope, isGenerated: input.isGenerated, subset: input.subset };
     const places = input.placement
       ? { placement: input.placement, views: [], warnings: [] }
       : await resolver.place(open);
@@ -263,7 +290,7 @@ export class Commits {
    * failed revision can be applied again.
    */
   async #isSame(record: RevisionRecord, latest: number): Promise<boolean> {
-    if (latest === 0 || wantedRevision(this.#deps.rollouts) !== latest) return false;
+    if (latest === 0 || this.#deps.rollouts.wanted !== latest) return false;
     const newest = await this.#deps.revisions.record(latest);
     const same = Object.entries(record.blueprints).every(([name, hash]) => newest.blueprints[name] === hash);
     const { secrets = {} } = newest;

@@ -9,10 +9,11 @@ import { randomSecret } from '../records/vault/random-secret.js';
 import { newestSecrets, secretsOf } from '../records/vault/secrets.js';
 import type { SecretsInUse, StoredValue, Vault } from '../records/vault/vault.js';
 import { attachedValues, type OpenedAttachments } from './attachments.js';
+import { keepSecrets, type Subset } from './releases/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 
 export interface CreationsDeps {
-  readonly vault: Pick<Vault, 'newest' | 'current' | 'versionWith' | 'stage'>;
+  readonly vault: Pick<Vault, 'newest' | 'value' | 'current' | 'versionWith' | 'stage'>;
   readonly secretsInUse: () => Promise<SecretsInUse>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   readonly scopes: Pick<Scopes, 'settableSecrets'>;
@@ -42,10 +43,10 @@ export interface Creation {
   readonly warnings: readonly string[];
   readonly certificates: readonly ClusterCertificate[];
   /**
-   * The current version of each secret that the spec uses, including the new ones.
+   * The current version of each secret that the spec uses, including the new ones. `subset`: see `keepSecrets`.
    * @throws ShoalError `spec-secret-missing`
    */
-  versions(): Record<string, string>;
+  versions(subset?: Subset): Readonly<Record<string, string>>;
   /** The writes, with the audit records of `secret.set`, `certificate.issue` and `blueprint.add`. */
   staged(commit: Commit): StagedChange;
 }
@@ -116,7 +117,12 @@ export class Creations {
       attached: fromFiles.stored,
       warnings: given?.warnings ?? [],
       certificates: certificates.stored,
-      versions: () => newestSecrets(complete, { newest }),
+      versions(subset) {
+        const next = { spec, blueprints, secrets: newestSecrets(complete, { newest }) };
+        return subset
+          ? keepSecrets(subset, next, (name, version) => vault.value(name, version))
+          : next.secrets;
+      },
       staged: (commit) =>
         allStaged([
           random,

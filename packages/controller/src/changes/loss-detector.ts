@@ -39,8 +39,9 @@ export class LossDetector {
     this.#deps = deps;
   }
 
-  /** Everything that is lost if this author applies the spec. */
-  async of(wanted: RevisionContent, author: string): Promise<Loss[]> {
+  /** Everything that is lost if this author applies the spec. `only`: it is an edit of these services. */
+  async of(wanted: RevisionContent, author: string, only?: readonly string[]): Promise<Loss[]> {
+    if (only) return (await this.#removals(wanted)).filter(({ service = '' }) => only.includes(service));
     return [...(await this.#removals(wanted)), ...(await this.#reverts(asWritten(wanted), author))];
   }
 
@@ -54,10 +55,12 @@ export class LossDetector {
     author: string,
     mayRevert: boolean,
     reverts: readonly Loss[] = [],
+    only?: readonly string[],
   ): Promise<string[]> {
-    const losses = mayRevert
-      ? await this.#removals(wanted)
-      : [...(await this.of(wanted, author)), ...reverts];
+    const losses =
+      mayRevert && !only
+        ? await this.#removals(wanted)
+        : [...(await this.of(wanted, author, only)), ...reverts];
     const texts = losses.map(({ text }) => text);
     if (texts.length === 0 || this.#deps.unconfirmed === 'warn') return texts;
     const flag = losses.some(({ kind }) => kind === 'removal')
@@ -169,8 +172,8 @@ export class LossDetector {
     for await (const [record, [before, after]] of this.#changesIn(history)) {
       const theirs = [comparable(before), comparable(after)] as const;
       const paths = revertedPaths(theirs, ours).filter((path) => !reported.has(path));
-      if (paths.length === 0) continue;
       for (const path of paths) reported.add(path);
+      if (paths.length === 0 || record.isCorrection) continue;
       const reason = record.reason === '' ? '' : ` (${JSON.stringify(record.reason.slice(0, 80))})`;
       const text = `It reverts what ${record.author} changed in revision ${record.number}${reason}: ${listed(paths, 5)}.`;
       losses.push({ kind: 'revert', text });

@@ -1,17 +1,22 @@
 import type { Spec } from '@shoal/common';
+import { rolloutSections } from '@shoal/common';
 import type { NodePlace } from '../records/manifests/manifests.js';
 
 /** Why the spec can't be applied without this node. `places`: all nodes, including this one. */
 export function removalWarnings(
-  { services, rollout }: Spec,
+  spec: Spec,
   { name, site }: NodePlace,
   places: readonly NodePlace[],
 ): string[] {
   const isLastOfSite = places.every((other) => other.name === name || other.site !== site);
   const lists = (value: unknown, word: string): boolean => Array.isArray(value) && value.includes(word);
-  const byName: Record<string, boolean> = { 'rollout.canary.nodes': lists(rollout?.canary?.nodes, name) };
-  const bySite: Record<string, boolean> = { 'rollout.order': lists(rollout?.order, site) };
-  for (const [service, { nodes, perNode = {}, perSite = {} }] of Object.entries(services)) {
+  const byName: Record<string, boolean> = {};
+  const bySite: Record<string, boolean> = {};
+  for (const [path, { canary, order }] of rolloutSections(spec)) {
+    byName[`${path.join('.')}.canary.nodes`] = lists(canary?.nodes, name);
+    bySite[`${path.join('.')}.order`] = lists(order, site);
+  }
+  for (const [service, { nodes, perNode = {}, perSite = {} }] of Object.entries(spec.services)) {
     byName[`services.${service}.nodes`] = lists(nodes, name);
     byName[`services.${service}.perNode`] = Object.hasOwn(perNode, name);
     bySite[`services.${service}.nodes`] = nodes !== 'all' && 'site' in nodes && nodes.site === site;

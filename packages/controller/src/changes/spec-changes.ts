@@ -7,6 +7,7 @@ import {
   type Placement,
   parseSpecAsync,
   type RolloutStrategy,
+  rolloutSettings,
   type SerialQueue,
   ShoalError,
   type Spec,
@@ -16,7 +17,6 @@ import { type Actor, byController } from '../base/callers/actor.js';
 import { outsideScope } from '../base/callers/outside-scope.js';
 import type { Transaction } from '../base/store/store.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
 import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
@@ -25,11 +25,14 @@ import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, openAttachments } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
+import type { RestoredSpec } from './releases/restore-services.js';
+import type { EditRequest, ServiceEdits } from './releases/service-edits.js';
+import { keepImages, type Subset, withExtenders } from './releases/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import { editSpec } from './spec-editor.js';
 import { hasContainers, type Pins, type SpecResolver } from './spec-resolver.js';
-import type { ReleaseRequest, Releases } from './uploads/releases.js';
+import type { Releases } from './uploads/releases.js';
 import { withCount } from './with-count.js';
 
 export interface SpecChangesDeps {
@@ -37,11 +40,12 @@ export interface SpecChangesDeps {
   readonly resolver: Pick<SpecResolver, 'pin' | 'foreign'>;
   readonly releases: Pick<Releases, 'check' | 'reverts' | 'missingWarnings'>;
   readonly commits: Commits;
+  readonly serviceEdits: ServiceEdits;
   readonly creations: Creations;
   readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted'>;
   readonly vault: Pick<Vault, 'value' | 'ageKey'>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   /** Commits run here, so that what they checked doesn't change before they are stored. */
@@ -68,18 +72,16 @@ export class SpecChanges {
   }
 
   /**
-   * Commits the spec as the next revision together with its audit record, and starts its rollout. A running
-   * rollout is superseded.
+   * Commits the spec as the next revision together with its audit record, and starts its rollout.
    *
    * @throws ShoalError `invalid_input` with all problems, `conflict` if `basedOn` isn't the newest revision
    */
   async apply(
     input: SpecAttachments &
-      Pick<ReleaseRequest, 'uploads'> &
+      EditRequest &
       Pick<
         Change,
-        | 'spec'
-        | 'file'
+        | 'audited'
         | 'reason'
         | 'basedOn'
         | 'confirmed'
@@ -91,32 +93,48 @@ export class SpecChanges {
       >,
     actor: Actor,
   ): Promise<ApplyResult> {
-    const { checker, releases, scopes, queue } = this.#deps;
+    const { checker, releases, scopes, serviceEdits, commits, queue } = this.#deps;
     const hidden = await scopes.hiddenNames(actor);
     const attached = await openAttachments(input, actor, this.#deps);
-    const {
-      spec,
-      blueprints,
-      warnings: checked,
-      document,
-      text,
-    } = await checker.check({ ...input, author: actor.name }, hidden, attached);
-    const { images, warnings: pinned } = await this.#pin(
-      { ...input, document },
-      spec,
-      blueprints,
+    const check = async (edit: EditRequest) => {
+      const request = {
+        ...edit,
+        ...(await serviceEdits.merge(edit)),
+        author: actor.name,
+        scope: actor.scope,
+      };
+      return { request, subset: request.subset, ...(await checker.check(request, hidden, attached)) };
+    };
+    const first = await check(input);
+    const pins = await this.#pin(
+      { ...first.request, document: first.document },
+      first.spec,
+      first.blueprints,
       actor,
       attached,
     );
-    const warnings = [...checked, ...pinned];
-    const applied = await queue.run(async () => {
-      checker.checkAgain({ spec, blueprints, document }, hidden, attached);
-      await releases.check({ spec, blueprints, document }, actor);
-      const reverts = await releases.reverts(spec, input);
-      const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached };
-      return this.#deps.commits.commit(change, spec, blueprints, actor);
+    return queue.run(async () => {
+      // Other changes may have been committed or undone meanwhile.
+      const editOf = input.editOf ?? first.subset?.revision;
+      const isCurrent = editOf === undefined || first.subset?.revision === serviceEdits.base;
+      const checked = isCurrent ? first : await check({ ...input, editOf });
+      const { spec, blueprints, document, text, subset } = checked;
+      checker.checkAgain(checked, hidden, attached);
+      await releases.check(checked, actor);
+      const reverts = await releases.reverts(spec, checked.request);
+      const images = subset ? keepImages(subset, spec, pins.images) : pins.images;
+      if (subset)
+        await serviceEdits.checkMigrated(
+          subset,
+          { spec, blueprints, secrets: {}, ...(images && { images }) },
+          input,
+        );
+      const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached, subset };
+      return withWarnings(await commits.commit(change, spec, blueprints, actor), [
+        ...checked.warnings,
+        ...pins.warnings,
+      ]);
     });
-    return withWarnings(applied, warnings);
   }
 
   /**
@@ -125,26 +143,44 @@ export class SpecChanges {
    * @throws ShoalError `not_found`, `invalid_input` if the spec doesn't fit the current nodes, `conflict`
    * like `apply`
    */
-  async restore(
-    input: { revision: number; reason?: string; basedOn?: number; strategy?: RolloutStrategy },
-    actor: Actor,
-  ): Promise<ApplyResult> {
-    const { scopes, queue } = this.#deps;
-    const { revision, reason, ...options } = input;
+  async restore(input: OperationInput<'spec.restore'>, actor: Actor): Promise<ApplyResult> {
+    const { scopes, serviceEdits, queue } = this.#deps;
+    const { revision, services, reason, ...options } = input;
     const change = { ...options, reason: reason || `restores revision ${revision}` };
-    return queue.run(async () => this.#restore(revision, change, actor, await scopes.hiddenNames(actor)));
+    return queue.run(async () => {
+      if (!services) return this.#restore(revision, change, actor, await scopes.hiddenNames(actor));
+      const restored = await serviceEdits.restored(
+        Object.fromEntries(services.map((name) => [name, revision])),
+      );
+      const audited = {
+        operation: 'spec.restore',
+        input: { restored: revision, services, accept: undefined },
+      };
+      return this.commitRestore(
+        await this.checkRestore(restored, revision, actor),
+        { ...change, audited },
+        actor,
+      );
+    });
   }
 
-  /** Restores the revision `from`, because `revision` went bad. Must be called within the queue. */
+  /**
+   * Restores `services` from the revision `from`, because `revision` went bad. Default: the whole spec. Must be called
+   * within the queue.
+   */
   async undo(undo: {
     from: number;
     revision: number;
     reason: string;
+    services?: readonly string[] | undefined;
     together: Transaction;
   }): Promise<ApplyResult> {
-    const { from, revision, ...change } = undo;
-    const { strategy, batch, nodeDeadline } =
-      (await this.#deps.manifests.content(revision)).spec.rollout ?? {};
+    const { from, revision, services, ...change } = undo;
+    const { manifests, rollouts, serviceEdits } = this.#deps;
+    const { strategy, batch, nodeDeadline } = rolloutSettings(
+      (await manifests.content(revision)).spec,
+      services,
+    );
     // Nobody is there to promote a canary.
     const policy = {
       ...(strategy && { strategy: strategy === 'canary' ? 'batches' : strategy }),
@@ -152,7 +188,78 @@ export class SpecChanges {
       ...(nodeDeadline && { nodeDeadline }),
       onFailure: 'stop',
     } as const;
-    return this.#restore(from, { ...change, basedOn: revision, policy, isUndo: true }, byController);
+    const options = { ...change, policy, isUndo: true, isUrgent: true } as const;
+    // Alone, it also takes back what it changed outside of services.
+    if (services === undefined || (rollouts.newest?.revision === revision && !rollouts.newest.isPartial))
+      return this.#restore(from, { ...options, basedOn: revision }, byController);
+    const restored = await serviceEdits.restored(
+      Object.fromEntries(services.map((name) => [name, from])),
+      true,
+    );
+    const audited = { operation: 'spec.restore', input: { restored: from, services, accept: undefined } };
+    return this.commitRestore(await this.checkRestore(restored, from), { ...options, audited }, byController);
+  }
+
+  /**
+   * Corrects the spec: commits it with these services as they are in these revisions. It changes no node, so nothing is
+   * checked. Must be called within the queue.
+   */
+  async takeBack({
+    services,
+    reason,
+  }: {
+    services: Readonly<Record<string, number>>;
+    reason: string;
+  }): Promise<ApplyResult> {
+    const { text, file, content, placement } = await this.#deps.serviceEdits.restored(services, true);
+    const { spec, blueprints, secrets, images } = content;
+    const audited = { operation: 'spec.restore', input: { services } };
+    const change = { spec: text, file, reason, secrets, images, placement, audited, policy: { watch: '0s' } };
+    const flags = { only: [], isCorrection: true, confirmed: true, createsNothing: true } as const;
+    return this.#deps.commits.commit({ ...change, ...flags }, spec, blueprints, byController);
+  }
+
+  /**
+   * Checks services from `revision` against the rest of the spec, the cluster and the actor's scope. Adds warnings.
+   * @throws ShoalError `invalid_input`, `secret-value-removed`, `outside-scope`
+   */
+  async checkRestore(restored: RestoredSpec, revision: number, actor?: Actor): Promise<RestoredSpec> {
+    const { checker, scopes, releases, vault } = this.#deps;
+    const { content, text, file, subset } = restored;
+    const older = Object.entries(content.secrets).filter(
+      ([name, version]) => subset.base.secrets[name] !== version,
+    );
+    checkKept(Object.fromEntries(older), vault, revision);
+    await checker.checkStored(
+      content,
+      { spec: text, file },
+      actor && (await scopes.hiddenNames(actor)),
+      true,
+    );
+    if (actor) await scopes.admit(content, actor, { isRestore: true, base: subset.revision });
+    return { ...restored, warnings: [...restored.warnings, ...(await releases.missingWarnings(content))] };
+  }
+
+  /** Commits the result of `checkRestore`. Both must be called in the same turn of the queue. */
+  async commitRestore(
+    { text, file, content, subset, warnings }: RestoredSpec,
+    options: Omit<Change, 'spec' | 'file'>,
+    actor: Actor | typeof byController,
+  ): Promise<ApplyResult> {
+    const { spec, blueprints, secrets, images } = content;
+    // A rollback shouldn't stop halfway and wait for a promotion.
+    const hasCanary = rolloutSettings(spec, subset.services).strategy === 'canary';
+    const change: Change = {
+      ...(hasCanary && { strategy: 'batches' }),
+      ...options,
+      ...{ spec: text, file, secrets, images, subset },
+      confirmed: true,
+      createsNothing: true,
+      isGenerated: true,
+      isUrgent: true,
+      accept: ['/'],
+    };
+    return withWarnings(await this.#deps.commits.commit(change, spec, blueprints, actor), warnings);
   }
 
   async #restore(
@@ -202,33 +309,34 @@ export class SpecChanges {
    * @throws ShoalError like `withCount`, `invalid_input` if there aren't enough nodes, `conflict` like `apply`
    */
   scale({ name, count, ...options }: OperationInput<'service.scale'>, actor: Actor): Promise<ApplyResult> {
-    const { checker, revisions, manifests, rollouts, resolver, queue } = this.#deps;
+    const { serviceEdits, rollouts, resolver, queue } = this.#deps;
     return queue.run(async () => {
       const { latest } = rollouts.head;
       if (latest === 0) throw new ShoalError('service-unknown', `There is no service "${name}"`);
-      const base = wantedRevision(rollouts) || latest;
-      const { spec: before, file, images } = await revisions.record(base);
-      const content = asWritten(await manifests.content(base));
-      if (resolver.foreign(content, actor.scope).has(name)) throw outsideScope(actor, `service ${name}`);
-      const text = await withCount({ spec: await checker.withPresentNames(before, base), file }, name, count);
+      const { revision: base, text: before, file, content } = await serviceEdits.snapshot();
+      if (resolver.foreign(asWritten(content), actor.scope).has(name))
+        throw outsideScope(actor, `service ${name}`);
+      const text = await withCount({ spec: before, file }, name, count);
+      const spec = await parseSpecAsync(text, file);
+      const subset =
+        rollouts.wanted === 0
+          ? undefined
+          : { services: withExtenders([name], spec), revision: base, base: content };
+      if (subset) await serviceEdits.checkMigrated(subset, { ...content, spec }, {});
       const change: Change = {
         ...options,
         spec: text,
         file,
         reason: options.reason || `scales ${name} to ${count}`,
         secrets: content.secrets,
-        images,
+        images: content.images,
+        subset,
         confirmed: true,
         createsNothing: true,
         isGenerated: true,
         audited: { operation: 'service.scale', input: { name, count } },
       };
-      const applied = await this.#deps.commits.commit(
-        change,
-        await parseSpecAsync(text, file),
-        content.blueprints,
-        actor,
-      );
+      const applied = await this.#deps.commits.commit(change, spec, content.blueprints, actor);
       if (base === latest) return applied;
       const warning = `Revision ${latest} didn't succeed, so this change is based on revision ${base}`;
       return withWarnings(applied, [warning]);
@@ -240,18 +348,20 @@ export class SpecChanges {
     readonly revision: number;
     readonly placement: Placement;
     readonly reason: string;
+    readonly only?: readonly string[];
+    readonly isUrgent?: true;
     readonly strategy: RolloutStrategy;
   }): Promise<number> {
-    const { revision, placement, reason, strategy } = move;
+    const { revision, placement, reason, strategy, ...options } = move;
     const { spec: text, file, images } = await this.#deps.revisions.record(revision);
     const { spec, blueprints, secrets } = asWritten(await this.#deps.manifests.content(revision));
     // Nobody is there to promote a canary, and the lost nodes would use up `maxUnavailable`.
-    const nodeDeadline = spec.rollout?.nodeDeadline;
+    const { nodeDeadline } = rolloutSettings(spec, move.only);
     const policy = { strategy, watch: '0s', ...(nodeDeadline && { nodeDeadline }) };
     const audited = { operation: 'spec.move', input: {} };
     const change = { spec: text, file, reason, secrets, images, placement, policy, audited };
     const committed = await this.#deps.commits.commit(
-      { ...change, confirmed: true, createsNothing: true },
+      { ...change, ...options, confirmed: true, createsNothing: true },
       spec,
       blueprints,
       byController,
@@ -261,7 +371,7 @@ export class SpecChanges {
 
   /** Not within the queue, because registries can be slow. */
   async #pin(
-    text: SpecText,
+    { subset, ...text }: SpecText & { readonly subset?: Subset },
     spec: Spec,
     blueprints: BlueprintSet,
     actor: Actor,
@@ -270,10 +380,10 @@ export class SpecChanges {
     const { resolver, scopes, creations } = this.#deps;
     if (!hasContainers(spec, blueprints)) return { warnings: [] };
     const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
-    const wanted = { spec, blueprints, secrets: creation.versions() };
-    const secrets = await scopes.admit(wanted, actor, { created: creation.created });
+    const wanted = { spec, blueprints, secrets: creation.versions(subset) };
+    const secrets = await scopes.admit(wanted, actor, { created: creation.created, base: subset?.revision });
     return resolver.pin(
-      { content: { ...wanted, secrets }, text, scope: actor.scope },
+      { content: { ...wanted, secrets }, text, scope: actor.scope, subset },
       actor,
       creation.attached,
     );

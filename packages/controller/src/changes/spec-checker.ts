@@ -15,7 +15,6 @@ import {
   featuresOf,
   formatProblem,
   type HiddenNames,
-  isRolloutEnded,
   namedNodes,
   noticeText,
   type Problem,
@@ -42,6 +41,7 @@ import { asWritten, type Manifests, type RevisionContent } from '../records/mani
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import { portChanges } from './port-changes.js';
+import { keepBlueprints } from './releases/subset.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
@@ -75,7 +75,7 @@ export interface SpecCheckerDeps {
   readonly clusterName: string;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'has' | 'places' | 'addressedPlaces' | 'certificates' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted'>;
   readonly vault: Pick<Vault, 'names'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get'>;
   readonly releases: Pick<Releases, 'complete'>;
@@ -157,7 +157,8 @@ export class SpecChecker {
     };
     const sent = await parseYamlAsync(text, file);
     const spec = specOf(sent);
-    const blueprints = withAttached(await this.#deps.blueprints(), attached);
+    const newest = withAttached(await this.#deps.blueprints(), attached);
+    const blueprints = request.subset ? keepBlueprints(request.subset, newest) : newest;
     const { document, warnings } = await this.#deps.releases.complete(
       { document: sent, spec, blueprints },
       request,
@@ -231,19 +232,23 @@ export class SpecChecker {
   }
 
   /**
-   * Checks whether an earlier revision fits the current nodes, secrets, certificates and license.
+   * Checks whether an earlier revision fits the current nodes, secrets, certificates and license. `isMixed`: its
+   * services come from several revisions, so their ports may collide.
    * @throws ShoalError like `check`
    */
   async checkStored(
     content: RevisionContent,
     { spec: text, file }: SpecText,
     hidden?: HiddenNames,
+    isMixed = false,
   ): Promise<void> {
     const document = await parseYamlAsync(text, file);
     const context = { ...this.#context(await this.#running(), hidden), isStored: true };
     checkSpec(content.spec, content.blueprints, context, document);
     await runBlueprintChecks(content.spec, content.blueprints, this.#deps.nodes.places(), document);
     await this.#checkImmutable(content, document);
+    if (isMixed)
+      await checkPorts(content.spec, content.blueprints, this.#deps.nodes.addressedPlaces(), document);
     await this.#checkFeatures(content, document);
   }
 
@@ -268,9 +273,7 @@ export class SpecChecker {
   /** The running revision, and the one that is being rolled out. */
   async #running(): Promise<RevisionContent[]> {
     const { manifests, rollouts } = this.#deps;
-    const { head, newest } = rollouts;
-    const isRollingOut = newest !== undefined && !isRolloutEnded(newest.status);
-    const revisions = [head.active, ...(isRollingOut ? [head.latest] : [])].filter((number) => number > 0);
+    const revisions = [...new Set([rollouts.head.active, rollouts.wanted])].filter((number) => number > 0);
     return Promise.all(revisions.map((revision) => manifests.content(revision)));
   }
 

@@ -11,7 +11,6 @@ import {
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Commits } from './commits.js';
@@ -24,19 +23,20 @@ import { checkSpecSize, type SpecChecker } from './spec-checker.js';
  * `failed_precondition` if anchors are in the way
  */
 export async function editSpec(
-  { edits, basedOn, check, newSecrets }: OperationInput<'spec.edit'>,
+  { edits, basedOn, editOf, check, newSecrets }: OperationInput<'spec.edit'>,
   actor: Actor,
   parts: {
     readonly checker: Pick<SpecChecker, 'clusterName' | 'withPresentNames' | 'preview'>;
     readonly scopes: Pick<Scopes, 'hiddenNames'>;
     readonly commits: Pick<Commits, 'checkBase'>;
     readonly revisions: Pick<Revisions, 'record'>;
-    readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+    readonly rollouts: Pick<Rollouts, 'head' | 'wanted'>;
   },
 ): Promise<EditedSpec> {
   const { checker, commits, revisions, rollouts, scopes } = parts;
   const { latest } = rollouts.head;
-  const base = wantedRevision(rollouts) || latest;
+  const wanted = rollouts.wanted || latest;
+  const base = editOf ?? wanted;
   await commits.checkBase(basedOn, latest);
   if (edits.some(({ path, value }) => isDeeper(value, maxYamlDepth - path.length)))
     throw new ShoalError('spec-edit-invalid', `A value is nested too deeply: at most ${maxYamlDepth} levels`);
@@ -74,10 +74,11 @@ export async function editSpec(
     content: withInheritedDefaults(edited.value as Spec),
     diff: unifiedDiff(before, edited.text, `revision ${base}`, text.file),
     basedOn: latest,
+    ...(base > 0 && { editOf: base }),
     warnings:
-      base === latest
+      wanted === latest
         ? []
-        : [`Revision ${latest} didn't succeed, so this change is based on revision ${base}`],
+        : [`Revision ${latest} didn't succeed, so this change is based on revision ${wanted}`],
   };
 }
 

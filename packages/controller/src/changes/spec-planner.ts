@@ -7,6 +7,7 @@ import {
   intendedChanges,
   type Plan,
   type PlanNode,
+  rolloutSettings,
   ruleBypasses,
   ShoalError,
   type Spec,
@@ -19,11 +20,12 @@ import type { CertificateDelivery } from '../fleet/certificate-delivery/certific
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { isHealthy } from '../fleet/nodes/report.js';
-import type { Targets } from '../fleet/nodes/targets.js';
+import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
 import { TruncatedTags } from '../fleet/nodes/truncated-tags.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
+import type { RolloutState } from '../fleet/rollout/state.js';
 import { revisionSummary } from '../fleet/rollout/view.js';
 import { plannedTasks } from '../fleet/tasks/rollout-tasks.js';
 import type { TaskRuns } from '../fleet/tasks/task-runs.js';
@@ -32,7 +34,14 @@ import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.j
 import type { CompiledManifest, SpecCompiler } from '../records/manifests/compiler.js';
 import { diffImages } from '../records/manifests/diff-decisions.js';
 import { diffSpecs } from '../records/manifests/diff-specs.js';
-import { asWritten, type Manifests, type NodePlace, withDecisions } from '../records/manifests/manifests.js';
+import {
+  asWritten,
+  type Manifests,
+  type NodePlace,
+  type RevisionContent,
+  withDecisions,
+} from '../records/manifests/manifests.js';
+import { MixedManifests } from '../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Vault } from '../records/vault/vault.js';
@@ -44,24 +53,28 @@ import { unknownDigest } from './images/image-pins.js';
 import type { LossDetector } from './loss-detector.js';
 import { knownRefusal, planNode } from './plan-node.js';
 import { planSecrets } from './plan-secrets.js';
+import type { EditRequest, ServiceEdits } from './releases/service-edits.js';
+import { settingsWarnings } from './releases/settings-warnings.js';
+import type { Subset } from './releases/subset.js';
 import { removalWarnings } from './removal-warnings.js';
 import type { Scopes } from './scopes/scopes.js';
-import type { SpecChecker, SpecText } from './spec-checker.js';
+import type { SpecChecker } from './spec-checker.js';
 import type { Pins, SpecResolver } from './spec-resolver.js';
-import type { ReleaseRequest, Releases } from './uploads/releases.js';
+import type { Releases } from './uploads/releases.js';
 
 export interface SpecPlannerDeps {
   readonly checker: Pick<SpecChecker, 'check'>;
   readonly releases: Pick<Releases, 'check' | 'reverts'>;
   readonly resolver: SpecResolver;
+  readonly serviceEdits: Pick<ServiceEdits, 'merge' | 'checkMigrated'>;
   readonly losses: Pick<LossDetector, 'of'>;
-  readonly revisions: Pick<Revisions, 'head' | 'record'>;
+  readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Manifests;
-  readonly targets: Pick<Targets, 'get'>;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted' | 'current'>;
   readonly creations: Creations;
-  readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
+  readonly scopes: Pick<Scopes, 'admit' | 'checkOwned' | 'hiddenNames'>;
   readonly vault: Pick<Vault, 'ageKey' | 'names'>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
@@ -70,11 +83,20 @@ export interface SpecPlannerDeps {
   readonly watcher: Pick<Watcher, 'rehearsals'>;
 }
 
-interface PlanRequest extends SpecText, SpecAttachments, Pick<ReleaseRequest, 'uploads'> {
+interface PlanRequest extends EditRequest, SpecAttachments {
   readonly onNodes: boolean;
   readonly nodes?: readonly string[];
   /** Use no secret, and contact neither registries nor, whatever `onNodes` says, nodes for a dry run. */
   readonly isPreview?: boolean;
+}
+
+/** A node's manifest before and after the change. */
+interface NodeChange {
+  readonly place: NodePlace;
+  readonly present: CompiledManifest | undefined;
+  readonly next: CompiledManifest;
+  /** That of `next` if only other rollouts have something to do there. */
+  readonly runningHash: string;
 }
 
 /** Shows what a spec would change, without changing anything. */
@@ -93,41 +115,50 @@ export class SpecPlanner {
     const { checker, releases, revisions, nodes, manifests, rollouts, creations, scopes } = this.#deps;
     const { isPreview = false } = input;
     const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#deps);
+    const request = {
+      ...input,
+      ...(await this.#deps.serviceEdits.merge(input)),
+      author: actor.name,
+      scope: actor.scope,
+    };
+    const { subset } = request;
     const { spec, blueprints, warnings, document, text } = await checker.check(
-      { ...input, author: actor.name },
+      request,
       await scopes.hiddenNames(actor),
       attached,
     );
-    await releases.check({ spec, blueprints, document }, actor, Object.values(input.uploads ?? {}));
-    const { latest, active } = (await revisions.head()).value;
-    const before = latest === 0 ? undefined : await revisions.record(latest);
-    const old = latest === 0 ? undefined : asWritten(await manifests.content(latest));
+    await releases.check({ spec, blueprints, document, subset }, actor, Object.values(input.uploads ?? {}));
+    const { latest } = rollouts.head;
+    const compared = subset?.revision ?? latest;
+    const before = compared === 0 ? undefined : await revisions.record(compared);
+    const old = compared === 0 ? undefined : asWritten(await manifests.content(compared));
     // Where the rollout will start from. It differs from the latest revision after a failure.
-    await manifests.prepare(active);
+    const from = subset?.revision ?? rollouts.wanted;
+    const running = from === 0 ? undefined : await manifests.content(from);
     // Throws for unknown nodes.
     for (const name of input.nodes ?? []) nodes.view(name);
     const isAsked = (name: string): boolean =>
       !isPreview && input.onNodes && (input.nodes?.includes(name) ?? true);
     const creation = await creations.prepare({ spec, blueprints }, actor.name, { attached });
-    const wanted = { spec, blueprints, secrets: creation.versions() };
-    const secrets = await scopes.admit(wanted, actor, { created: creation.created });
-    const open = { content: { ...wanted, secrets }, text: input, scope: actor.scope };
+    const wanted = { spec, blueprints, secrets: creation.versions(subset) };
+    const secrets = await scopes.admit(wanted, actor, { created: creation.created, base: from });
+    const open = { content: { ...wanted, secrets }, text: request, scope: actor.scope, subset };
     const pins = await this.#deps.resolver.pin(open, actor, creation.attached, isPreview);
     const places = await this.#deps.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
+    if (subset) await this.#deps.serviceEdits.checkMigrated(subset, content, input);
+    const { owned, isPartial } = await this.#ownership(content, subset, actor);
     const compiler = manifests.compiler(content);
     // With hundreds of services, each of these steps takes tens of milliseconds.
     await setImmediate();
-    const next = nodes.places().map((place) => compiled(place, compiler));
+    const next = this.#nextManifests(compiler, isPartial ? owned : undefined);
     await setImmediate();
     const planned = await Promise.all(
-      next.map(([place, manifest]) =>
-        this.#planNode(place, manifest, isAsked(place.name), creation, content.spec),
-      ),
+      next.map((one) => this.#planNode(one, isAsked(one.place.name), creation, content.spec)),
     );
     const losses = [
-      ...(await this.#deps.losses.of(content, actor.name)),
-      ...(await releases.reverts(spec, input)),
+      ...(await this.#deps.losses.of(content, actor.name, subset?.services)),
+      ...(await releases.reverts(spec, request)),
     ];
     const forSecrets = await planSecrets(
       creation.spec,
@@ -137,14 +168,15 @@ export class SpecPlanner {
       new Set(creation.attached.map(({ name }) => name)),
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
-    const rehearsals = await this.#deps.watcher.rehearsals(rollouts.head.active, content, changed);
-    const running = active === 0 ? undefined : await manifests.content(active);
+    const rehearsals = await this.#deps.watcher.rehearsals(from, content, changed);
     return {
       basedOn: latest,
       against:
         rollouts.newest === undefined
           ? 'no revision yet'
-          : revisionSummary(rollouts.newest, rollouts.head.active),
+          : compared !== rollouts.newest.revision
+            ? `revision ${compared}`
+            : revisionSummary(rollouts.newest, rollouts.head.active),
       blueprints: blueprintChanges(old, { spec, blueprints }),
       changes: [
         ...diffSpecs(old?.spec, spec),
@@ -153,14 +185,14 @@ export class SpecPlanner {
       text: unifiedDiff(
         before?.spec ?? '',
         text,
-        latest === 0 ? 'nothing' : `revision ${latest}`,
+        compared === 0 ? 'nothing' : `revision ${compared}`,
         input.file,
       ),
       nodes: this.#addressed(planned),
       ...(places.placement && { placement: places.views }),
       rollout: planRollout(
-        content.spec,
-        next.map(([place, { hash, manifest }], index) => {
+        { ...content.spec, rollout: rolloutSettings(spec, owned) },
+        next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
           const measured = nodes.measured(place.name);
           const changed = planned[index]?.services ?? [];
           const services = changed.filter((name) =>
@@ -169,20 +201,20 @@ export class SpecPlanner {
           return {
             place,
             hash,
-            running: measured?.runningHash ?? '',
+            running: runningHash,
             healthy: isHealthy(measured),
             services,
           };
         }),
         {
-          before: manifests.spec(active)?.services,
-          dormant: manifests.dormant(active),
+          before: running?.spec.services,
+          dormant: running?.dormant,
           blueprints,
           rehearsals,
           intended: running ? intendedChanges(changedBalancers(running, content, nodes.places())) : [],
           tasks: plannedTasks(running, content, this.#deps.taskRuns),
           changed: () =>
-            touchedServices(next.map(([place, manifest]) => [manifests.at(place, active), manifest])),
+            touchedServices(next.map(({ place }) => [manifests.at(place, from), compiler.compile(place)])),
         },
       ),
       ...(creation.missing && { create: creation.missing }),
@@ -195,6 +227,7 @@ export class SpecPlanner {
         ...pins.warnings,
         ...places.warnings,
         ...forSecrets.warnings,
+        ...settingsWarnings(spec, owned),
         ...removedDatabaseWarnings(running, content),
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
@@ -236,18 +269,54 @@ export class SpecPlanner {
     return words === undefined ? [] : [words];
   }
 
+  /** `isPartial`: nodes may have other services in other versions than the spec, and keep those. */
+  async #ownership(
+    content: RevisionContent,
+    subset: Subset | undefined,
+    actor: Actor,
+  ): Promise<{ owned: readonly string[]; isPartial: boolean }> {
+    const { resolver, rollouts, scopes } = this.#deps;
+    const { owned, only } = await resolver.ownership(content, actor.scope, subset?.services);
+    // A commit during the plan would count as a part of this change.
+    if (subset && subset.revision !== rollouts.wanted) return { owned: subset.services, isPartial: true };
+    await scopes.checkOwned(asWritten(content), owned, actor);
+    const isOpen = ({ status, undone, services = [] }: RolloutState): boolean =>
+      status !== 'succeeded' && !undone && services.some((name) => !owned.includes(name));
+    return { owned, isPartial: only !== undefined || rollouts.current.some(isOpen) };
+  }
+
+  /** `only`: the services that change. Default: all. */
+  #nextManifests(compiler: SpecCompiler, only: readonly string[] | undefined): NodeChange[] {
+    const { nodes } = this.#deps;
+    const mixes = new MixedManifests();
+    const [old, changed] = [1, 2];
+    const sources = Object.fromEntries((only ?? []).map((name) => [name, changed]));
+    return nodes.places().map((place) => {
+      const whole = compiler.compile(place);
+      if (ShoalError.is(whole)) throw whole;
+      const desired = desiredManifest(place, this.#deps);
+      const present = ShoalError.is(desired) ? undefined : desired;
+      const runningHash = nodes.measured(place.name)?.runningHash ?? '';
+      if (only === undefined || present === undefined) return { place, present, next: whole, runningHash };
+      const next = mixes.mix(
+        (source) => (source === old ? present : whole),
+        old,
+        sources,
+      ) as CompiledManifest;
+      const isTouched = touchedServices([[present, next]]).size > 0;
+      return { place, present, next, runningHash: isTouched ? runningHash : next.hash };
+    });
+  }
+
   async #planNode(
-    place: NodePlace,
-    next: CompiledManifest,
+    { place, present, next, runningHash }: NodeChange,
     onNodes: boolean,
     creation: Creation,
     spec: Spec,
   ): Promise<PlanNode> {
-    const { manifests, targets, nodes } = this.#deps;
-    const present = manifests.at(place, targets.get(place.name)?.revision ?? 0);
-    const known = present === undefined || ShoalError.is(present) ? undefined : present;
+    const { nodes } = this.#deps;
     const measured = nodes.measured(place.name);
-    const change = planNode(place.name, known, next, measured?.runningHash ?? '');
+    const change = planNode(place.name, present, next, runningHash);
     if (change.action === 'same') return change;
     const failures = [...(measured?.failed ? [measured.failed] : []), ...this.#failedNow(place)];
     const planned = { ...change, ...knownRefusal(failures, next.hash) };
@@ -304,13 +373,4 @@ function uncheckedIn({ secretFiles = [] }: SpecAttachments, { images }: Pins): s
       ? []
       : ['whether encrypted files are valid, and which of their values have changed']),
   ];
-}
-
-function compiled(
-  place: NodePlace,
-  compiler: SpecCompiler,
-): readonly [place: NodePlace, manifest: CompiledManifest] {
-  const manifest = compiler.compile(place);
-  if (ShoalError.is(manifest)) throw manifest;
-  return [place, manifest];
 }

@@ -14,18 +14,19 @@ import {
   type Scope,
   ShoalError,
   type Spec,
+  scopeListHas,
   withPlacement,
   type YamlDocument,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../fleet/rollout/wanted-revision.js';
-import type { Manifests, RevisionContent } from '../records/manifests/manifests.js';
+import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { StoredValue } from '../records/vault/vault.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
+import { keepImages, type Subset } from './releases/subset.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
 import type { SpecText } from './spec-checker.js';
 
@@ -33,7 +34,7 @@ export interface SpecResolverDeps {
   readonly placer: Pick<Placer, 'place'>;
   readonly imagePins: Pick<ImagePins, 'pin'>;
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownership'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly disclose: Disclose;
 }
@@ -43,6 +44,8 @@ export interface UnresolvedSpec {
   readonly content: RevisionContent;
   readonly text: SpecText;
   readonly scope: Scope | undefined;
+  /** Default: the whole spec is meant. */
+  readonly subset?: Subset | undefined;
   /** The author hasn't seen the text, so messages don't point into it. Default: false. */
   readonly isGenerated?: boolean | undefined;
 }
@@ -77,8 +80,12 @@ export class SpecResolver {
   async place(wanted: UnresolvedSpec): Promise<ResolvedPlacement> {
     const { spec, blueprints } = wanted.content;
     if (!hasCounts(spec)) return { views: [], warnings: [] };
-    const frozen = this.foreign(wanted.content, wanted.scope);
-    const { placement, views, shortages } = await this.#deps.placer.place(spec, blueprints, { frozen });
+    const { subset } = wanted;
+    const others = Object.keys(spec.services).filter((name) => subset?.services.includes(name) === false);
+    const frozen = new Set([...this.foreign(wanted.content, wanted.scope), ...others]);
+    const { views, shortages, ...chosen } = await this.#deps.placer.place(spec, blueprints, { frozen });
+    const kept = Object.entries(subset?.base.placement ?? {}).filter(([name]) => others.includes(name));
+    const placement = { ...chosen.placement, ...Object.fromEntries(kept) };
     await this.#checkPorts(wanted, placement, frozen);
     const refused = shortages.filter(({ isNew }) => isNew);
     if (refused.length === 0)
@@ -127,11 +134,31 @@ export class SpecResolver {
           reveal: (use) => disclosure.reveal({ ...use, version: secrets[use.name] }),
         },
         previous,
+        only: wanted.subset?.services,
         isPreview,
       },
       await documentOf(wanted.text),
     );
-    return { images: await this.keepForeign(images, wanted), warnings };
+    const own = await this.keepForeign(images, wanted);
+    return { images: (wanted.subset && keepImages(wanted.subset, spec, own)) ?? own, warnings };
+  }
+
+  /**
+   * The services that the rollout of this content would own, and its `Policy.only`. An author with a scope takes along
+   * nothing that the failures of others have left.
+   */
+  async ownership(
+    content: RevisionContent,
+    scope: Scope | undefined,
+    only: readonly string[] | undefined,
+  ): Promise<{ owned: readonly string[]; only: readonly string[] | undefined }> {
+    const { rollouts } = this.#deps;
+    const all = await rollouts.ownership(content, only);
+    if (only !== undefined || scope === undefined) return { owned: all, only };
+    const foreign = this.foreign(asWritten(content), scope);
+    const own = all.filter((name) => scopeListHas(scope.services, name) && !foreign.has(name));
+    const owned = own.length === all.length ? all : await rollouts.ownership(content, own);
+    return { owned, only: owned.length === all.length ? undefined : own };
   }
 
   /** `images`, but with the current pins for services that reach beyond the author's scope. */
@@ -176,7 +203,7 @@ export class SpecResolver {
   /** Those of the running revision, or of the one that is being rolled out. */
   async #currentImages(): Promise<RevisionImages> {
     const { rollouts, manifests } = this.#deps;
-    const revision = wantedRevision(rollouts);
+    const revision = rollouts.wanted;
     return (revision === 0 ? undefined : (await manifests.content(revision)).images) ?? {};
   }
 

@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
 import { listed, type RevisionSummary, type Spec } from '@shoal/common';
 import { changedSecrets } from '../records/manifests/changed-secrets.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
+import { changedKeys } from './releases/merge-edit.js';
 
 /** A revision with its spec as it was written. */
 export interface RevisionWithSpec
@@ -57,11 +57,4 @@ function changedServices(
     ]);
     return what.size === 0 ? [] : [{ name, what: [...what] }];
   });
-}
-
-function changedKeys(before: object, after: object): string[] {
-  const [old, now] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
-  return [...new Set([...now.keys(), ...old.keys()])].filter(
-    (key) => !isDeepStrictEqual(old.get(key), now.get(key)),
-  );
 }

@@ -1,4 +1,4 @@
-import { contentHash, type OperationInput, type RolloutStrategy, type ServiceSpec } from '@shoal/common';
+import type { EditedSpec, OperationInput, RolloutStrategy, ServiceSpec } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
@@ -6,7 +6,7 @@ import { nonNegativeInteger } from '../../terminal/output/arguments.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
 import { warningText } from '../../terminal/output/text.js';
 import { followApplied } from './applied.js';
-import { commitOnce } from './commit-once.js';
+import { applyOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
 import { showPlan } from './spec.js';
 
@@ -37,7 +37,15 @@ export function withCommitOptions(command: Command): Command {
     .option('--detach', "Don't wait for the rollout to end");
 }
 
-/** Edits the spec, and plans or commits the result. A revision that someone commits meanwhile makes it fail. */
+/** What an edit starts from. Controllers of version 0.3 can't merge it with newer revisions. */
+export function baseOf(
+  { editOf, basedOn: newest }: Pick<EditedSpec, 'editOf' | 'basedOn'>,
+  { basedOn = editOf ? undefined : newest }: { readonly basedOn?: number | undefined } = {},
+): { editOf?: number; basedOn?: number } {
+  return { ...(editOf && { editOf }), ...(basedOn !== undefined && { basedOn }) };
+}
+
+/** Edits the spec, and plans or commits the result. It fails if someone changes the same services meanwhile. */
 export function changeSpec(
   context: CommandContext,
   defaultReason: string,
@@ -47,17 +55,15 @@ export function changeSpec(
   const { reason = defaultReason, strategy } = flags;
   return context.withClient(async (client) => {
     const present = await client.call('spec.edit', { edits: [] });
-    const basedOn = flags.basedOn ?? present.basedOn;
+    const { editOf } = present;
+    const base = baseOf(present, flags);
     const edits = await editsFor(present.content.services, client);
-    const { spec, warnings } = await client.call('spec.edit', { edits, basedOn });
+    const { spec, warnings } = await client.call('spec.edit', { edits, ...base });
     for (const warning of context.json ? [] : warnings) context.note(warningText(warning, context.paint));
-    if (flags.plan) return showPlan(context, { spec, onNodes: true });
-    const input: OperationInput<'spec.apply'> = { spec, reason, basedOn, ...(strategy && { strategy }) };
+    if (flags.plan) return showPlan(context, { spec, onNodes: true, ...(editOf && { editOf }) });
+    const input: OperationInput<'spec.apply'> = { spec, reason, ...base, ...(strategy && { strategy }) };
     const reviewed = await reviewChange(context, client, input, flags.yes === true);
-    const applied = await commitOnce(context, client, {
-      send: () => client.call('spec.apply', reviewed),
-      specHash: async () => contentHash(spec),
-    });
+    const applied = await applyOnce(context, client, reviewed);
     await followApplied(context, client, applied, flags);
     if (applied.changed)
       context.progress(() => 'Update your copy of the spec: shoal revision show > cluster.yaml\n');

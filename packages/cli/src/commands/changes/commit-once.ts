@@ -1,12 +1,20 @@
-import { type ApplyResult, type RevisionView, ShoalError } from '@shoal/common';
+import {
+  type ApplyResult,
+  contentHash,
+  type OperationInput,
+  type RevisionView,
+  ShoalError,
+} from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 
 /** A request that commits a revision. */
 export interface Commit {
   send(): Promise<ApplyResult>;
-  /** SHA-256 of its spec, in hex. */
-  specHash(): Promise<string>;
+  /** SHA-256 of its spec, in hex. Absent: the controller writes the spec. */
+  specHash?(): Promise<string>;
+  /** It changes only some services, so the revisions of others don't outdate it. Those may have sent the same text. */
+  readonly partial?: { readonly reason: string; readonly services: readonly string[] };
 }
 
 type Client = Pick<ControllerClient, 'call' | 'hasFailover'>;
@@ -35,7 +43,7 @@ export async function commitOnce(
     // The error of the check must not hide that the outcome is unknown.
     const { own, newest } = await revisionsSince(before, client, commit).catch(() => Promise.reject(thrown));
     if (own !== undefined) return { revision: own.number, changed: true };
-    if (newest !== undefined)
+    if (newest !== undefined && !commit.partial)
       throw new ShoalError(
         'spec-outdated',
         `Your change wasn't committed, and ${newest.author} has committed revision ${newest.number} since`,
@@ -50,18 +58,36 @@ export async function commitOnce(
   return { ...applied, changed: applied.revision > before };
 }
 
+/** `commitOnce` for `spec.apply`. */
+export function applyOnce(
+  context: Pick<CommandContext, 'note'>,
+  client: Client,
+  input: OperationInput<'spec.apply'>,
+): Promise<ApplyResult> {
+  const { spec, editOf, reason = '', uploads = {} } = input;
+  return commitOnce(context, client, {
+    send: () => client.call('spec.apply', input),
+    specHash: async () => contentHash(spec),
+    ...(editOf && { partial: { reason, services: Object.keys(uploads) } }),
+  });
+}
+
 async function revisionsSince(
   before: number,
   client: Client,
   commit: Commit,
 ): Promise<Record<'own' | 'newest', RevisionView | undefined>> {
   const { revisions } = await client.call('revision.list', { limit: 100 });
-  const [{ name }, hash] = await Promise.all([client.call('whoami.get', {}), commit.specHash()]);
+  const [{ name }, hash] = await Promise.all([client.call('whoami.get', {}), commit.specHash?.()]);
   const newer = revisions.filter(({ number }) => number > before);
+  const { partial } = commit;
+  const isOwn = ({ author, specHash, sentHash, reason, summary }: RevisionView): boolean =>
+    author === name &&
+    (hash === undefined || [specHash, sentHash].includes(hash)) &&
+    (!partial ||
+      (reason === partial.reason && partial.services.every((one) => summary?.services.includes(one))));
   return {
-    own: newer.findLast(
-      ({ author, specHash, sentHash }) => author === name && [specHash, sentHash].includes(hash),
-    ),
+    own: newer.findLast(isOwn),
     newest: newer[0],
   };
 }

@@ -4,6 +4,8 @@ import { type LocateWarnings, withSpec } from '../../tasks/blueprint/with-spec.j
 import type { Selection } from '../../tasks/uploads/list-folder.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { warningText } from '../../terminal/output/text.js';
+import { baseOf } from './change-spec.js';
+import { refuseIfFollowingGit } from './followed-git.js';
 import { type ApplyFlags, applySpec, showPlan, withApplyOptions } from './spec.js';
 import { upload, withRelease, withUploadArguments } from './upload.js';
 
@@ -14,18 +16,16 @@ interface DeployFlags extends ApplyFlags, Selection {
 }
 
 async function checkController(context: CommandContext, service: string, flags: DeployFlags): Promise<void> {
-  const git = await context.withClient(async (client) => {
+  await context.withClient(async (client) => {
     await client.call('upload.list', { service }).catch((thrown: unknown) => {
       if (ShoalError.from(thrown).reason !== 'operation-unknown') throw thrown;
       throw new ShoalError('upload-unsupported', 'The controller is too old for uploads', {
         hint: 'Upgrade it: shoal upgrade',
       });
     });
-    return client.call('git.get', {});
-  });
-  if (!git.source || git.source.paused || flags.plan || flags.pauseGit) return;
-  throw new ShoalError('deploy-git-followed', 'This cluster follows Git, and a deploy would pause that', {
-    hint: `Run "shoal upload add ${service} PATH", and commit its output as services.${service}.params.upload. To deploy anyway, add --pause-git.`,
+    if (flags.plan || flags.pauseGit) return;
+    const hint = `Run "shoal upload add ${service} PATH", and commit its output as services.${service}.params.upload. To deploy anyway, add --pause-git.`;
+    await refuseIfFollowingGit(client, 'a deploy', hint);
   });
 }
 
@@ -50,12 +50,13 @@ async function deploy(
       await upload(context, release);
       if (flags.spec !== undefined) return applySpec(context, { ...input, uploads }, options, located);
       // Others may have changed the spec during the upload.
-      const { spec, basedOn, warnings } = await current();
+      const { spec, warnings, ...base } = await current();
       for (const warning of warnings) context.progress((paint) => `${warningText(warning, paint)}\n`);
-      await applySpec(context, { spec, uploads }, { basedOn, ...options });
+      await applySpec(context, { spec, uploads, ...baseOf(base) }, options);
     };
-    if (flags.spec === undefined) await run({ spec: (await current()).spec });
-    else await withSpec(context, flags.spec, flags.env, run);
+    if (flags.spec !== undefined) return withSpec(context, flags.spec, flags.env, run);
+    const { spec, editOf } = await current();
+    await run({ spec, ...(editOf && { editOf }) });
   });
 }
 

@@ -9,7 +9,7 @@ type Change = OperationInput<'spec.apply'>;
 /** The plan; undefined if the spec is refused. Applying then reports why, and the attempt is recorded. */
 async function planOf(
   client: ControllerClient,
-  { spec, file = 'cluster.yaml', blueprints, secretFiles, uploads }: Change,
+  { spec, file = 'cluster.yaml', blueprints, secretFiles, uploads, editOf }: Change,
 ): Promise<Plan | undefined> {
   try {
     return await client.call('spec.plan', {
@@ -18,6 +18,7 @@ async function planOf(
       ...(blueprints && { blueprints }),
       ...(secretFiles && { secretFiles }),
       ...(uploads && { uploads }),
+      ...(editOf && { editOf }),
     });
   } catch (error) {
     if (['invalid_input', 'permission_denied', 'resource_exhausted'].includes(ShoalError.from(error).code))
@@ -53,6 +54,6 @@ export async function reviewChange(
     ).trimEnd(),
   );
   if (!yes) await confirm('Apply anyway?');
-  // The answer doesn't cover a revision that someone commits meanwhile.
-  return { ...change, confirmed: true, basedOn: plan.basedOn };
+  // The answer doesn't cover a revision that someone commits meanwhile. The controller checks that for an edit.
+  return { ...change, confirmed: true, ...(!change.editOf && { basedOn: plan.basedOn }) };
 }

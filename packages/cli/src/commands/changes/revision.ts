@@ -62,34 +62,42 @@ export interface RestoreFlags {
   readonly strategy?: RolloutStrategy;
 }
 
-/** Commits an old revision again, and follows its rollout. */
+/** Commits an old revision again, or only these `services` of it, and follows its rollout. */
 export async function restoreRevision(
   context: CommandContext,
   client: ControllerClient,
   revision: number,
   flags: RestoreFlags,
+  services?: readonly string[],
 ): Promise<void> {
   const input = {
     revision,
+    ...(services && { services }),
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
   };
-  if (!context.json) {
+  if (!context.json && !services) {
     const { spec } = await client.call('revision.get', { number: revision });
     const { rollout } = parseSpec(spec, `revision ${revision}`);
     context.progress(() => strategyLine(rollout, revision, flags.strategy));
   }
   const applied = await commitOnce(context, client, {
     send: () => client.call('spec.restore', input),
-    specHash: async () => (await client.call('revision.get', { number: revision })).specHash,
+    ...(services
+      ? { partial: { reason: flags.reason || `restores revision ${revision}`, services: [] } }
+      : { specHash: async () => (await client.call('revision.get', { number: revision })).specHash }),
   });
   await followApplied(context, client, applied, flags);
 }
 
-async function restore(context: CommandContext, number: string, flags: RestoreFlags): Promise<void> {
+async function restore(
+  context: CommandContext,
+  number: string,
+  flags: RestoreFlags & { service?: string[] },
+): Promise<void> {
   const revision = positiveInteger(number);
-  await context.withClient((client) => restoreRevision(context, client, revision, flags));
+  await context.withClient((client) => restoreRevision(context, client, revision, flags, flags.service));
 }
 
 /** Adds the flags of `restoreRevision`. */
@@ -150,5 +158,11 @@ export function addRevisionCommands(program: Command): void {
     .description(
       'Roll out an earlier revision again, with the blueprint versions that it used. It is stored as a new revision. The exit codes are those of "shoal apply".',
     );
-  withRestoreOptions(restoring).action(action(restore));
+  withRestoreOptions(restoring)
+    .option(
+      '--service <name>',
+      'Restore only this service, and leave the others as they are; can be repeated',
+      (name: string, names: string[] = []) => [...names, name],
+    )
+    .action(action(restore));
 }

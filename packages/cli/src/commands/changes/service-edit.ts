@@ -155,12 +155,26 @@ async function settingEdits(
       );
     return { op: 'remove', path: ['services', name, 'params', ...path] };
   });
+  const complete = await Promise.all(given.map((one) => withWholeUpload(client, one)));
   return [
     ...set(['nodes'], nodes?.join() === 'all' ? 'all' : nodes),
     ...set(['count'], count),
     ...removals,
-    ...given.flatMap((one) => set(['params', ...one[0]], readValue(one, parameters))),
+    ...complete.flatMap((one) => set(['params', ...one[0]], readValue(one, parameters))),
   ];
+}
+
+/** Completes a short reference, as `shoal upload ls` prints it. */
+async function withWholeUpload(client: ControllerClient, [path, text]: Assignment): Promise<Assignment> {
+  if (path.join('.') !== 'upload' || !/@sha256:[0-9a-f]{1,63}$/.test(text)) return [path, text];
+  const { uploads } = await client.call('upload.list', {});
+  const [found, other] = new Set(
+    uploads.map(({ reference }) => reference).filter((one) => one.startsWith(text)),
+  );
+  if (found !== undefined && other === undefined) return [path, found];
+  throw new ShoalError('argument-invalid', `${found ? 'More than one' : 'No'} upload matches ${text}`, {
+    hint: 'List them: shoal upload ls',
+  });
 }
 
 function readValue([path, text]: Assignment, parameters: Readonly<Record<string, ParameterSchema>>): unknown {

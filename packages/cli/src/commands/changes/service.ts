@@ -6,9 +6,10 @@ import { reportText } from '../../terminal/output/report.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
 import { serviceTable, serviceText } from '../../terminal/output/traffic.js';
 import { followApplied } from './applied.js';
+import { addReleasesCommand } from './releases.js';
 import { addServiceEditCommands } from './service-edit.js';
 
-/** `shoal service ls|show|add|set|rm|scale|report`. Returns their parent. */
+/** `shoal service ls|show|releases|add|set|rm|scale|report`. Returns their parent. */
 export function addServiceCommands(program: Command): Command {
   const service = program
     .command('service')
@@ -34,6 +35,7 @@ export function addServiceCommands(program: Command): Command {
         context.show(view, (found) => serviceText(found, context.paint));
       }),
     );
+  addReleasesCommand(service);
   addServiceEditCommands(service);
   service
     .command('scale')

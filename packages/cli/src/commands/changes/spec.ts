@@ -1,11 +1,4 @@
-import {
-  contentHash,
-  type OperationInput,
-  type Plan,
-  parseSpec,
-  type RolloutStrategy,
-  ShoalError,
-} from '@shoal/common';
+import { type OperationInput, type Plan, parseSpec, type RolloutStrategy, ShoalError } from '@shoal/common';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { type LocateWarnings, withSpec } from '../../tasks/blueprint/with-spec.js';
@@ -15,7 +8,7 @@ import { planText, wouldChange } from '../../terminal/output/plan.js';
 import { planMarkdown } from '../../terminal/output/plan-markdown.js';
 import { strategyOption } from '../../terminal/output/strategy.js';
 import { followApplied } from './applied.js';
-import { commitOnce } from './commit-once.js';
+import { applyOnce } from './commit-once.js';
 import { reviewChange } from './review-change.js';
 
 /** Time limit for a dry run, which waits for all nodes, in ms. */
@@ -112,10 +105,7 @@ export function applySpec(
   };
   return context.withClient(async (client) => {
     const change = await reviewChange(context, client, { ...input, ...options }, flags.yes === true);
-    const applied = await commitOnce(context, client, {
-      send: () => client.call('spec.apply', change),
-      specHash: async () => contentHash(change.spec),
-    });
+    const applied = await applyOnce(context, client, change);
     await followApplied(context, client, located(applied), flags);
   });
 }

@@ -1,8 +1,9 @@
-import { contentHash, isRolloutEnded, meantOrKnown, parseSpec, ShoalError } from '@shoal/common';
+import { meantOrKnown, parseSpec, ShoalError } from '@shoal/common';
 import type { ControllerClient } from '../../client/client.js';
 import type { CommandContext } from '../../terminal/context.js';
 import { followApplied } from '../changes/applied.js';
-import { commitOnce } from '../changes/commit-once.js';
+import { baseOf } from '../changes/change-spec.js';
+import { applyOnce } from '../changes/commit-once.js';
 import { reviewChange } from '../changes/review-change.js';
 import { placeCertificate, type SpecService } from './place-certificate.js';
 
@@ -13,21 +14,19 @@ import { placeCertificate, type SpecService } from './place-certificate.js';
 export async function findService(
   client: ControllerClient,
   name: string,
-): Promise<SpecService & { readonly latest: number }> {
-  const { revision, rollout } = await client.call('status.get', {});
-  const { latest, running } = revision;
-  const number = running > 0 && (rollout === null || isRolloutEnded(rollout.status)) ? running : latest;
-  const text = number === 0 ? undefined : (await client.call('revision.get', { number })).spec;
-  const services = text === undefined ? {} : parseSpec(text, `revision ${number}`).services;
+): Promise<SpecService & { readonly base: ReturnType<typeof baseOf> }> {
+  const present = await client.call('spec.edit', { edits: [] });
+  const text = present.spec;
+  const { services } = parseSpec(text, 'cluster.yaml');
   const service = Object.hasOwn(services, name) ? services[name] : undefined;
-  if (text === undefined || service === undefined) {
+  if (service === undefined) {
     throw new ShoalError(
       'service-unknown',
       `There is no service "${name}"${meantOrKnown(name, Object.keys(services))}`,
     );
   }
   const { blueprint } = await client.call('blueprint.get', { name: service.blueprint });
-  return { text, name, service, blueprint, latest };
+  return { text, name, service, blueprint, base: baseOf(present) };
 }
 
 /** Commits a revision in which the service uses the certificate, and follows its rollout unless `detach` is set. */
@@ -39,12 +38,9 @@ export async function useCertificate(
   const target = await findService(client, service);
   const spec = placeCertificate(target, await client.call('certificate.get', { name }));
   if (spec === target.text) return context.progress(() => `Service ${service} already uses it.\n`);
-  const input = { spec, reason: `Use certificate ${name} in ${service}`, basedOn: target.latest };
+  const input = { spec, reason: `Use certificate ${name} in ${service}`, ...target.base };
   const change = await reviewChange(context, client, input, false);
-  const applied = await commitOnce(context, client, {
-    send: () => client.call('spec.apply', change),
-    specHash: async () => contentHash(spec),
-  });
+  const applied = await applyOnce(context, client, change);
   // With --json, the only result is the certificate.
   await followApplied(context.json ? { ...context, show: () => undefined } : context, client, applied, {
     detach,

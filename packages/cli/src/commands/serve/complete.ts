@@ -109,6 +109,8 @@ const argumentKinds: Readonly<Record<string, readonly (NameKind | 'contexts' | '
   'blueprint show': ['blueprints'],
   'blueprint rm': ['blueprints'],
   deploy: ['services'],
+  undo: ['services'],
+  'service releases': ['services'],
   'upload add': ['services'],
   'upload ls': ['services'],
   'image rm': ['images'],

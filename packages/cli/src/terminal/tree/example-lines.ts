@@ -14,11 +14,14 @@ shoal apply cluster.yaml --strategy canary # Try it on one node first
 shoal apply . --env production # Apply a folder with one of its overlays
 shoal spec render . --env production # See the result of an overlay
 shoal undo # Undo the last change
+shoal undo shop # Return shop to its previous release
+shoal undo shop --to 12 # Restore shop from revision 12
 shoal undo --yes # Don't ask for confirmation
 shoal init https-site host=shop.example root=/var/www/shop
 shoal init api-gateway backend=http://10.0.0.5:8080 path=/users -o api.yaml
 
 shoal service ls # Find the service with errors or missing nodes
+shoal service releases shop # See who released what, and how it went
 shoal service show gateway # See which nodes or backends have errors
 shoal service add web nginx listenPort=8080 listenOn=node
 shoal service add lb haproxy --nodes lb-1,lb-2 service=web 'tlsCertificate={ certificate: shop }'

@@ -7,7 +7,7 @@ import type {
   RevisionDiff,
   RevisionView,
 } from '../views/revision-views.js';
-import type { CommitOptions, ListLimit, NodeNames, RevisionNumber } from './inputs.js';
+import type { CommitOptions, ListLimit, Name, NodeNames, RevisionNumber } from './inputs.js';
 
 /** @maxLength 500 @pattern ^/[!-~]*$ */
 type UrlPath = string;
@@ -51,6 +51,11 @@ type SpecInput = SpecAttachments & {
    * unless the spec names a source. @maxProperties 100
    */
   uploads?: Readonly<Record<string, string>>;
+  /**
+   * The revision of which `spec` is an edit, from `spec.edit`. Only the edited services and those in `uploads` change,
+   * and newer changes of other services are kept. Default: the whole spec is meant.
+   */
+  editOf?: RevisionNumber;
 };
 
 /** @maxLength 1000 */
@@ -76,6 +81,8 @@ export interface ChangeOperations {
     input: {
       /** The request is refused if this is no longer the newest revision. Default: the newest. @minimum 0 */
       basedOn?: Integer;
+      /** Edit this revision: `editOf` of an earlier answer. */
+      editOf?: RevisionNumber;
       /** In this order. Without any, the spec is returned as it is. @maxItems 1000 */
       edits: readonly SpecEdit[];
       /** Also find the problems of the result, and the ports that change. Neither nodes nor registries are asked. */
@@ -114,7 +121,14 @@ export interface ChangeOperations {
   /**
    * The blueprints and images of that revision are restored too. Default of `reason`: that the revision was restored.
    */
-  'spec.restore': { input: CommitOptions & { revision: RevisionNumber }; output: ApplyResult };
+  'spec.restore': {
+    input: CommitOptions & {
+      revision: RevisionNumber;
+      /** Only these services. One that the revision lacks is removed. Default: the whole spec. @minItems 1 @maxItems 1000 */
+      services?: readonly Name[];
+    };
+    output: ApplyResult;
+  };
   /**
    * Changes only the count, in the revision that runs or is being rolled out. Its blueprints, secrets and images
    * stay.

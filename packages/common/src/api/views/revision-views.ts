@@ -21,6 +21,8 @@ export interface RevisionView {
   readonly summary?: RevisionSummary;
   /** Absent unless the controller took it from Git. */
   readonly commit?: RevisionCommit;
+  /** The controller made it so that the spec matches the result of a rollout. It changes no node. */
+  readonly isCorrection?: boolean;
 }
 
 /** The Git commit of a revision. */
@@ -55,6 +57,8 @@ export interface EditedSpec {
   readonly diff: string;
   /** The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet. */
   readonly basedOn: Integer;
+  /** The edited revision. Pass it on instead of `basedOn` to change only the edited services. Absent: there is none. */
+  readonly editOf?: Integer;
   readonly warnings: readonly string[];
   /** With `check`: why it can't be applied. Absent if there are none. */
   readonly problems?: readonly Problem[];

@@ -92,6 +92,8 @@ export type RolloutAction = 'promote' | 'resume' | 'retry' | 'pause' | 'abort' |
 export interface RolloutView {
   readonly revision: Integer;
   readonly from: Integer;
+  /** It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change. */
+  readonly isPartial?: boolean;
   readonly status: RolloutStatus;
   readonly strategy: RolloutStrategy;
   /** Number of batches. */

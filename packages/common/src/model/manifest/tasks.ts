@@ -58,7 +58,7 @@ function serviceVersion(
 
 /** What the schema can't find in a service's tasks. Paths are within the service. */
 export function* taskMistakes(
-  { tasks = {} }: ServiceSpec,
+  { tasks = {}, rollout: own }: ServiceSpec,
   blueprint: Blueprint,
   { rollout }: Pick<Spec, 'rollout'>,
 ): Generator<{ readonly path: DocumentPath; readonly message: string }> {
@@ -67,7 +67,7 @@ export function* taskMistakes(
       path: ['tasks'],
       message: `blueprint "${blueprint.name}" can't run tasks; "app" and "container" can`,
     };
-  const deadlineMs = parseDuration(rollout?.nodeDeadline ?? defaultNodeDeadline);
+  const deadlineMs = parseDuration(own?.nodeDeadline ?? rollout?.nodeDeadline ?? defaultNodeDeadline);
   for (const [name, task] of Object.entries(tasks))
     for (const [key, problem] of Object.entries(problems(task, deadlineMs)))
       if (problem) yield { path: ['tasks', name, key], message: `task "${name}": ${key}: ${problem}` };

@@ -30,6 +30,7 @@ import { parameterMistakes } from '../references/parameters.js';
 import { secretReferences } from '../secrets/references.js';
 import { signingKeyFindings } from '../signing-keys/check-signing-keys.js';
 import { extendsMistake } from '../spec/extends.js';
+import { rolloutSections } from '../spec/rollout-settings.js';
 import { needsCycle } from '../spec/service-order.js';
 import type { CreateSpec, ServiceSpec, Spec } from '../spec/spec.js';
 import { mostServicesOnNode } from '../template/service-tags.js';
@@ -200,17 +201,19 @@ function checkPeers(
 }
 
 /** Checks the names in the rollout's settings. */
-function checkRollout({ rollout }: Spec, { nodes, ...former }: SpecContext, report: Report): void {
+function checkRollout(spec: Spec, { nodes, ...former }: SpecContext, report: Report): void {
   const names = nodes.map(({ name }) => name);
   const sites = [...new Set(nodes.map(({ site }) => site))];
-  for (const [index, site] of (rollout?.order ?? []).entries()) {
-    if (sites.includes(site)) continue;
-    report(['rollout', 'order', index], `unknown location "${site}"${meantOrKnown(site, sites)}`);
-  }
-  const canary = rollout?.canary?.nodes;
-  for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
-    if (names.includes(name)) continue;
-    report(['rollout', 'canary', 'nodes', index], unknownName('node', name, names, former));
+  for (const [path, rollout] of rolloutSections(spec)) {
+    for (const [index, site] of (rollout.order ?? []).entries()) {
+      if (sites.includes(site)) continue;
+      report([...path, 'order', index], `unknown location "${site}"${meantOrKnown(site, sites)}`);
+    }
+    const canary = rollout.canary?.nodes;
+    for (const [index, name] of (Array.isArray(canary) ? canary : []).entries()) {
+      if (names.includes(name)) continue;
+      report([...path, 'canary', 'nodes', index], unknownName('node', name, names, former));
+    }
   }
 }
 

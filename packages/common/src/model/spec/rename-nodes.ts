@@ -9,7 +9,11 @@ import type { Spec } from './spec.js';
 
 /** The nodes that a spec refers to by name. */
 export function namedNodes({ services, rollout }: Spec): Set<string> {
-  const lists = Object.values(services).flatMap(({ nodes, perNode = {} }) => [nodes, Object.keys(perNode)]);
+  const lists = Object.values(services).flatMap(({ nodes, perNode = {}, rollout: own }) => [
+    nodes,
+    Object.keys(perNode),
+    own?.canary?.nodes,
+  ]);
   return new Set([...lists, rollout?.canary?.nodes].flatMap((list) => (Array.isArray(list) ? list : [])));
 }
 
@@ -88,8 +92,9 @@ function* referencesIn(text: string, names: ReadonlyMap<string, string>): Corout
 }
 
 function withoutNodes({ cluster, services, rollout }: Spec): unknown {
-  const rest = Object.entries(services).map(([name, { nodes, perNode = {}, ...service }]) => [
+  const rest = Object.entries(services).map(([name, { nodes, perNode = {}, rollout: own, ...service }]) => [
     name,
+    own?.order,
     service,
     Array.isArray(nodes) ? null : nodes,
     Object.values(perNode),

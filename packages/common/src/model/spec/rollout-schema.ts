@@ -90,3 +90,12 @@ export const rolloutSchema: JsonSchema = {
   },
   additionalProperties: false,
 };
+
+const {
+  maxUnavailable: _limit,
+  restartAfterUpdates: _restarts,
+  ...ofService
+} = rolloutSchema['properties'] as Record<string, JsonSchema>;
+
+/** JSON Schema of a service's `rollout`. */
+export const serviceRolloutSchema: JsonSchema = { ...rolloutSchema, properties: ofService };

@@ -4,7 +4,7 @@ import { nodeNameExpected, nodeNamePattern } from '../../wire/identity/node-name
 import { createSchema } from './create-schema.js';
 import { signingKeysSchema } from './key-settings.js';
 import { logPolicySchema } from './log-policy.js';
-import { rolloutSchema } from './rollout-schema.js';
+import { rolloutSchema, serviceRolloutSchema } from './rollout-schema.js';
 
 const nodeName: JsonSchema = {
   type: 'string',
@@ -99,6 +99,7 @@ const service: JsonSchema = {
     reachableFrom: { type: 'string', enum: ['all', 'balancers'] },
     drift: { type: 'string', enum: ['report', 'repair'] },
     restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
+    rollout: serviceRolloutSchema,
     logs: logPolicySchema,
     params,
     perSite: { type: 'object', additionalProperties: params },

@@ -66,6 +66,8 @@ export interface ServiceSpec {
    * first.
    */
   readonly needs?: readonly string[];
+  /** Overrides the spec's `rollout`: see `rolloutSettings`. Default: that of the service that it extends. */
+  readonly rollout?: Omit<RolloutPolicy, 'maxUnavailable' | 'restartAfterUpdates'>;
   /** Default `report`. */
   readonly drift?: DriftPolicy;
   /** Default: as in `rollout`. */

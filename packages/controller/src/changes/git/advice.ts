@@ -16,6 +16,7 @@ import {
 const gitActions: ReadonlyMap<unknown, Partial<NoticeAction>> = new Map([
   ['correct', { text: 'Correct the spec and push it', command: specWords.git.command }],
   ['spec-edit', { command: specWords.git.command }],
+  ['apply-pending', { text: 'Roll it out', command: 'shoal git retry' }],
   ['spec-reapply', { text: 'Get the corrected version', command: 'shoal git retry' }],
 ]);
 

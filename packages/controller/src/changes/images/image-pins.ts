@@ -37,6 +37,8 @@ export interface ImagePinsDeps {
 export interface PinInput extends ImageSources {
   /** The pins of the revision before, by service. */
   readonly previous: RevisionImages;
+  /** Only these services are pinned. Default: all. */
+  readonly only?: readonly string[] | undefined;
   readonly secrets: Disclosure;
   /** Ask no registry: a name keeps its pin, or gets `unknownDigest`. */
   readonly isPreview?: boolean;
@@ -98,7 +100,8 @@ export class ImagePins {
     const { wanted, mistakes } = await wantedImages(input);
     if (mistakes.length > 0) throw problemsError(problemsOf(mistakes, document), 'spec-image-unusable');
     const { secrets, isPreview = false } = input;
-    const all = wanted.map((image): Task => {
+    const asked = wanted.filter(({ service }) => input.only?.includes(service) ?? true);
+    const all = asked.map((image): Task => {
       const name = formatImageReference(image.reference);
       return { ...image, name, earlier: input.previous[image.service]?.[name] };
     });

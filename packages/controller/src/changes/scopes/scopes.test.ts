@@ -41,7 +41,7 @@ function running(active: RevisionContent): Scopes {
     manifests: { content: async () => active },
     nodes: { places: () => [place], place: () => place },
     targets: { get: () => undefined, revisions: () => [] },
-    rollouts: { head: { active: 1, latest: 1 } },
+    rollouts: { head: { active: 1, latest: 1 }, wanted: 1, current: [] },
     vault: { newest: () => 'v1', value: () => ({ createdBy: 'wim' }) },
   } as unknown as ScopesDeps);
 }

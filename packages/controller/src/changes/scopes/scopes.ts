@@ -1,11 +1,13 @@
 import {
   type CertificateView,
   coversHost,
+  groupBy,
   type HiddenNames,
   inScope,
   isRolloutEnded,
   listed,
   type PlanCreate,
+  type RolloutView,
   runsOn,
   type Scope,
   type SecretView,
@@ -15,6 +17,7 @@ import {
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { entryOf } from '../../fleet/nodes/service-targets.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { CertificateStore } from '../../records/certificates/certificate-store.js';
@@ -36,8 +39,8 @@ const named = 5;
 export interface ScopesDeps {
   readonly manifests: Pick<Manifests, 'content' | 'spec'>;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured'>;
-  readonly targets: Pick<Targets, 'get' | 'revisions'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly targets: Pick<Targets, 'get' | 'revisions' | 'exceptionsOf'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'current' | 'activeOf'>;
   readonly vault: Pick<Vault, 'names' | 'newest' | 'value'>;
   readonly certificateStore: Pick<CertificateStore, 'list' | 'get' | 'previous'>;
 }
@@ -61,7 +64,7 @@ export class Scopes {
       runs: (node, name) => {
         if (nodes.measured(node)?.services.some(({ service }) => service === name)) return true;
         const place = nodes.place(node);
-        return [rollouts.head.active, rollouts.head.latest].some((revision) => {
+        return [rollouts.head.active, rollouts.wanted, rollouts.head.latest].some((revision) => {
           const service = manifests.spec(revision)?.services[name];
           return place !== undefined && service?.nodes !== undefined && runsOn(service, place);
         });
@@ -77,22 +80,22 @@ export class Scopes {
   async admit(
     wanted: RevisionContent,
     caller: Caller,
-    { isRestore = false, created }: Admission = {},
+    { isRestore = false, created, base = this.#deps.rollouts.wanted }: Admission = {},
   ): Promise<SecretVersions> {
     const { scope } = caller;
     if (scope === undefined) return wanted.secrets;
     await this.#checkCreated(created, caller);
     const { vault } = this.#deps;
     const users = await this.#users('secret', scope);
-    const current = this.#current();
-    const kept = Object.entries((await this.#content(Math.max(...current))).secrets).filter(
+    const current = [...new Set([...this.#current(), base])];
+    const kept = Object.entries((await this.#content(base)).secrets).filter(
       ([name, version]) =>
         Object.hasOwn(wanted.secrets, name) &&
         users.outside.has(name) &&
         vault.value(name, version) !== undefined,
     );
     const content = { ...completed(wanted), secrets: { ...wanted.secrets, ...Object.fromEntries(kept) } };
-    const outside = await this.#outside(scope, content, current, this.#targets());
+    const outside = changesOutside(scope, await this.#content(base), content, this.#deps.nodes.places());
     if (outside.length > 0)
       throw outsideScope(caller, `the change affects ${listed(outside, named)}`, this.#advice(scope));
     // A revision fixes the values of its secrets, but the name of a certificate may stand for another key by now.
@@ -131,22 +134,49 @@ export class Scopes {
     );
   }
 
-  /** Checks that neither continuing nor undoing the newest rollout affects anything outside the scope. */
-  async checkRollout(caller: Caller): Promise<void> {
-    const { newest } = this.#deps.rollouts;
-    if (caller.scope === undefined || newest === undefined) return;
-    const { revision, from, nodes } = newest;
+  /** Checks that a rollout of the `owned` services neither completes nor reverts a change outside the scope. */
+  async checkOwned(wanted: RevisionContent, owned: readonly string[], caller: Caller): Promise<void> {
+    if (caller.scope === undefined) return;
+    const outside = await this.#outside(caller.scope, completed(wanted), owned);
+    if (outside.length > 0)
+      throw outsideScope(
+        caller,
+        `the change affects ${listed(outside, named)}`,
+        this.#advice(caller.scope, owned),
+      );
+  }
+
+  /** Checks that neither continuing nor undoing a rollout affects anything outside the scope. */
+  async checkRollout(
+    caller: Caller,
+    {
+      revision,
+      from,
+      nodes,
+      services,
+      isPartial,
+    }: Pick<RolloutView, 'revision' | 'from' | 'nodes' | 'services' | 'isPartial'>,
+  ): Promise<void> {
+    const { scope } = caller;
+    if (scope === undefined) return;
+    const [before, content] = [await this.#content(from), await this.#content(revision)];
+    const owned = services ?? Object.keys({ ...before.spec.services, ...content.spec.services });
     const undone = nodes
       .filter(({ batch, status }) => batch > 0 && status !== 'offline' && status !== 'untouched')
       .map(({ node, previous }) => ({ node, revision: previous }));
-    const outside = await this.#outside(
-      caller.scope,
-      await this.#content(revision),
-      [from],
-      [...this.#targets(), ...undone],
-    );
-    if (outside.length > 0)
-      throw outsideScope(caller, `the rollout of revision ${revision} affects ${listed(outside, named)}`);
+    const outside = new Set([
+      // The text of a partial rollout also has the changes of others.
+      ...changesOutside(scope, before, content, this.#deps.nodes.places(), isPartial ? owned : undefined),
+      ...(await this.#outside(scope, content, owned, undone)),
+    ]);
+    // A move changes no text.
+    if (outside.size === 0 && !owned.some((name) => scopeListHas(scope.services, name)))
+      for (const name of owned) outside.add(`service ${name}`);
+    if (outside.size > 0)
+      throw outsideScope(
+        caller,
+        `the rollout of revision ${revision} affects ${listed([...outside], named)}`,
+      );
   }
 
   /** Checks that the caller may set or remove a secret. An unused one belongs to the caller who set it. */
@@ -268,51 +298,52 @@ export class Scopes {
   }
 
   /**
-   * What differs outside the scope between `content` and each revision in `whole`, and on single nodes that have
-   * another revision, such as one that failed and wasn't undone.
+   * What differs outside the scope between these services in `content` and as they last succeeded, as single nodes have
+   * them, such as after a failure that wasn't undone, and as in `more`.
    */
   async #outside(
     scope: Scope,
     content: RevisionContent,
-    whole: readonly number[],
-    single: readonly NodeRevision[],
+    services: readonly string[],
+    more: readonly NodeRevision[] = [],
   ): Promise<string[]> {
-    const { nodes } = this.#deps;
+    const { nodes, rollouts } = this.#deps;
     const found: string[] = [];
-    for (const revision of whole)
-      found.push(...changesOutside(scope, await this.#content(revision), content, nodes.places()));
-    for (const revision of new Set(single.map((one) => one.revision))) {
-      if (revision === 0 || whole.includes(revision)) continue;
-      const places: NodePlace[] = single
-        .filter((one) => one.revision === revision)
-        .flatMap(({ node }) => nodes.place(node) ?? []);
-      found.push(...changesOutsideAt(scope, await this.#content(revision), content, places));
+    for (const name of services) {
+      const active = rollouts.activeOf(name);
+      found.push(...changesOutside(scope, await this.#content(active), content, nodes.places(), [name]));
+      for (const [revision, having] of groupBy([...this.#targets(name), ...more], (one) => one.revision)) {
+        if (revision === 0 || revision === active) continue;
+        const places: NodePlace[] = having.flatMap(({ node }) => nodes.place(node) ?? []);
+        found.push(...changesOutsideAt(scope, await this.#content(revision), content, places, [name]));
+      }
     }
     return [...new Set(found)];
   }
 
   /** The active revision, and the one that is being rolled out. */
   #current(): readonly number[] {
-    const { head, newest } = this.#deps.rollouts;
-    return newest === undefined || isRolloutEnded(newest.status) ? [head.active] : [head.active, head.latest];
+    const { head, wanted } = this.#deps.rollouts;
+    return [head.active, wanted];
   }
 
-  #targets(): NodeRevision[] {
+  #targets(service: string): NodeRevision[] {
     const { nodes, targets } = this.#deps;
-    return nodes.places().flatMap(({ name }) => targets.get(name) ?? []);
+    return nodes.places().map(({ name: node }) => ({
+      node,
+      revision: entryOf(targets.exceptionsOf(node), service) ?? targets.get(node)?.revision ?? 0,
+    }));
   }
 
-  #advice({ sites }: Scope): string {
-    const {
-      head: { active, latest },
-      newest,
-    } = this.#deps.rollouts;
-    if (newest !== undefined && !isRolloutEnded(newest.status))
-      return `If that is part of revision ${latest}, wait for its rollout to end: shoal rollout watch`;
-    if (active !== latest && newest?.undone === false)
-      return `If that is part of revision ${latest}, ask its author to retry or undo it first.`;
+  #advice({ sites }: Scope, owned: readonly string[] = []): string {
+    const { wanted, current } = this.#deps.rollouts;
+    const other = current.findLast(({ services }) => services?.some((name) => owned.includes(name)));
+    if (other !== undefined && !isRolloutEnded(other.status))
+      return `If that is part of revision ${other.revision}, wait for its rollout to end: shoal rollout watch --revision ${other.revision}`;
+    if (other?.undone === false && other.status !== 'succeeded')
+      return `If that is part of revision ${other.revision}, ask its author to retry or undo it first.`;
     const how = sites === undefined ? '' : ' For a service that also runs at other locations, use perSite.';
-    const start = active === 0 ? '' : `Start from the running spec (shoal revision show ${active}). `;
+    const start = wanted === 0 ? '' : `Start from the running spec (shoal revision show ${wanted}). `;
     return `${start}Change only what is in your scope.${how}`;
   }
 
@@ -330,7 +361,12 @@ export class Scopes {
   /** A revision that was rolled back grants nothing, but it can be retried, so what it uses stays protected. */
   #protected(): number[] {
     const { targets, rollouts } = this.#deps;
-    return [rollouts.head.active, rollouts.head.latest, ...targets.revisions()];
+    return [
+      rollouts.head.active,
+      rollouts.head.latest,
+      ...rollouts.current.map(({ revision }) => revision),
+      ...targets.revisions(),
+    ];
   }
 
   /** Who set the newest version; undefined if there is none. */
@@ -356,6 +392,8 @@ function completed(content: RevisionContent): RevisionContent {
 
 interface Admission {
   readonly isRestore?: boolean;
+  /** The revision that the change starts from. Default: the wanted one. */
+  readonly base?: number | undefined;
   readonly created?: PlanCreate | undefined;
 }
 

@@ -43,15 +43,17 @@ export function withFuturePlaces(
   return [...nodes, ...[...sites].map((site) => ({ name: '', site }))];
 }
 
-/** What a change affects outside a scope, now or when more nodes join, in words. Empty: nothing. */
+/** What a change affects outside a scope, now or when more nodes join, in words. `only`: the services to compare. */
 export function changesOutside(
   scope: Scope,
   before: RevisionContent,
   after: RevisionContent,
   nodes: readonly NodePlace[],
+  only?: readonly string[],
 ): string[] {
   const places = withFuturePlaces(nodes, [before, after]);
-  const found = changesOutsideAt(scope, before, after, places);
+  const found = changesOutsideAt(scope, before, after, places, only);
+  if (only) return found;
   // Someone else's apply would create them.
   if (!isSame(before.spec.create?.certificates ?? {}, after.spec.create?.certificates ?? {}))
     found.push("certificates from the cluster's CA (create.certificates)");
@@ -74,8 +76,9 @@ export function changesOutsideAt(
   before: RevisionContent,
   after: RevisionContent,
   places: readonly NodePlace[],
+  only?: readonly string[],
 ): string[] {
-  const names = namesOf(before, after);
+  const names = only ?? namesOf(before, after);
   const found = names.flatMap((service) => {
     const outside = places.filter(({ site }) => !inScope(scope, { site, service }));
     if (outside.length === 0) return [];
@@ -90,7 +93,7 @@ export function changesOutsideAt(
     return [];
   });
   const orders = [orderServices(before.spec.services), orderServices(after.spec.services)] as const;
-  if (found.length > 0 || isSame(...orders)) return found;
+  if (only || found.length > 0 || isSame(...orders)) return found;
   // The order is part of a node's manifest, so the rollout would go there.
   const reordered = places.find(
     (place) =>

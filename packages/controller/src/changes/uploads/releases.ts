@@ -1,10 +1,11 @@
 import {
   type BlueprintSet,
-  isRolloutEnded,
   type Loss,
   problemsError,
+  type Scope,
   ShoalError,
   type Spec,
+  scopeListHas,
   setInYamlAsync,
   shortUpload,
   type UploadUse,
@@ -14,8 +15,9 @@ import {
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import { leftRelease } from '../releases/left-release.js';
+import type { Subset } from '../releases/subset.js';
 import { noContent } from '../scopes/spec-effect.js';
 import type { UploadCatalog } from './catalog.js';
 import { chooseReleases, releaseOf } from './choose-releases.js';
@@ -27,7 +29,7 @@ export interface ReleasesDeps {
   readonly uploadCatalog: Pick<UploadCatalog, 'records' | 'history'>;
   readonly uploadReplicas: Pick<UploadReplicas, 'read'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'wanted' | 'current' | 'ownerOf'>;
 }
 
 /** What a spec comes with. */
@@ -36,6 +38,10 @@ export interface ReleaseRequest {
   readonly uploads?: Readonly<Record<string, string>>;
   /** Default: new services get no upload. */
   readonly author?: string;
+  /** The author's. */
+  readonly scope?: Scope | undefined;
+  /** Default: the whole spec is meant. */
+  readonly subset?: Subset | undefined;
 }
 
 /** Decides and checks which uploads the services of a spec run. */
@@ -46,31 +52,16 @@ export class Releases {
     this.#deps = deps;
   }
 
-  /** The revision whose uploads are kept. A failed one counts while nodes still have it: data may be migrated. */
-  get revision(): number {
-    const { rollouts } = this.#deps;
-    const { newest } = rollouts;
-    const isLeft =
-      newest !== undefined &&
-      isRolloutEnded(newest.status) &&
-      !newest.undone &&
-      newest.nodes.some(
-        ({ status, startedAt, failure }) =>
-          (status === 'succeeded' && startedAt !== null) || failure?.undone === false,
-      );
-    return isLeft ? newest.revision : wantedRevision(rollouts);
-  }
-
   /**
    * Writes the uploads into a spec: see `chooseReleases`. Positions remain those of the author's text.
    * @throws ShoalError `spec-edit-blocked`
    */
   async complete(
     written: { readonly document: YamlDocument; readonly spec: Spec; readonly blueprints: BlueprintSet },
-    { uploads = {}, author }: ReleaseRequest,
+    { uploads = {}, author, scope, subset }: ReleaseRequest,
   ): Promise<{ document: YamlDocument; warnings: string[] }> {
     const { document, spec, blueprints } = written;
-    const { services } = (await this.#current()).spec;
+    const services = subset?.base.spec.services ?? (await this.#services(scope));
     const own = (await this.#deps.uploadCatalog.records()).filter(({ uploadedBy }) => uploadedBy === author);
     const { edits, warnings } = chooseReleases(spec, blueprints, {
       deployed: new Map(Object.entries(uploads)),
@@ -96,12 +87,13 @@ export class Releases {
    * @throws ShoalError `spec-invalid`, `outside-scope`
    */
   async check(
-    wanted: SpecWithBlueprints & { readonly document: YamlDocument },
+    wanted: SpecWithBlueprints & { readonly document: YamlDocument } & Pick<ReleaseRequest, 'subset'>,
     caller: Caller,
     unsent: readonly string[] = [],
   ): Promise<void> {
     const later = new Set(unsent.map(uploadChecksum));
     for (const { path, service, sha256 } of await this.#added(wanted)) {
+      if (wanted.subset?.services.includes(service) === false) continue;
       const invalid = (text: string): ShoalError => {
         const position = wanted.document.positionOf(path);
         const problem = { message: `${path.join('.')}: ${text}`, path: `/${path.join('/')}`, position };
@@ -131,16 +123,19 @@ export class Releases {
   }
 
   /** The releases that an outdated file would replace, also if its author deployed them. */
-  async reverts(spec: Spec, { uploads = {} }: ReleaseRequest): Promise<Loss[]> {
+  async reverts(spec: Spec, { uploads = {}, scope, subset }: ReleaseRequest): Promise<Loss[]> {
+    if (subset) return [];
     const losses: Loss[] = [];
     let history: ReadonlyMap<string, readonly number[]> | undefined;
-    for (const [name, before] of Object.entries((await this.#current()).spec.services)) {
+    for (const [name, before] of Object.entries(await this.#services(scope))) {
       const service = Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
       if (service === undefined || 'extends' in service || Object.hasOwn(uploads, name)) continue;
       const [current, next] = [releaseOf(before), releaseOf(service)];
       if (current === undefined || current === next || service.params?.['upload'] === '') continue;
       history ??= await this.#deps.uploadCatalog.history();
-      const earlier = history.get(uploadChecksum(next) ?? '')?.findLast((number) => number < this.revision);
+      const earlier = history
+        .get(uploadChecksum(next) ?? '')
+        ?.findLast((number) => number < this.#revisionOf(name));
       if (next !== undefined && earlier === undefined) continue;
       const other = next === undefined ? 'another source' : `that of revision ${earlier}`;
       const text = `It replaces the deployed release of ${name} (${shortUpload(current)}) with ${other}. To keep it, name no release in your file.`;
@@ -151,7 +146,12 @@ export class Releases {
 
   async #added(wanted: SpecWithBlueprints): Promise<UploadUse[]> {
     const keyOf = ({ service, sha256 }: UploadUse): string => `${service} ${sha256}`;
-    const current = new Set(uploadUses(await this.#current()).map(keyOf));
+    const revisions = [
+      this.#deps.rollouts.wanted,
+      ...Object.keys(wanted.spec.services).map((name) => this.#revisionOf(name)),
+    ];
+    const contents = await Promise.all([...new Set(revisions)].map((revision) => this.#content(revision)));
+    const current = new Set(contents.flatMap(uploadUses).map(keyOf));
     return uploadUses(wanted).filter((use) => !current.has(keyOf(use)));
   }
 
@@ -159,7 +159,27 @@ export class Releases {
     return (await this.#deps.uploadReplicas.read(sha256, 0)) !== null;
   }
 
-  async #current(): Promise<RevisionContent> {
-    return this.revision === 0 ? noContent : this.#deps.manifests.content(this.revision);
+  /** The revision whose upload a service keeps. A failed one counts while nodes still have it: data may be migrated. */
+  #revisionOf(service: string): number {
+    const { rollouts } = this.#deps;
+    const isQueued = rollouts.current.some(
+      (one) => one.queued && one.endedAt === null && one.services?.includes(service),
+    );
+    return (isQueued ? undefined : leftRelease(rollouts, service)?.revision) ?? rollouts.wanted;
+  }
+
+  /** Each service in the scope as in `#revisionOf`, and the others as they are wanted. */
+  async #services(scope: Scope | undefined): Promise<Spec['services']> {
+    const { rollouts } = this.#deps;
+    const services = { ...(await this.#content(rollouts.wanted)).spec.services };
+    for (const name of rollouts.current.flatMap((one) => one.services ?? [])) {
+      const service = (await this.#content(this.#revisionOf(name))).spec.services[name];
+      if (service && scopeListHas(scope?.services, name)) services[name] = service;
+    }
+    return services;
+  }
+
+  async #content(revision: number): Promise<RevisionContent> {
+    return revision === 0 ? noContent : this.#deps.manifests.content(revision);
   }
 }

@@ -4,6 +4,7 @@ import {
   type Logger,
   type Manifest,
   neededSecrets,
+  rolloutSettings,
   type SealedSecret,
   ShoalError,
 } from '@shoal/common';
@@ -147,7 +148,7 @@ export class Offers {
 
   #gateAt(manifest: Manifest, part: TargetPart): GatePolicy {
     const gate = offeredGate(part, () => {
-      const policy = this.#deps.manifests.spec(part.revision)?.rollout ?? {};
+      const policy = rolloutSettings(this.#deps.manifests.spec(part.revision), part.names);
       // Outside of its rollout, the paths that were accepted for a revision are no longer known.
       return this.#gate(part, manifest) ?? gateOf(policy, {}, part.batch);
     });

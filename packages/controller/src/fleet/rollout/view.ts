@@ -29,6 +29,7 @@ export function rolloutView(
   return {
     revision,
     from,
+    ...(state.isPartial && { isPartial: true }),
     ...(state.services && { services: state.services }),
     ...(state.queued && !isRolloutEnded(status) && { queued: state.queued }),
     status,

@@ -12,7 +12,13 @@ export interface ChangeRequest {
   readonly error?: ShoalError;
 }
 
-const changes: ReadonlySet<string> = new Set(['spec.apply', 'spec.restore', 'service.scale']);
+const changes: ReadonlySet<string> = new Set([
+  'spec.apply',
+  'spec.restore',
+  'service.scale',
+  'release.deploy',
+  'release.restore',
+]);
 /** With other codes the request may have been correct. */
 const refusals: ReadonlySet<string> = new Set([
   'invalid_input',

@@ -11,6 +11,7 @@ import {
   isRolloutEnded,
   type ManifestService,
   type Rehearsal__Output,
+  rolloutSettings,
   ShoalError,
 } from '@shoal/common';
 import { gateOf, isGateOff, type Strictness } from '../../fleet/nodes/gate.js';
@@ -72,7 +73,7 @@ export class ChangeWatch {
 
   /** The gate for the offer to a node that runs these services. */
   gate(
-    { policy }: RolloutState,
+    { policy, services: owned }: RolloutState,
     node: string,
     batch: number | undefined,
     services: readonly string[] = [],
@@ -84,7 +85,7 @@ export class ChangeWatch {
     const isOld = this.#deps.nodes.connection(node)?.can('givesEvidence') === false;
     const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
     if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
-    const rollout = topology.content.spec.rollout ?? {};
+    const rollout = rolloutSettings(topology.content.spec, owned);
     const gate = gateOf(rollout, strictness, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
     return {
@@ -147,7 +148,8 @@ export class ChangeWatch {
     }
     for (const instance of instances) instance.isFresh = false;
     const missing = evidence.find(({ verified }) => !verified);
-    const mustVerify = this.#isOn(state) && topology.content.spec.rollout?.gate?.unverified === 'fail';
+    const mustVerify =
+      this.#isOn(state) && rolloutSettings(topology.content.spec, state.services).gate?.unverified === 'fail';
     if (missing === undefined || !mustVerify) return { evidence };
     return { failure: this.#failure(node, missing.service, coded('not-verified', { detail: missing.text })) };
   }
@@ -250,8 +252,8 @@ export class ChangeWatch {
       });
   }
 
-  #isOn({ policy }: RolloutState): boolean {
-    return !policy.isUndo && !isGateOff(this.#deps.topology.content.spec.rollout);
+  #isOn({ policy, services }: RolloutState): boolean {
+    return !policy.isUndo && !isGateOff(rolloutSettings(this.#deps.topology.content.spec, services));
   }
 
   #instances(): Instance[] {

@@ -6,6 +6,7 @@ import {
   type PopularPath__Output,
   type Rehearsal__Output,
   resolveEachLayer,
+  rolloutSettings,
   routesOf,
 } from '@shoal/common';
 import { isGateOff } from '../../fleet/nodes/gate.js';
@@ -38,10 +39,11 @@ export function planRehearsal(
   clients: Clients,
 ): Rehearsal__Output | undefined {
   const { spec, blueprints } = next.content;
-  const { enabled = true, paths: added = {}, exclude = [] } = spec.rollout?.rehearsal ?? {};
+  const settings = rolloutSettings(spec, [service]);
+  const { enabled = true, paths: added = {}, exclude = [] } = settings.rehearsal ?? {};
   const own = next.service(service);
   const blueprint = own && blueprints.get(own.blueprint);
-  if (!enabled || isGateOff(spec.rollout) || own === undefined || blueprint === undefined) return undefined;
+  if (!enabled || isGateOff(settings) || own === undefined || blueprint === undefined) return undefined;
   const backendPorts = [...new Set(next.httpPools(service).map((pool) => `${pool.protocol}:${pool.port}`))];
   const names = (blueprint.ports ?? []).map(({ name }) => name);
   const isPrivate = blueprint.health === undefined || names.includes('health');

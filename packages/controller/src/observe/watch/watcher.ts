@@ -36,6 +36,7 @@ export interface WatcherDeps {
   /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
   readonly restore: (undo: {
     from: number;
+    services: readonly string[] | undefined;
     revision: number;
     reason: string;
     together: Transaction;
@@ -228,7 +229,13 @@ export class Watcher {
       try {
         const together = { writes: rolloutWrites(state, { ...state, watch }) };
         this.#noteBad(state);
-        await restore({ from: state.from, revision, reason: reason.slice(0, 1000), together });
+        await restore({
+          from: state.from,
+          revision,
+          services: state.services,
+          reason: reason.slice(0, 1000),
+          together,
+        });
         // The restore is queued, so this rollout is still in memory, without its outcome.
         if (rollouts.find(revision)) await rollouts.reload();
       } catch (error) {

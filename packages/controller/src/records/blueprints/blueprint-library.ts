@@ -94,6 +94,8 @@ export class BlueprintLibrary {
   readonly #deps: LibraryDeps;
   /** They only change with the program, and reading them takes over 100 ms. */
   #builtin: ScannedBlueprints | undefined;
+  /** The blueprints as they were last read, for callers that must not wait for the disk. */
+  lastRead: BlueprintSet | undefined;
 
   constructor(deps: LibraryDeps) {
     this.#deps = deps;
@@ -220,6 +222,7 @@ export class BlueprintLibrary {
       }
       // The content is kept, because earlier revisions may be restored.
       await this.#deps.store.transact({ writes: [{ type: 'delete', key: keys.uploadedBlueprint(key) }] });
+      await this.#shelf();
       return view;
     });
   }
@@ -244,6 +247,7 @@ export class BlueprintLibrary {
       entries.set(key, { ...shelved, note });
     }
     const set = createBlueprintSet([...entries.values()].map(({ loaded }) => loaded));
+    this.lastRead = set;
     return { entries, set, problems };
   }
 

@@ -70,6 +70,8 @@ export interface RevisionRecord {
   readonly summary?: RevisionSummary;
   /** Absent unless the controller took it from Git. */
   readonly commit?: RevisionCommit;
+  /** See `RevisionView`. */
+  readonly isCorrection?: true;
 }
 
 /** The current revisions, key `spec/head`. */
@@ -169,6 +171,7 @@ export class Revisions {
       basedOn,
       ...(summary && { summary }),
       ...(commit && { commit }),
+      ...(record.isCorrection && { isCorrection: true }),
     };
   }
 

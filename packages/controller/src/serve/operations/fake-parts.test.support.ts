@@ -453,6 +453,12 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     roster: { self: { name: 'c1' }, stepDown: () => 'c2' },
     takeover: { view: () => controllerView, takeOver: async () => controllerView },
     packages: fakePackages,
+    serviceReleases: {
+      list: async () => ({ releases: [] }),
+      deploy: async () => ({ revision: 2, changed: true }),
+      plan: async () => ({ revision: 1, changes: [], secrets: [], migrations: [], warnings: [] }),
+      restore: async () => ({ revision: 2, changed: true }),
+    },
     uploads: {
       unfinishedBytes: async () => 0,
       write: async () => ({ offset: 0 }),

@@ -9,6 +9,7 @@ export const fakeScopes: AllOperationDeps['scopes'] = {
   settableSecrets: async (names) => names,
   checkBlueprint: async () => undefined,
   hiddenNames: async () => undefined,
+  checkOwned: async () => undefined,
   checkRollout: async () => undefined,
   checkSecret: async () => undefined,
   usableSecrets: async (all) => all,

@@ -117,13 +117,13 @@ function rolloutParts(
   { rollouts, driver, canary, status, events, nodes, scopes }: CoreOperationDeps,
   scope: ResolvedScope,
 ): Pick<CoreOperationDeps, 'rollouts' | 'driver' | 'canary' | 'status' | 'events'> {
-  const check = (): Promise<void> => scopes.checkRollout(scope.caller);
+  const check = scopes.checkRollout.bind(scopes, scope.caller);
   // A stream sends a rollout again for each of its nodes, so the last answer is kept.
   let judged = { revision: 0, mayAct: false };
   const show = async (rollout: RolloutView): Promise<RolloutView> => {
     const { revision, possible } = rollout;
     if (possible.length === 0) return scopedRollout(rollout, scope, false);
-    if (judged.revision !== revision) judged = { revision, mayAct: await isPermitted(check()) };
+    if (judged.revision !== revision) judged = { revision, mayAct: await isPermitted(check(rollout)) };
     return scopedRollout(rollout, scope, judged.mayAct);
   };
   return {

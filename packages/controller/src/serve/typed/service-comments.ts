@@ -26,6 +26,7 @@ export const serviceComments: Readonly<Record<string, string>> = {
   Nodes: 'The hosts of the cluster.',
   Packages: "Shoal's own packages, for installations and upgrades.",
   Recovery: 'Decides what the nodes should run after a controller was restored.',
+  Releases: 'The history of one service, and deploys and rollbacks that leave other services alone.',
   Revisions: 'The numbered versions of the spec.',
   Rollouts: 'Moves nodes from one revision to another.',
   Routes: 'What load balancers do with requests.',

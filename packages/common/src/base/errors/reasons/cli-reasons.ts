@@ -52,8 +52,6 @@ export const cliReasons = {
   'console-not-found': 'not_found',
   /** No agent answers on this host. Check that it runs, and that you are the same user. */
   'local-agent-unreachable': 'unavailable',
-  /** The newest revision isn't the one that runs, or nothing ran before it. */
-  'undo-impossible': 'failed_precondition',
   /** The spec has no such virtual host or route. */
   'route-not-in-spec': 'not_found',
   /** The rollout failed. `shoal rollout show` names the node and the step. */

@@ -354,6 +354,10 @@ export const controllerReasons = {
   'registry-unavailable': 'failed_precondition',
   /** The change [removes or reverts something](docs/reference/spec.md#outdated-files). Confirm it. */
   'apply-unconfirmed': 'conflict',
+  /** The last change isn't the one that runs, or nothing ran before it. */
+  'undo-impossible': 'failed_precondition',
+  /** The change would start an old version of a service on data that a task has migrated since. */
+  'release-migrated': 'conflict',
   /** The agent is too old to adopt programs. Upgrade it. */
   'adoption-agent-too-old': 'failed_precondition',
   /** The program to adopt isn't running on the node. */

@@ -655,6 +655,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       revision: { type: 'integer' },
       from: { type: 'integer' },
+      isPartial: {
+        type: 'boolean',
+        description:
+          "It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change.",
+      },
       status: {
         type: 'string',
         enum: [
@@ -1524,6 +1529,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       commit: {
         $ref: '#/components/schemas/RevisionCommit',
         description: 'Absent unless the controller took it from Git.',
+      },
+      isCorrection: {
+        type: 'boolean',
+        description:
+          'The controller made it so that the spec matches the result of a rollout. It changes no node.',
       },
     },
     required: ['number', 'createdAt', 'author', 'reason', 'status', 'specHash', 'basedOn'],
@@ -2614,6 +2624,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'The newest revision, to be passed to `spec.apply` as `basedOn`; 0 if there is none yet.',
       },
+      editOf: {
+        type: 'integer',
+        description:
+          'The edited revision. Pass it on instead of `basedOn` to change only the edited services. Absent: there is none.',
+      },
       warnings: { type: 'array', items: { type: 'string' } },
       problems: {
         type: 'array',
@@ -3032,6 +3047,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       commit: {
         $ref: '#/components/schemas/RevisionCommit',
         description: 'Absent unless the controller took it from Git.',
+      },
+      isCorrection: {
+        type: 'boolean',
+        description:
+          'The controller made it so that the spec matches the result of a rollout. It changes no node.',
       },
       spec: { type: 'string', description: 'The spec as its author wrote it (YAML).' },
     },
@@ -4023,6 +4043,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     properties: {
       revision: { type: 'integer' },
       from: { type: 'integer' },
+      isPartial: {
+        type: 'boolean',
+        description:
+          "It ran beside other changes, so `from` and `revision` may also differ in services that it didn't change.",
+      },
       status: {
         type: 'string',
         enum: [
@@ -5193,6 +5218,87 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'inUse',
       'copies',
     ],
+    additionalProperties: false,
+  },
+  ReleaseList: {
+    description: "A page of a service's history.",
+    type: 'object',
+    properties: {
+      releases: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Release' },
+        description: 'Newest first.',
+      },
+      previous: {
+        type: 'integer',
+        description: 'The revision to roll back to. Absent with `before`, and if this page has none.',
+      },
+      next: {
+        type: 'integer',
+        description:
+          "Pass it as `before` for older releases, also after a page that isn't full. Absent: there are none.",
+      },
+    },
+    required: ['releases'],
+    additionalProperties: false,
+  },
+  Release: {
+    description: 'A revision that changed a service.',
+    type: 'object',
+    properties: {
+      revision: { type: 'integer' },
+      createdAt: {
+        type: 'integer',
+        description: 'Milliseconds since the epoch.',
+        format: 'epoch-ms',
+        minimum: 0,
+      },
+      author: { type: 'string' },
+      reason: { type: 'string' },
+      commit: {
+        $ref: '#/components/schemas/RevisionCommit',
+        description: 'Absent unless the controller took it from Git.',
+      },
+      source: {
+        type: 'string',
+        description:
+          'The short reference of its upload, its image, or the file name in its URL; empty: it has none.',
+      },
+      result: {
+        type: 'string',
+        enum: ['rolling-out', 'succeeded', 'failed', 'aborted', 'undone', 'superseded'],
+        description:
+          '`undone`: it succeeded, went bad, and the controller restored the one before. `superseded`: by a newer change, before it ended.',
+      },
+      isCurrent: {
+        type: 'boolean',
+        description: 'It is the last one that succeeded. Only set without `before`.',
+      },
+      failure: { type: 'string', description: 'Why it failed or was undone; otherwise empty.' },
+      evidence: {
+        $ref: '#/components/schemas/Evidence',
+        description: 'That of the first node that verified it, or else of the first node. Absent: none.',
+      },
+    },
+    required: ['revision', 'createdAt', 'author', 'reason', 'source', 'result', 'isCurrent', 'failure'],
+    additionalProperties: false,
+  },
+  RestorePlan: {
+    description: 'What restoring one service would change.',
+    type: 'object',
+    properties: {
+      revision: { type: 'integer', description: 'The revision that it returns to.' },
+      changes: { type: 'array', items: { $ref: '#/components/schemas/SpecChange' } },
+      secrets: { type: 'array', items: { $ref: '#/components/schemas/SecretChange' } },
+      migrations: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'A sentence for each task that has migrated data since. If there is one, the restore needs `pastMigrations`.',
+      },
+      warnings: { type: 'array', items: { type: 'string' } },
+    },
+    required: ['revision', 'changes', 'secrets', 'migrations', 'warnings'],
     additionalProperties: false,
   },
   Versions: {
@@ -7149,6 +7255,11 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'The request is refused if this is no longer the newest revision. Default: the newest.',
           minimum: 0,
         },
+        editOf: {
+          type: 'integer',
+          minimum: 1,
+          description: 'Edit this revision: `editOf` of an earlier answer.',
+        },
         edits: {
           type: 'array',
           items: {
@@ -7262,6 +7373,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
           maxProperties: 100,
         },
+        editOf: {
+          type: 'integer',
+          minimum: 1,
+          description:
+            'The revision of which `spec` is an edit, from `spec.edit`. Only the edited services and those in `uploads` change, and newer changes of other services are kept. Default: the whole spec is meant.',
+        },
         onNodes: { type: 'boolean', description: 'Let the nodes do a dry run.' },
         nodes: {
           type: 'array',
@@ -7345,6 +7462,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
           maxProperties: 100,
         },
+        editOf: {
+          type: 'integer',
+          minimum: 1,
+          description:
+            'The revision of which `spec` is an edit, from `spec.edit`. Only the edited services and those in `uploads` change, and newer changes of other services are kept. Default: the whole spec is meant.',
+        },
       },
       required: ['spec'],
       additionalProperties: false,
@@ -7419,6 +7542,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
             'References from `upload.add`, by service, which are written into the spec. Other services keep their current upload, unless the spec names a source.',
           maxProperties: 100,
         },
+        editOf: {
+          type: 'integer',
+          minimum: 1,
+          description:
+            'The revision of which `spec` is an edit, from `spec.edit`. Only the edited services and those in `uploads` change, and newer changes of other services are kept. Default: the whole spec is meant.',
+        },
         reason: {
           type: 'string',
           description: 'Why the change is made, for later readers.',
@@ -7482,6 +7611,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
         revision: { type: 'integer', minimum: 1 },
+        services: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description:
+            'Only these services. One that the revision lacks is removed. Default: the whole spec.',
+          minItems: 1,
+          maxItems: 1000,
+        },
       },
       required: ['revision'],
       additionalProperties: false,
@@ -9466,6 +9603,109 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['reference'],
       additionalProperties: false,
     },
+  },
+  'release.list': {
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', pattern: '^[a-z][a-z0-9-]{0,62}$' },
+        limit: { type: 'integer', minimum: 1, maximum: 100, default: 20 },
+        before: {
+          type: 'integer',
+          minimum: 1,
+          description: 'Only releases before this revision: `next` of the last answer.',
+        },
+      },
+      required: ['service'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ReleaseList' },
+  },
+  'release.deploy': {
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', pattern: '^[a-z][a-z0-9-]{0,62}$' },
+        reason: {
+          type: 'string',
+          description: 'Why the change is made, for later readers.',
+          maxLength: 1000,
+          default: '',
+        },
+        basedOn: {
+          type: 'integer',
+          description:
+            'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        strategy: {
+          type: 'string',
+          enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
+          description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
+        },
+        upload: { type: 'string', description: 'The reference from `upload.add`.', maxLength: 200 },
+      },
+      required: ['service', 'upload'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApplyResult' },
+  },
+  'release.plan': {
+    description: 'What `release.restore` would do.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', pattern: '^[a-z][a-z0-9-]{0,62}$' },
+        revision: {
+          type: 'integer',
+          minimum: 1,
+          description:
+            'Any revision that has the service. Default: its previous release, unless its last change was rolled back already.',
+        },
+      },
+      required: ['service'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/RestorePlan' },
+  },
+  'release.restore': {
+    description: 'Secrets and blueprints that other services use too keep their current version.',
+    input: {
+      type: 'object',
+      properties: {
+        service: { type: 'string', pattern: '^[a-z][a-z0-9-]{0,62}$' },
+        revision: {
+          type: 'integer',
+          minimum: 1,
+          description:
+            'Any revision that has the service. Default: its previous release, unless its last change was rolled back already.',
+        },
+        reason: {
+          type: 'string',
+          description: 'Why the change is made, for later readers.',
+          maxLength: 1000,
+          default: '',
+        },
+        basedOn: {
+          type: 'integer',
+          description:
+            'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        strategy: {
+          type: 'string',
+          enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
+          description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
+        },
+        pastMigrations: {
+          type: 'boolean',
+          description: "Restore it even if a task has migrated the service's data since.",
+        },
+      },
+      required: ['service'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApplyResult' },
   },
   'upgrade.get': {
     input: {

@@ -1,0 +1,107 @@
+import { plainText, type ReleaseView, ShoalError } from '@shoal/common';
+import type { Command } from 'commander';
+import type { ControllerClient } from '../../client/client.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { positiveInteger } from '../../terminal/output/arguments.js';
+import { changeLines, secretLines } from '../../terminal/output/changes.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { warningLines } from '../../terminal/output/plan.js';
+import { formatTable } from '../../terminal/output/table.js';
+import { localTime } from '../../terminal/output/text.js';
+import { followApplied } from './applied.js';
+import { commitOnce } from './commit-once.js';
+import { refuseIfFollowingGit } from './followed-git.js';
+import type { RestoreFlags } from './revision.js';
+
+/** The flags of `shoal undo`. */
+export interface UndoFlags extends RestoreFlags {
+  readonly yes?: boolean;
+  readonly to?: number;
+  readonly pastMigrations?: boolean;
+  readonly pauseGit?: boolean;
+}
+
+function suggestUpgrade(thrown: unknown): never {
+  const { reason } = ShoalError.from(thrown);
+  if (reason !== 'operation-unknown') throw thrown;
+  throw new ShoalError(reason, 'The controller is too old for the releases of one service', {
+    hint: 'Upgrade it: shoal upgrade. Until then, "shoal revision ls" and "shoal undo" work on the whole spec.',
+  });
+}
+
+/** Returns one service to an earlier release, and follows the rollout. */
+export async function undoService(
+  context: CommandContext,
+  client: ControllerClient,
+  service: string,
+  flags: UndoFlags,
+): Promise<void> {
+  const { to, basedOn, strategy } = flags;
+  const { revision, changes, secrets, migrations } = await client
+    .call('release.plan', { service, ...(to && { revision: to }) })
+    .catch(suggestUpgrade);
+  if (!flags.pauseGit)
+    await refuseIfFollowingGit(
+      client,
+      'an undo',
+      'Revert the commit instead. To undo it here anyway, add --pause-git.',
+    );
+  context.progress(
+    (paint) =>
+      `This restores ${service} from revision ${revision}:\n${changeLines(changes, paint)}${secretLines(secrets, paint)}`,
+  );
+  if (!flags.yes) {
+    if (migrations.length > 0) context.note(warningLines(migrations, context.paint).trimEnd());
+    await confirm(`Restore ${service}${migrations.length > 0 ? ' anyway' : ''}?`);
+  }
+  const pastMigrations = flags.pastMigrations ?? (!flags.yes && migrations.length > 0);
+  const reason = flags.reason || `restores ${service} from revision ${revision}`;
+  const input = {
+    service,
+    revision,
+    reason,
+    pastMigrations,
+    ...(basedOn && { basedOn }),
+    ...(strategy && { strategy }),
+  };
+  const applied = await commitOnce(context, client, {
+    send: () => client.call('release.restore', input),
+    partial: { reason, services: [service] },
+  });
+  await followApplied(context, client, applied, flags);
+}
+
+function releaseTable(releases: readonly ReleaseView[]): string {
+  return formatTable(releases, [
+    { heading: 'REVISION', cell: (r) => String(r.revision), right: true },
+    { heading: 'RESULT', cell: (r) => (r.isCurrent ? 'current' : r.result) },
+    { heading: 'TIME', cell: (r) => localTime(r.createdAt) },
+    { heading: 'AUTHOR', cell: (r) => plainText(r.commit?.author ?? r.author) },
+    { heading: 'REASON', cell: (r) => plainText(r.commit?.subject || r.reason || r.source, 60) || '-' },
+    { heading: 'EVIDENCE', cell: (r) => plainText(r.failure || r.evidence?.text || '-') },
+  ]);
+}
+
+async function list(context: CommandContext, service: string, { limit }: { limit: number }): Promise<void> {
+  const releases: ReleaseView[] = [];
+  await context.withClient(async (client) => {
+    let before: number | undefined;
+    do {
+      const input = { service, limit: Math.min(100, limit - releases.length), ...(before && { before }) };
+      const page = await client.call('release.list', input).catch(suggestUpgrade);
+      releases.push(...page.releases);
+      before = page.next;
+    } while (before !== undefined && releases.length < limit);
+  });
+  context.show(releases, releaseTable);
+}
+
+/** `shoal service releases`. */
+export function addReleasesCommand(service: Command): void {
+  service
+    .command('releases')
+    .argument('<name>', 'The name of the service')
+    .description('List the revisions that changed a service, with their author, result and evidence')
+    .option('-n, --limit <count>', 'List at most this many', positiveInteger, 20)
+    .action(action(list));
+}

@@ -1,0 +1,46 @@
+import type { Integer } from '../../base/numbers.js';
+import type { ReleaseList, RestorePlan } from '../views/release-views.js';
+import type { ApplyResult } from '../views/revision-views.js';
+import type { CommitOptions, RevisionNumber } from './inputs.js';
+
+type OfService = {
+  /** @pattern ^[a-z][a-z0-9-]{0,62}$ */
+  service: string;
+};
+
+type RestoreTarget = OfService & {
+  /** Any revision that has the service. Default: its previous release, unless its last change was rolled back already. */
+  revision?: RevisionNumber;
+};
+
+/** The releases of one service. Other services stay as they are. */
+export interface ReleaseOperations {
+  'release.list': {
+    input: OfService & {
+      /** @minimum 1 @maximum 100 @default 20 */
+      limit?: Integer;
+      /** Only releases before this revision: `next` of the last answer. */
+      before?: RevisionNumber;
+    };
+    output: ReleaseList;
+  };
+  'release.deploy': {
+    input: OfService &
+      CommitOptions & {
+        /** The reference from `upload.add`. @maxLength 200 */
+        upload: string;
+      };
+    output: ApplyResult;
+  };
+  /** What `release.restore` would do. */
+  'release.plan': { input: RestoreTarget; output: RestorePlan };
+  /** Secrets and blueprints that other services use too keep their current version. */
+  'release.restore': {
+    input: RestoreTarget &
+      CommitOptions & {
+        /** Restore it even if a task has migrated the service's data since. */
+        pastMigrations?: boolean;
+      };
+    output: ApplyResult;
+  };
+}

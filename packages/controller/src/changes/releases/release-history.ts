@@ -1,0 +1,136 @@
+import {
+  failureReason,
+  isRolloutEnded,
+  parseSpecAsync,
+  plainText,
+  type ReleaseResult,
+  type ReleaseView,
+  type ServiceSpec,
+  shortUpload,
+} from '@shoal/common';
+import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
+import { decodeJson, getJson, pagesUnder } from '../../base/store/json.js';
+import { keys } from '../../base/store/keys.js';
+import type { Store } from '../../base/store/store.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { type Header, readRollout } from '../../fleet/rollout/stored.js';
+import type { RevisionRecord } from '../../records/manifests/revisions.js';
+import { scopedRollout } from '../scopes/scoped-views.js';
+import { type RevisionWithSpec, summarizeRevision } from '../summarize-revision.js';
+
+export interface ReleaseHistoryDeps {
+  readonly store: Store;
+  readonly rollouts: Pick<Rollouts, 'view'>;
+}
+
+/** For one page: how many rollouts are searched, and how many specs of earlier versions are compared. */
+const most = { searched: 2000, compared: 50 };
+/** How many entries a cache has. */
+const cached = 10_000;
+
+/** How a rollout has ended for its services. */
+export function resultOf({ status, watch }: Pick<Header, 'status' | 'watch'>): ReleaseResult {
+  if (watch?.status === 'restored') return 'undone';
+  return isRolloutEnded(status) ? (status as ReleaseResult) : 'rolling-out';
+}
+
+function sourceOf({ params = {} }: Partial<ServiceSpec> = {}): string {
+  const [upload, image, url] = ['upload', 'image', 'url'].map((key) =>
+    typeof params[key] === 'string' ? params[key] : '',
+  );
+  return shortUpload(
+    upload ||
+      image ||
+      URL.parse(url ?? '')
+        ?.pathname.split('/')
+        .at(-1) ||
+      '',
+  );
+}
+
+function remember<K, V>(cache: Map<K, V>, key: K, value: V): V {
+  if (cache.size >= cached) cache.clear();
+  cache.set(key, value);
+  return value;
+}
+
+/** Finds the revisions that changed a service. */
+export class ReleaseHistory {
+  readonly #deps: ReleaseHistoryDeps;
+  /** By revision, for rollouts of earlier versions, which don't name their services. */
+  readonly #services = new Map<number, readonly string[]>();
+  /** By revision and service. */
+  readonly #sources = new Map<string, string>();
+
+  constructor(deps: ReleaseHistoryDeps) {
+    this.#deps = deps;
+  }
+
+  /** Newest first. See `release.list`. */
+  async page(service: string, limit: number, before?: number): Promise<{ found: Header[]; next?: number }> {
+    const range = { reverse: true, limit: 100, ...(before && { after: keys.rollout(before) }) };
+    const found: Header[] = [];
+    const left = { ...most };
+    for await (const page of pagesUnder(this.#deps.store, keys.rollouts, range)) {
+      for (const header of page.map(decodeJson<Header>)) {
+        const { revision } = header;
+        if (left.searched === 0 || left.compared === 0) return { found, next: revision + 1 };
+        left.searched -= 1;
+        const services =
+          header.services ?? this.#services.get(revision) ?? (await this.#changedBy(header, left));
+        if (!services.includes(service)) continue;
+        if (found.length === limit) return { found, next: revision + 1 };
+        found.push(header);
+      }
+    }
+    return { found };
+  }
+
+  /** Undefined if retention has just removed it. */
+  async view(
+    service: string,
+    revision: number,
+    scope?: ResolvedScope,
+  ): Promise<Omit<ReleaseView, 'isCurrent'> | undefined> {
+    const { store, rollouts } = this.#deps;
+    const [record, stored] = [await this.record(revision), await readRollout(store, revision)];
+    if (record === undefined || stored === undefined) return undefined;
+    const whole = rollouts.view(stored.value);
+    const { nodes, watch } = scope ? scopedRollout(whole, scope, false) : whole;
+    const all = nodes.flatMap(({ evidence = [] }) => evidence.filter((one) => one.service === service));
+    const evidence = all.find(({ verified }) => verified) ?? all[0];
+    const failure = nodes.find((node) => node.failure !== null)?.failure;
+    const result = resultOf(stored.value);
+    const why =
+      result === 'undone' ? watch?.text : result !== 'succeeded' && failure && failureReason(failure);
+    const { createdAt, author, reason, commit, spec, file } = record;
+    const key = `${revision} ${service}`;
+    const source =
+      this.#sources.get(key) ??
+      remember(this.#sources, key, sourceOf((await parseSpecAsync(spec, file)).services[service]));
+    return {
+      ...{ revision, createdAt, author, reason, source, result, failure: plainText(why || '') },
+      ...(commit && { commit }),
+      ...(evidence && { evidence }),
+    };
+  }
+
+  /** Undefined: there is no such revision. */
+  async record(revision: number): Promise<RevisionRecord | undefined> {
+    return (await getJson<RevisionRecord>(this.#deps.store, keys.revision(revision)))?.value;
+  }
+
+  async #changedBy({ revision, from }: Header, left: { compared: number }): Promise<readonly string[]> {
+    const record = await this.record(revision);
+    if (record === undefined) return [];
+    if (record.summary) return remember(this.#services, revision, record.summary.services);
+    left.compared -= 1;
+    const before = await this.record(from);
+    const { services } = summarizeRevision(before && (await parsed(before)), await parsed(record));
+    return remember(this.#services, revision, services);
+  }
+}
+
+async function parsed(record: RevisionRecord): Promise<RevisionWithSpec> {
+  return { ...record, spec: await parseSpecAsync(record.spec, record.file) };
+}

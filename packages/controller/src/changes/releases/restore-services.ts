@@ -1,0 +1,120 @@
+import {
+  type BlueprintSet,
+  loadYaml,
+  parseSpecAsync,
+  parseYamlAsync,
+  type Spec,
+  setInYamlAsync,
+  type ValueEdit,
+  withEdits,
+} from '@shoal/common';
+import { servicesBySecret } from '../../records/manifests/changed-secrets.js';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+import { copyEdit } from './merge-edit.js';
+import { keepBlueprints, keepImages, keepSecrets, type Subset, withExtenders } from './subset.js';
+
+/** A revision, with the names that its nodes have now. */
+export interface Snapshot {
+  readonly revision: number;
+  readonly text: string;
+  readonly file: string;
+  readonly content: RevisionContent;
+}
+
+/** A spec in which some services are as they were. */
+export interface RestoredSpec {
+  readonly text: string;
+  readonly file: string;
+  /** With the nodes that the restored services had. */
+  readonly placement: RevisionContent['placement'];
+  /** As written, with its images. */
+  readonly content: RevisionContent;
+  readonly subset: Subset;
+  readonly warnings: readonly string[];
+}
+
+type Sources = ReadonlyMap<string, Snapshot>;
+
+async function restoreEdits({ spec }: RevisionContent, sources: Sources): Promise<ValueEdit[]> {
+  const edits: ValueEdit[] = [];
+  for (const source of new Set(sources.values())) {
+    const { services, signingKeys = {} } = (await parseYamlAsync(source.text, source.file)).value as Spec;
+    for (const name of [...sources.keys()].filter((one) => sources.get(one) === source)) {
+      const uses = (key: string) => JSON.stringify(services[name])?.includes(`"signingKey":"${key}"`);
+      const keys = Object.keys(signingKeys).filter((key) => uses(key) && !spec.signingKeys?.[key]);
+      const affected = Object.hasOwn(services, name) ? [name] : withExtenders([name], spec);
+      edits.push(
+        ...affected.map((one) => copyEdit(['services'], one, services)),
+        ...keys.map((key) => copyEdit(['signingKeys'], key, signingKeys)),
+      );
+      // These say how to release, and aren't part of a release.
+      const today = spec.services[name];
+      if (today && Object.hasOwn(services, name)) edits.push(copyEdit(['services', name], 'rollout', today));
+    }
+  }
+  return edits;
+}
+
+/** What these services had in their revisions. */
+function versionsIn(sources: Sources) {
+  const blueprints = new Map<string, BlueprintSet>();
+  const secrets: Record<string, string> = {};
+  const images: [string, NonNullable<RevisionContent['images']>[string]][] = [];
+  for (const [name, { content }] of sources) {
+    const service = Object.hasOwn(content.spec.services, name) ? content.spec.services[name] : undefined;
+    if (service === undefined) continue;
+    blueprints.set(service.blueprint, content.blueprints);
+    for (const secret of servicesBySecret({ ...content.spec, services: { [name]: service } }).keys())
+      if (content.secrets[secret]) secrets[secret] = content.secrets[secret];
+    images.push(...Object.entries(content.images ?? {}).filter(([owner]) => owner === name));
+  }
+  return { blueprints, secrets, images: Object.fromEntries(images) };
+}
+
+/**
+ * `current`, with each service in `sources` as it is in its revision, or removed if it isn't there. What it shares with
+ * other services stays current, unless those are `idle`.
+ * @throws ShoalError `spec-invalid` if a service extends one that is gone
+ */
+export async function restoreServices(
+  current: Snapshot,
+  sources: Sources,
+  idle: readonly string[] = [],
+): Promise<RestoredSpec> {
+  const { revision, file, content: base } = current;
+  const edits = await restoreEdits(base, sources);
+  const edited = await setInYamlAsync(current.text, edits);
+  // Anchors must not prevent a rollback.
+  const text =
+    edited?.text ?? loadYaml().stringify(withEdits((await parseYamlAsync(current.text, file)).value, edits));
+  const spec = await parseSpecAsync(text, file);
+  const subset = { services: withExtenders([...sources.keys()], spec), revision, base };
+  const free = { ...subset, services: [...subset.services, ...idle] };
+  const old = versionsIn(sources);
+  const blueprints = keepBlueprints(free, {
+    get: (name) => (old.blueprints.get(name) ?? base.blueprints).get(name),
+    list: () => base.blueprints.list(),
+  });
+  const unused = Object.assign({}, ...[...sources.values()].map(({ content }) => content.secrets));
+  const versions = { ...unused, ...base.secrets, ...old.secrets };
+  const secrets = keepSecrets(free, { spec, blueprints, secrets: versions }, () => true);
+  const others = Object.entries(base.images ?? {}).filter(([name]) => !sources.has(name));
+  const images = keepImages(subset, spec, { ...Object.fromEntries(others), ...old.images });
+  const shared = Object.keys(old.secrets).filter((name) => secrets[name] !== old.secrets[name]);
+  const warnings = [
+    ...shared.map((name) => `The secret ${name} keeps its current value, because other services use it too`),
+    ...(edited ? [] : ['YAML anchors are in the way, so the spec is rewritten without its comments']),
+  ];
+  const placed = Object.entries(spec.services)
+    .filter(([, { count }]) => count !== undefined)
+    .map(([name]) => [name, (sources.get(name)?.content ?? base).placement?.[name] ?? []]);
+  const placement = placed.length === 0 ? undefined : Object.fromEntries(placed);
+  return {
+    text,
+    file,
+    placement,
+    content: { spec, blueprints, secrets, ...(images && { images }) },
+    subset,
+    warnings,
+  };
+}

@@ -1,0 +1,207 @@
+import {
+  type ApplyResult,
+  meantOrKnown,
+  type OperationInput,
+  type ReleaseList,
+  type RestorePlan,
+  type SerialQueue,
+  ShoalError,
+  shortUpload,
+} from '@shoal/common';
+import type { Actor } from '../../base/callers/actor.js';
+import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { Header } from '../../fleet/rollout/stored.js';
+import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
+import { changedSecrets } from '../../records/manifests/changed-secrets.js';
+import { diffImages } from '../../records/manifests/diff-decisions.js';
+import { diffSpecs } from '../../records/manifests/diff-specs.js';
+import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
+import { blueprintChanges } from '../blueprint-changes.js';
+import type { Scopes } from '../scopes/scopes.js';
+import type { SpecChanges } from '../spec-changes.js';
+import { leftRelease } from './left-release.js';
+import { passedMigrations } from './passed-migrations.js';
+import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-history.js';
+import type { ServiceEdits } from './service-edits.js';
+
+export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
+  readonly rollouts: Pick<Rollouts, 'view' | 'ownerOf' | 'activeOf'>;
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly serviceEdits: ServiceEdits;
+  readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
+  readonly scopes: Pick<Scopes, 'reach'>;
+  readonly taskRuns: Pick<TaskRuns, 'all'>;
+  readonly queue: SerialQueue;
+}
+
+/** How many releases are compared to find the previous one. */
+const mostCandidates = 100;
+
+function differences(
+  before: RevisionContent,
+  after: RevisionContent,
+): Pick<RestorePlan, 'changes' | 'secrets'> {
+  return {
+    changes: [
+      ...diffSpecs(asWritten(before).spec, after.spec),
+      ...diffImages(before.images, after.images),
+      ...blueprintChanges(before, after).map(
+        ({ service, ...versions }) =>
+          ({ kind: 'changed', path: `blueprint of ${service}`, ...versions }) as const,
+      ),
+    ],
+    secrets: changedSecrets(after.spec, before.secrets, after.secrets),
+  };
+}
+
+/** Lists, deploys and restores the releases of one service: see `ReleaseOperations`. */
+export class ServiceReleases {
+  readonly #deps: ServiceReleasesDeps;
+  readonly #history: ReleaseHistory;
+
+  constructor(deps: ServiceReleasesDeps) {
+    this.#deps = deps;
+    this.#history = new ReleaseHistory(deps);
+  }
+
+  /** @throws ShoalError `service-unknown`, `outside-scope` */
+  async list(
+    { service, limit = 20, before }: OperationInput<'release.list'>,
+    actor: Actor,
+  ): Promise<ReleaseList> {
+    const scope = actor.scope && this.#deps.scopes.reach(actor);
+    scope?.check({ service });
+    const { found, next } = await this.#history.page(service, limit, before);
+    if (found.length === 0 && !next && !before) await this.#checkExists(service);
+    const current = before ? undefined : found.find(({ status }) => status === 'succeeded');
+    const releases = [];
+    for (const { revision } of found) {
+      const view = await this.#history.view(service, revision, scope);
+      if (view) releases.push({ ...view, isCurrent: revision === current?.revision });
+    }
+    const previous = before ? undefined : await this.#previous(service, found, !next);
+    return { releases, ...(previous && { previous }), ...(next && { next }) };
+  }
+
+  /** @throws ShoalError like `SpecChanges.apply` */
+  async deploy(
+    { service, upload, ...options }: OperationInput<'release.deploy'>,
+    actor: Actor,
+  ): Promise<ApplyResult> {
+    const { serviceEdits, specChanges, scopes } = this.#deps;
+    scopes.reach(actor).check({ service });
+    await this.#checkExists(service);
+    const { revision: editOf, text: spec, file } = await serviceEdits.snapshot();
+    const reason = options.reason || `deploys ${shortUpload(upload)}`;
+    const audited = { operation: 'release.deploy', input: { service, upload } };
+    return specChanges.apply(
+      { ...options, spec, file, editOf, reason, audited, uploads: { [service]: upload } },
+      actor,
+    );
+  }
+
+  /** @throws ShoalError `undo-impossible`, `not_found`; like `SpecChanges.checkRestore` */
+  async plan(input: OperationInput<'release.plan'>, actor: Actor): Promise<RestorePlan> {
+    return (await this.#prepare(input.service, await this.#target(input, actor), actor)).plan;
+  }
+
+  /** @throws ShoalError like `plan`; `release-migrated` */
+  async restore(input: OperationInput<'release.restore'>, actor: Actor): Promise<ApplyResult> {
+    const { service, revision: _, pastMigrations, ...options } = input;
+    const revision = await this.#target(input, actor);
+    return this.#deps.queue.run(async () => {
+      const { plan, restored } = await this.#prepare(service, revision, actor);
+      if (plan.migrations.length > 0 && !pastMigrations)
+        throw new ShoalError('release-migrated', plan.migrations.join('. '), {
+          hint: 'Nothing was changed. To restore it anyway, add --past-migrations (API: "pastMigrations": true).',
+        });
+      const reason = options.reason || `restores ${service} from revision ${revision}`;
+      const audited = {
+        operation: 'release.restore',
+        input: { service, restored: revision, pastMigrations },
+      };
+      return this.#deps.specChanges.commitRestore(restored, { ...options, reason, audited }, actor);
+    });
+  }
+
+  async #prepare(service: string, revision: number, actor: Actor) {
+    const { serviceEdits, specChanges, rollouts, manifests, taskRuns } = this.#deps;
+    if (!Object.hasOwn((await manifests.content(revision)).spec.services, service))
+      throw new ShoalError('service-unknown', `Revision ${revision} has no service "${service}"`, {
+        hint: `List its releases: shoal service releases ${service}`,
+      });
+    const restored = await specChanges.checkRestore(
+      await serviceEdits.restored({ [service]: revision }),
+      revision,
+      actor,
+    );
+    const { content: target, subset, warnings } = restored;
+    const last = rollouts.ownerOf(service);
+    const left =
+      last?.status !== 'succeeded' && last?.migrated?.length ? last : leftRelease(rollouts, service);
+    const current = left ? (await serviceEdits.restored({ [service]: left.revision })).content : subset.base;
+    const since = (await this.#history.record(revision))?.createdAt ?? 0;
+    const migrations = subset.services.flatMap((name) =>
+      passedMigrations(name, { current, target, since }, taskRuns.all()),
+    );
+    return { restored, plan: { revision, ...differences(current, target), migrations, warnings } };
+  }
+
+  async #target({ service, revision }: OperationInput<'release.plan'>, actor: Actor): Promise<number> {
+    this.#deps.scopes.reach(actor).check({ service });
+    if (revision !== undefined) return revision;
+    const { found, next } = await this.#history.page(service, mostCandidates);
+    const [last] = found;
+    if (last === undefined) await this.#checkExists(service);
+    const previous = await this.#previous(service, found, !next);
+    const hint = `List its releases (shoal service releases ${service}), and name one: shoal undo ${service} --to ${previous ?? 'REVISION'}`;
+    if (last === undefined || previous === undefined)
+      throw new ShoalError('undo-impossible', `No earlier release of ${service} was found`, { hint });
+    // A pipeline that undoes after a failure must not go back twice.
+    const isUndone = this.#isUnfinished(service, last)
+      ? last.status === 'undoing'
+      : last.status !== 'succeeded';
+    if (isUndone || last.policy?.isUndo)
+      throw new ShoalError('undo-impossible', `The last change of ${service} was rolled back already`, {
+        hint,
+      });
+    return previous;
+  }
+
+  #isUnfinished(service: string, last: Header): boolean {
+    return resultOf(last) === 'rolling-out' || leftRelease(this.#deps.rollouts, service) !== undefined;
+  }
+
+  /** The newest good release that differs from the last one. `isComplete`: no older ones are stored. */
+  async #previous(
+    service: string,
+    found: readonly Header[],
+    isComplete: boolean,
+  ): Promise<number | undefined> {
+    const { serviceEdits, manifests } = this.#deps;
+    const good = found.filter((one) => resultOf(one) === 'succeeded').map(({ revision }) => revision);
+    // Retention may have removed the release itself, but later revisions still contain it.
+    const oldest = isComplete ? found.slice(-1).map(({ from }) => from) : [];
+    for (const revision of [...good, ...oldest]) {
+      if ((await this.#history.record(revision)) === undefined) continue;
+      if (!Object.hasOwn((await manifests.content(revision)).spec.services, service)) continue;
+      if (found[0] && this.#isUnfinished(service, found[0])) return revision;
+      const restored = await serviceEdits.restored({ [service]: revision }).catch((thrown: unknown) => {
+        if (ShoalError.from(thrown).code !== 'invalid_input') throw thrown;
+      });
+      if (!restored) continue;
+      const { changes, secrets } = differences(restored.subset.base, restored.content);
+      if (changes.length + secrets.length > 0) return revision;
+    }
+    return undefined;
+  }
+
+  async #checkExists(service: string): Promise<void> {
+    const names = Object.keys((await this.#deps.serviceEdits.snapshot()).content.spec.services);
+    if (!names.includes(service))
+      throw new ShoalError(
+        'service-unknown',
+        `There is no service "${service}"${meantOrKnown(service, names)}`,
+      );
+  }
+}

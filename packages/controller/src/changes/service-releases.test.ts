@@ -1,0 +1,295 @@
+import { type ApplyResult, blueprintFilesOf, type OperationInput, sha256 } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import { type Test, t } from 'tap';
+import type { Actor } from '../base/callers/actor.js';
+import { getJson, putJson } from '../base/store/json.js';
+import { keys } from '../base/store/keys.js';
+import { admin, agents, apply, blueprint, ended, fixture, start } from '../controller.test.support.js';
+import { tasksIn } from '../fleet/tasks/rollout-tasks.js';
+import { begunRun } from '../fleet/tasks/run-record.js';
+import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
+
+const owner = (service: string): Actor => ({
+  ...admin,
+  name: service,
+  role: 'operator',
+  scope: { services: [service] },
+});
+const site = (nodes: string[], listenPort: number) => ({ blueprint: 'nginx', nodes, params: { listenPort } });
+const web = (body: unknown, name = 'web') => ({ blueprint: name, nodes: ['n1'], params: { body } });
+const sites = { shop: site(['n1', 'n2'], 81), blog: site(['n2', 'n3'], 82) };
+const file = 'cluster.yaml';
+
+async function cluster(t: Test, services?: object) {
+  const controller = await start(t, fixture(t, ['web', 'db']));
+  const nodes = (await agents(t, controller, ['n1', 'n2', 'n3'], false, true)) as [
+    FakeAgent,
+    FakeAgent,
+    FakeAgent,
+  ];
+  const { uploads, serviceReleases, specChanges, rollouts, manifests } = controller.parts;
+  const done = async (change: Promise<ApplyResult> | ApplyResult) => {
+    const { revision } = await change;
+    await ended(controller, revision);
+    return rollouts.get(revision);
+  };
+  const begin = (all: object) =>
+    done(
+      apply(
+        controller,
+        JSON.stringify({ cluster: 'shoal', rollout: { gate: { observe: '0s' } }, services: all }),
+      ),
+    );
+  const upload = async (service: string, name: string) => {
+    const one = { service, sha256: sha256(name), bytes: name.length };
+    await uploads.write({ ...one, data: btoa(name) }, admin);
+    return (await uploads.add({ ...one, name: `${name}.tgz` }, admin, new AbortController().signal))
+      .reference;
+  };
+  const deploy = async (
+    service: string,
+    name: string,
+    more: Partial<OperationInput<'release.deploy'>> = {},
+    actor = owner(service),
+  ) => serviceReleases.deploy({ service, upload: await upload(service, name), ...more }, actor);
+  /** What a form sends. */
+  const form = async (path: string, value: unknown) => {
+    const edits = [{ op: 'set', path: ['services', ...path.split('.')], value }] as const;
+    const { spec, editOf = 0 } = await specChanges.edit({ edits }, admin);
+    return { spec, editOf, file, reason: '', onNodes: false };
+  };
+  const set = async (path: string, value: unknown) => specChanges.apply(await form(path, value), admin);
+  /** The name of the upload that each of the service's nodes was last offered. */
+  const running = (service: string) =>
+    nodes
+      .flatMap(({ offers }) => offers.at(-1)?.services.find(({ name }) => name === service) ?? [])
+      .map(({ params }) => String(params['upload']).split('.')[0]);
+  const waiting = async (change: Promise<ApplyResult>) => {
+    const { revision } = await change;
+    await until('the canary waits', () => rollouts.find(revision)?.status === 'awaiting-promotion');
+    return revision;
+  };
+  const wanted = () => manifests.content(rollouts.wanted);
+  if (services) await begin(services);
+  return {
+    ...controller.parts,
+    controller,
+    nodes,
+    begin,
+    done,
+    upload,
+    deploy,
+    form,
+    set,
+    running,
+    waiting,
+    wanted,
+  };
+}
+
+t.test('ten pipelines plan and deploy at once, each only its own service', async (t) => {
+  const names = Array.from({ length: 10 }, (_, index) => `app${index}`);
+  const c = await cluster(
+    t,
+    Object.fromEntries(names.map((name, index) => [name, site(['n1'], 81 + index)])),
+  );
+  const { spec } = await c.revisions.get();
+  await Promise.all(
+    names.map(async (name) => {
+      const request = { spec, file, editOf: 1, uploads: { [name]: await c.upload(name, name) } };
+      const plan = await c.planner.plan({ ...request, onNodes: false }, owner(name));
+      t.same(
+        plan.nodes.flatMap(({ services }) => services),
+        [name],
+      );
+      const { status, services } = await c.done(c.specChanges.apply({ ...request, reason: '' }, owner(name)));
+      t.same([status, services], ['succeeded', [name]]);
+    }),
+  );
+  t.same(names.flatMap(c.running), names);
+});
+
+t.test('only a change of the same service outdates a form', async (t) => {
+  const c = await cluster(t, sites);
+  const [shop, blog] = [await c.form('shop.params.listenPort', 91), await c.form('blog.drift', 'repair')];
+  const collides = await c.form('shop.params.listenPort', 92);
+  await c.done(c.set('blog.params.listenPort', 92));
+  await t.rejects(c.specChanges.apply(blog, admin), { reason: 'spec-outdated', message: /changed blog/ });
+  await t.rejects(c.specChanges.apply(collides, admin), /port 92/i, 'the merged spec is checked');
+  t.same(
+    (await c.planner.plan(shop, admin)).changes.map(({ path }) => path),
+    ['services.shop.params.listenPort'],
+  );
+  await c.done(c.specChanges.apply(shop, admin));
+  t.has((await c.wanted()).spec.services, {
+    shop: { params: { listenPort: 91 } },
+    blog: { params: { listenPort: 92 } },
+  });
+});
+
+t.test('secrets and blueprints are renewed and restored only if no other service uses them', async (t) => {
+  const c = await cluster(t);
+  const setSecrets = (value: string) =>
+    Promise.all(['own', 'shared'].map((name) => c.secrets.set(name, value, admin)));
+  const pending = async () =>
+    (await c.status.view()).notices.filter(({ code }) => code === 'changes-pending').map(({ text }) => text);
+  await setSecrets('first');
+  const services = {
+    ...sites,
+    a: web({ secret: 'shared' }),
+    b: web({ secret: 'shared' }),
+    db: web({ secret: 'own' }, 'db'),
+  };
+  await c.begin(services);
+  const first = (await c.wanted()).secrets;
+  await setSecrets('second');
+  for (const name of ['web', 'db']) {
+    const text = blueprint.replaceAll('web', name).replace('1.0.0', '1.1.0');
+    await c.library.add(blueprintFilesOf({ 'blueprint.yaml': text }, name), admin);
+  }
+  const { spec } = await c.revisions.get();
+  const old = { spec, file, reason: '', basedOn: 1, uploads: { shop: await c.upload('shop', 'one') } };
+  t.same((await c.done(c.specChanges.apply(old, admin))).services, ['shop'], 'a deploy by version 0.3');
+  const plan = await c.planner.plan(await c.form('a.drift', 'repair'), admin);
+  t.same([plan.secrets, plan.blueprints], [[], []]);
+  t.same((await c.done(c.set('a.drift', 'repair'))).services, ['a']);
+  t.same((await c.done(c.set('db.drift', 'repair'))).services, ['db']);
+  t.same(await pending(), [
+    'Not rolled out yet: the new value of secret shared for a, b; blueprint web@1.1.0 for a, b',
+  ]);
+  await c.done(apply(c.controller, (await c.revisions.get()).spec));
+  t.same(await pending(), []);
+  const second = (await c.wanted()).secrets;
+  t.match(await c.serviceReleases.plan({ service: 'a' }, admin), { revision: 1, warnings: [/shared keeps/] });
+  for (const service of ['a', 'db'])
+    t.same((await c.done(c.serviceReleases.restore({ service }, owner(service)))).services, [service]);
+  const { secrets, blueprints } = await c.wanted();
+  t.same(secrets, { own: first['own'], shared: second['shared'] });
+  t.same(
+    ['web', 'db'].map((name) => blueprints.get(name)?.version),
+    ['1.1.0', '1.0.0'],
+  );
+});
+
+t.test(
+  "an owner deploys, promotes and rolls back beside another team's canary, but can't touch it",
+  async (t) => {
+    const c = await cluster(t, sites);
+    const shop = owner('shop');
+    const request = (what: 'promote' | 'abort', revision: number, actor: Actor) =>
+      c.driver.request({ what, revision }, actor, (state) => c.scopes.checkRollout(actor, state));
+    await c.done(c.deploy('blog', 'b1'));
+    t.same((await c.done(c.set('blog.rollout', { strategy: 'canary' }))).services, [], 'no manifest changes');
+    await c.done(c.deploy('shop', 's1'));
+    const { spec } = await c.revisions.get();
+    const theirs = await c.waiting(c.deploy('blog', 'b2'));
+    const own = await c.waiting(c.deploy('shop', 's2', { strategy: 'canary' }));
+    const refused = { reason: 'outside-scope', message: /service blog/ };
+    await t.rejects(
+      c.specChanges.apply({ spec, file, reason: '', confirmed: true }, shop),
+      refused,
+      'an outdated file',
+    );
+    await t.rejects(c.specChanges.apply(await c.form('blog.rollout', {}), shop), refused);
+    await t.rejects(c.specChanges.restore({ revision: 2, services: ['blog'] }, shop), refused);
+    await t.rejects(request('promote', theirs, shop), refused);
+    await request('promote', own, shop);
+    await ended(c.controller, own);
+    await c.done(c.serviceReleases.restore({ service: 'shop' }, shop));
+    t.same(
+      [c.running('shop'), c.running('blog')],
+      [
+        ['s1', 's1'],
+        ['b2', 'b1'],
+      ],
+    );
+    await request('abort', theirs, owner('blog'));
+    await ended(c.controller, theirs);
+    await until('the spec is corrected', async () => (await c.revisions.get()).isCorrection);
+    t.equal((await c.revisions.get()).spec, spec);
+    await t.rejects(c.serviceReleases.plan({ service: 'blog' }, admin), /rolled back already/);
+    await c.waiting(c.deploy('blog', 'b3'));
+    await c.done(c.serviceReleases.restore({ service: 'blog' }, owner('blog')));
+    t.same(c.running('blog'), ['b1', 'b1'], 'an undo replaces its canary');
+    t.ok((await c.wanted()).spec.services['blog']?.rollout, 'and keeps its rollout settings');
+  },
+);
+
+t.test('the version before a migration only starts on request', async (t) => {
+  const c = await cluster(t);
+  const params = { command: ['/bin/true'], port: 8080, upload: await c.upload('shop', 's1') };
+  const tasks = { migrate: { command: ['/bin/true'], beforeRollout: true } };
+  await c.begin({
+    blog: sites.blog,
+    shop: { blueprint: 'app', nodes: ['n1', 'n2'], count: 2, params, tasks },
+  });
+  const revision = await c.waiting(c.deploy('shop', 's2', { strategy: 'canary' }));
+  const version = tasksIn(await c.wanted())[0]?.version ?? '';
+  const run = { id: 'a', service: 'shop', task: 'migrate', node: 'n1', trigger: 'rollout', version } as const;
+  await c.taskRuns.put({ ...begunRun(run, 1000, Date.now()), result: 'succeeded' });
+  c.nodes[1].behavior = 'fail';
+  await c.driver.request({ what: 'promote', revision }, admin);
+  await ended(c.controller, revision);
+  c.nodes[1].behavior = 'converge';
+  t.same((await c.done(c.deploy('blog', 'b1', {}, admin))).services, ['blog']);
+  const { editOf: _, ...whole } = await c.form('blog.drift', 'repair');
+  t.same((await c.done(c.specChanges.apply(whole, owner('blog')))).services, ['blog']);
+  const refused = { reason: 'release-migrated', message: /has migrated/ };
+  await t.rejects(c.specChanges.scale({ name: 'shop', count: 1 }, admin), refused);
+  await t.rejects(c.set('shop.params.port', 8081), refused);
+  await t.rejects(c.serviceReleases.restore({ service: 'shop' }, admin), refused);
+  t.equal(c.running('shop')[0], 's2');
+  await c.done(c.serviceReleases.restore({ service: 'shop', pastMigrations: true }, owner('shop')));
+  t.same(
+    [c.running('shop'), c.running('blog')],
+    [
+      ['s1', 's1'],
+      ['b1', 'b1'],
+    ],
+  );
+});
+
+t.test("a restore is checked against today's spec, and the watch restores only its services", async (t) => {
+  const c = await cluster(t, sites);
+  await c.done(c.set('shop.params.listenPort', 91));
+  await c.done(c.set('blog.params.listenPort', 81));
+  await t.rejects(c.serviceReleases.restore({ service: 'shop' }, admin), /port 81/i);
+  await c.done(c.set('blog.params.listenPort', 92));
+  const undo = { from: 1, revision: 2, services: ['shop'], reason: 'bad', together: { writes: [] } };
+  await c.done(c.queue.run(() => c.specChanges.undo(undo)));
+  t.has((await c.wanted()).spec.services, { shop: sites.shop, blog: { params: { listenPort: 92 } } });
+});
+
+t.test('the history includes revisions of earlier versions, and is searched in pages', async (t) => {
+  const c = await cluster(t, sites);
+  await c.done(c.deploy('shop', 's1'));
+  await c.done(c.deploy('blog', 'b1'));
+  c.nodes[0].behavior = 'fail';
+  await c.done(c.deploy('shop', 's2'));
+  const list = (more = {}) => c.serviceReleases.list({ service: 'shop', ...more }, admin);
+  const whole = await list();
+  t.match(whole, {
+    previous: 1,
+    releases: [
+      { revision: 4, result: 'failed', failure: /emerg|nginx -t/, isCurrent: false },
+      { revision: 2, author: 'shop', result: 'succeeded', source: /^s1.tgz@sha256:.{12}$/, isCurrent: true },
+      { revision: 1, author: 'ann', isCurrent: false },
+    ],
+  });
+  const read = async (key: string) => (await getJson<object>(c.store, key))?.value;
+  const other = await read(keys.rollout(3));
+  for (const key of [...[1, 2, 3].map(keys.rollout), ...[1, 3].map(keys.revision)])
+    await c.store.transact({
+      writes: [putJson(key, { ...(await read(key)), services: undefined, summary: undefined })],
+    });
+  t.same(await list(), whole);
+  t.match(await list({ before: (await list({ limit: 1 })).next }), {
+    releases: [{ revision: 2 }, { revision: 1 }],
+  });
+  const later = Array.from({ length: 2500 }, (_, index) => index + 5);
+  await c.store.transact({
+    writes: later.map((revision) => putJson(keys.rollout(revision), { ...other, revision })),
+  });
+  t.same(await list(), { releases: [], next: 505 });
+  t.equal((await list({ before: 505 })).releases.length, 3);
+});
