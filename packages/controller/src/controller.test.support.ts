@@ -25,6 +25,13 @@ process: {command: [/bin/true]}
 export const specOf = (body: string, extra = ''): string =>
   `cluster: shoal\nservices:\n  web:\n    blueprint: web\n    nodes: all\n    params: {body: ${body}}\n${extra}`;
 
+/** A spec with `web` and `api` on every node. */
+export const twoServices = (web: string, api: string, strategy = 'one-by-one'): string =>
+  specOf(
+    web,
+    `  api: { blueprint: api, nodes: all, params: { body: ${api} } }\nrollout: { strategy: ${strategy} }\n`,
+  );
+
 /** Options of a controller with free ports and its data below `directory`. */
 export function options(directory: string, config: ControllerOptions['config'] = {}): ControllerOptions {
   return {
@@ -115,3 +122,9 @@ export const ended = (controller: RunningController, revision: number): Promise<
   until(`rollout ${revision} ends`, async () =>
     isRolloutEnded((await controller.parts.rollouts.get(revision)).status),
   );
+/** Waits until a canary can be promoted. */
+export const awaitsPromotion = (
+  { parts }: Pick<RunningController, 'parts'>,
+  revision: number,
+): Promise<unknown> =>
+  until(`canary ${revision} waits`, () => parts.rollouts.find(revision)?.status === 'awaiting-promotion');

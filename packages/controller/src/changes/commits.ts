@@ -102,7 +102,7 @@ export interface Change extends SpecText {
   /** Don't create what is missing from the spec's `create`. */
   readonly createsNothing?: boolean;
   /** More for the same transaction. It isn't written if nothing changes. */
-  readonly together?: Transaction | ((revision: number) => Transaction);
+  readonly together?: Transaction | ((revision: number, owned: readonly string[]) => Transaction);
 }
 
 /** Stores a change as the next revision together with its audit record, and starts its rollout. */
@@ -210,7 +210,7 @@ export class Commits {
     };
     const rollout = beginRollout({ revision, from: active, at, policy });
     const summary = summarizeRevision(await this.#withSpec(wanted), { ...record, spec });
-    const together = typeof input.together === 'function' ? input.together(revision) : input.together;
+    const together = typeof input.together === 'function' ? input.together(revision, owned) : input.together;
     const writes = [
       ...created.writes,
       putJson(keys.revision(revision), { ...record, summary }),

@@ -3,8 +3,8 @@ import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Store } from '../../base/store/store.js';
-import type { RolloutState } from '../../fleet/rollout/state.js';
-import { readRollout } from '../../fleet/rollout/stored.js';
+import { covers } from '../../fleet/rollout/overlap.js';
+import { type Header, readRollout } from '../../fleet/rollout/stored.js';
 import { isByController, type RevisionRecord, type Revisions } from '../../records/manifests/revisions.js';
 import { type ClusterChanges, type Outcome, type Progress, withClusterChanges } from './progress.js';
 
@@ -32,12 +32,16 @@ export async function caughtUp(
   // Read after the revisions: if the controller's undo is among them, its cause is known too.
   const last = progress.attempts.at(-1);
   const outcome = last && (await outcomeOf(store, last.revision, last.outcome));
+  const earlier = new Map<number, Outcome | undefined>();
+  for (const { revision, outcome: known } of progress.attempts.slice(0, -1))
+    if (known.status === 'running' || last?.keeps?.includes(revision))
+      earlier.set(revision, await outcomeOf(store, revision, known));
   const restored = (await getJson<RestoredMark>(store, keys.restored))?.value;
-  return withClusterChanges(progress, { revisions: newer, outcome, restored });
+  return withClusterChanges(progress, { revisions: newer, outcome, earlier, restored });
 }
 
 async function outcomeOf(store: Store, revision: number, known: Outcome): Promise<Outcome | undefined> {
-  const rollout = await getJson<Omit<RolloutState, 'nodes'>>(store, keys.rollout(revision));
+  const rollout = await getJson<Header>(store, keys.rollout(revision));
   if (rollout === undefined) return undefined;
   const { status, cause, watch, undone } = rollout.value;
   const failed = (what: string, why: string): Outcome => ({
@@ -61,9 +65,20 @@ async function outcomeOf(store: Store, revision: number, known: Outcome): Promis
       why,
     );
   }
+  const next = await successorOf(store, rollout.value);
+  if (next === undefined) return { status };
   // A move of instances continues the rollout that it supersedes.
-  const next = await getJson<RevisionRecord>(store, keys.revision(revision + 1));
-  return next !== undefined && isByController(next.value)
-    ? outcomeOf(store, revision + 1, known)
-    : { status };
+  const record = await getJson<RevisionRecord>(store, keys.revision(next.revision));
+  if (record === undefined || !isByController(record.value)) return { status };
+  return next.policy.isUndo
+    ? failed('was undone', record.value.reason)
+    : outcomeOf(store, next.revision, known);
+}
+
+/** The rollout that has replaced one. Those of other services may lie between them. */
+async function successorOf(store: Store, replaced: Header): Promise<Header | undefined> {
+  for (let revision = replaced.revision + 1; ; revision += 1) {
+    const next = (await getJson<Header>(store, keys.rollout(revision)))?.value;
+    if (!next?.isPartial || covers(next, { ...replaced, nodes: [] })) return next;
+  }
 }

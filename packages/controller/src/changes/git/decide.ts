@@ -25,8 +25,10 @@ export interface Facts {
   readonly progress: Progress;
   readonly candidate: Candidate;
   readonly role: Role;
-  /** The revision that is being rolled out; undefined: none, or it only retries. */
+  /** A revision that is being rolled out to services that the commit changes; undefined: none, or it only retries. */
   readonly rollingOut: number | undefined;
+  /** Revisions that were refused after a migration, and that the commit would leave as they are. Default: none. */
+  readonly refused?: readonly number[];
   /** Undefined: the commit isn't planned yet. */
   readonly removals?: readonly Removal[];
 }
@@ -70,7 +72,7 @@ export function decide(facts: Facts): Decision {
 }
 
 /** The most lasting one is first. */
-function obstacles({ progress, candidate, rollingOut }: Facts, content: Content): Obstacle[] {
+function obstacles({ progress, candidate, rollingOut, refused = [] }: Facts, content: Content): Obstacle[] {
   const found: Obstacle[] = [];
   const { commit: earlier, ...known } = progress.waiting ?? { commit: undefined };
   // A plan found these, and isn't repeated at each poll.
@@ -80,7 +82,9 @@ function obstacles({ progress, candidate, rollingOut }: Facts, content: Content)
     ['refused', 'removal', 'force-push', 'review'].includes(known.reason)
   )
     found.push(known);
-  const failed = failedAttempts(progress).findLast((attempt) => repeats(content, attempt));
+  const failed = failedAttempts(progress).findLast(
+    (attempt) => repeats(content, attempt) && !refused.includes(attempt.revision),
+  );
   if (failed !== undefined) {
     const { commit, outcome } = failed;
     const still =

@@ -154,7 +154,6 @@ export class Follower {
   }
 
   #rolloutsNow(): string {
-    const { newest } = this.#deps.rollouts;
-    return `${newest?.revision} ${newest?.status} ${newest && onlyRetries(newest)}`;
+    return this.#deps.rollouts.current.map((one) => [one.revision, one.status, onlyRetries(one)]).join();
   }
 }

@@ -18,10 +18,9 @@ import { commitWithRetry, getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { RestoredMark } from '../../base/store/restored.js';
 import type { Write } from '../../base/store/store.js';
-import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { ConsoleAddress } from '../../people/access/console-address.js';
 import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
-import type { Revisions } from '../../records/manifests/revisions.js';
+import { isByController, type RevisionRecord, type Revisions } from '../../records/manifests/revisions.js';
 import { givesAdvice, withGitAdvice } from './advice.js';
 import { caughtUp } from './cluster-changes.js';
 import type { Follower, FollowerDeps } from './follower.js';
@@ -228,13 +227,22 @@ export class GitSource {
       return parseSpecAsync(spec, file);
     };
     const base = progress.attempts.findLast(({ outcome }) => outcome.status !== 'failed');
-    const edits = editsBetween(await specOf(base?.revision), await specOf(wantedRevision(rollouts)));
+    const edits = editsBetween(
+      await specOf(base && (await this.#corrected(base.revision))),
+      await specOf(rollouts.wanted),
+    );
     return {
       head,
       folder,
       edits: await lackedEdits(edits, folder.rendered),
       environment: settings.environment,
     };
+  }
+
+  /** The last of the controller's revisions that directly follow one. What it has undone is no change by hand. */
+  async #corrected(revision: number): Promise<number> {
+    const next = await getJson<RevisionRecord>(this.#deps.store, keys.revision(revision + 1));
+    return next && isByController(next.value) ? this.#corrected(revision + 1) : revision;
   }
 
   async #freshHead(): Promise<Head> {

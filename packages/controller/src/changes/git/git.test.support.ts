@@ -129,8 +129,8 @@ export function call<N extends keyof GitOperations>(
 export async function settled(controller: RunningController): Promise<GitSourceView> {
   return until('the source to settle', async () => {
     const view = await controller.parts.gitSource.sync();
-    const { newest } = controller.parts.rollouts;
-    const isQuiet = view.rollingOut === null && view.waiting?.reason !== 'busy' && newest?.endedAt !== null;
+    const { running } = controller.parts.rollouts;
+    const isQuiet = view.rollingOut === null && view.waiting?.reason !== 'busy' && running.length === 0;
     return isQuiet ? view : undefined;
   });
 }

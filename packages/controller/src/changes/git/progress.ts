@@ -16,6 +16,8 @@ export interface Attempt extends Pick<Content, 'hash' | 'rest'> {
   /** Hashes of the services that it changed; empty for those that it removed. */
   readonly changed: Content['services'];
   readonly outcome: Outcome;
+  /** The revisions of earlier attempts that it contains, but left to their own rollouts. Absent: none. */
+  readonly keeps?: readonly number[];
 }
 
 /** What people have allowed for one commit. */
@@ -28,7 +30,7 @@ export interface Approval {
 
 /** How far the source has got. */
 export interface Progress {
-  /** Oldest first. The last may still change its outcome, so they go back to the one that succeeded before it. */
+  /** Oldest first. The last ones may still change their outcomes, so they go back to one that succeeded before. */
   readonly attempts: readonly Attempt[];
   /** The last commit that was taken, which later ones must descend from; null: none yet from this place. */
   readonly base: string | null;
@@ -51,6 +53,8 @@ export interface ClusterChanges {
   readonly revisions: readonly Pick<RevisionRecord, 'number' | 'author' | 'door' | 'createdAt'>[];
   /** Of the last attempt; undefined if its rollout is no longer stored. */
   readonly outcome: Outcome | undefined;
+  /** Of earlier attempts that were still open, by revision. Default: none. */
+  readonly earlier?: ReadonlyMap<number, Outcome | undefined>;
   readonly restored: Pick<RestoredMark, 'at' | 'by'> | undefined;
 }
 
@@ -67,7 +71,7 @@ export function beginProgress(seen: number, restoredAt: number): Progress {
 /** Takes note of the news. Revisions of people and tokens pause the source; moves and undos by the controller don't. */
 export function withClusterChanges(
   progress: Progress,
-  { revisions, outcome, restored }: ClusterChanges,
+  { revisions, outcome, earlier, restored }: ClusterChanges,
 ): Progress {
   const last = progress.attempts.at(-1);
   const byHand = revisions.find((revision) => !isByController(revision));
@@ -79,7 +83,10 @@ export function withClusterChanges(
     paused ??= { cause: 'restore', by: restored.by, at: restored.at };
   return {
     ...progress,
-    attempts: last && outcome ? progress.attempts.with(-1, { ...last, outcome }) : progress.attempts,
+    attempts: progress.attempts.map((one) => ({
+      ...one,
+      outcome: (one === last ? outcome : earlier?.get(one.revision)) ?? one.outcome,
+    })),
     seen: revisions.at(-1)?.number ?? progress.seen,
     restoredAt: restored?.at ?? progress.restoredAt,
     paused,
@@ -90,11 +97,19 @@ export function withClusterChanges(
 /** After a commit became `revision`. `before`: the services that ran until then. */
 export function withAttempt(
   progress: Progress,
-  { commit, revision, content }: Pick<Attempt, 'commit' | 'revision'> & { readonly content: Content },
+  {
+    commit,
+    revision,
+    content,
+    keeps = [],
+  }: Pick<Attempt, 'commit' | 'revision' | 'keeps'> & { readonly content: Content },
   before: Content['services'],
 ): Progress {
   const { hash, rest, services } = content;
-  const differing = Object.keys({ ...before, ...services }).filter((name) => before[name] !== services[name]);
+  const kept = progress.attempts.filter((one) => keeps.includes(one.revision));
+  const differing = Object.keys({ ...before, ...services }).filter(
+    (name) => before[name] !== services[name] && !kept.some((one) => Object.hasOwn(one.changed, name)),
+  );
   const changed = differing.length > mostChanged ? [] : differing.map((name) => [name, services[name] ?? '']);
   const attempt: Attempt = {
     commit,
@@ -103,9 +118,13 @@ export function withAttempt(
     rest,
     changed: Object.fromEntries(changed),
     outcome: { status: 'running' },
+    ...(keeps.length > 0 && { keeps }),
   };
-  const good = progress.attempts.findLast(({ outcome }) => outcome.status === 'succeeded');
-  const attempts = [...(good ? [good] : []), ...failedAttempts(progress).slice(-mostAttempts), attempt];
+  const recent = (kept.length > 0 ? progress.attempts : failedAttempts(progress)).slice(-mostAttempts);
+  const needed = [completeAttempt(progress), ...recent, ...kept];
+  const earlier = progress.attempts.filter((one) => needed.includes(one));
+  // What has changed in the rest doesn't concern the kept ones, so it must not count as their fix.
+  const attempts = [...earlier.map((one) => (kept.includes(one) ? { ...one, rest } : one)), attempt];
   const cleared = { isChanged: false, isForced: false, permit: null, waiting: null };
   return { ...progress, ...cleared, attempts, base: commit.id, seen: revision };
 }
@@ -123,9 +142,26 @@ export function withApproval(progress: Progress, commit: string, reason: Waiting
   return { ...progress, permit: { ...old, despite: [...new Set([...old.despite, reason])] }, waiting: null };
 }
 
-/** The attempts that have failed since one succeeded, oldest first. */
-export function failedAttempts({ attempts }: Progress): (Attempt & { outcome: { readonly text: string } })[] {
-  return attempts
-    .slice(attempts.findLastIndex(({ outcome }) => outcome.status === 'succeeded') + 1)
-    .flatMap(({ outcome, ...attempt }) => (outcome.status === 'failed' ? { ...attempt, outcome } : []));
+type FailedAttempt = Attempt & { readonly outcome: { readonly text: string } };
+
+/** The attempts that have failed since one succeeded, and the failed ones that it still contains. Oldest first. */
+export function failedAttempts({ attempts }: Progress): FailedAttempt[] {
+  const good = attempts.findLastIndex(({ outcome }) => outcome.status === 'succeeded');
+  const { keeps = [] } = attempts[good] ?? {};
+  return attempts.filter(
+    (one, index): one is FailedAttempt =>
+      one.outcome.status === 'failed' && (index > good || keeps.includes(one.revision)),
+  );
+}
+
+/** An attempt, and those that it keeps. */
+export function withKept({ attempts }: Progress, attempt: Attempt | undefined): Attempt[] {
+  return attempts.filter((one) => one === attempt || attempt?.keeps?.includes(one.revision));
+}
+
+/** The last attempt of which everything runs. */
+export function completeAttempt(progress: Progress): Attempt | undefined {
+  return progress.attempts.findLast((one) =>
+    withKept(progress, one).every(({ outcome }) => outcome.status === 'succeeded'),
+  );
 }

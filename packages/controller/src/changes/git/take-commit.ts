@@ -1,24 +1,25 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isRolloutEnded, type Logger, ShoalError } from '@shoal/common';
+import { type Logger, ShoalError } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { putJson, type Stored } from '../../base/store/json.js';
 import type { Transaction } from '../../base/store/store.js';
-import { onlyRetries } from '../../fleet/rollout/retrying.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { RolloutSet } from '../../fleet/rollout/service-changes.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { asWritten } from '../../records/manifests/manifests.js';
 import type { SpecChanges } from '../spec-changes.js';
 import type { SpecPlanner } from '../spec-planner.js';
 import { type ClusterChangesDeps, caughtUp } from './cluster-changes.js';
-import { serviceHashes } from './content.js';
+import { type Content, serviceHashes } from './content.js';
 import { decide, type Facts, type Obstacle } from './decide.js';
+import { keptRevisions, refusedRevisions, revisionInTheWay } from './other-rollouts.js';
 import { type Progress, withAttempt, withSameContent } from './progress.js';
 import { type Head, obstacleOf } from './read-head.js';
 import { type RemovalSources, removalsOf } from './removals.js';
 import { gitSourceKey, type Settings, type Source } from './source.js';
 
 export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'current' | 'wanted' | 'activeOf'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
   /** Nothing may be changed now. */
@@ -27,11 +28,15 @@ export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
   readonly now: () => number;
 }
 
+/** `seen`: the rollouts that the facts come from. */
+type Situation = Facts & { readonly seen: RolloutSet };
+
 /** These pass by themselves. */
 const transientErrors = [
   'spec-outdated',
   'revision-race',
   'maintenance-in-progress',
+  'rollout-queue-full',
   'unavailable',
   'deadline_exceeded',
 ];
@@ -65,20 +70,14 @@ export async function takeCommit(
 ): Promise<boolean> {
   const { store, logger, now } = deps;
   const { settings, progress: old } = source.value;
-  // Read first: if the rollout has ended, the progress then has its outcome.
-  const { newest } = deps.rollouts;
-  const rollingOut =
-    newest === undefined || isRolloutEnded(newest.status) || onlyRetries(newest)
-      ? undefined
-      : newest.revision;
+  // Read first: if a rollout has ended, the progress then has its outcome.
+  const seen = { head: deps.rollouts.head, current: deps.rollouts.current };
   let progress = await caughtUp(deps, old);
   if (head !== undefined) {
-    const next = await act(
-      deps,
-      source,
-      { progress, candidate: head, role: settings.rights.role, rollingOut },
-      head,
-    );
+    const edited = 'reason' in head.content ? [] : await editedServices(deps, head.content);
+    const others = { rollingOut: revisionInTheWay(seen, edited), refused: refusedRevisions(seen, edited) };
+    const facts = { progress, candidate: head, role: settings.rights.role, ...others, seen };
+    const next = await act(deps, source, facts, head);
     if (next === 'stored') return false;
     progress = next;
   }
@@ -96,10 +95,25 @@ export async function takeCommit(
   return !committed || waiting?.reason === 'busy';
 }
 
+async function hashesAt(
+  { manifests }: TakeDeps,
+  revision: number,
+  { services }: Content,
+): Promise<Content['services']> {
+  return revision === 0 ? {} : serviceHashes(asWritten(await manifests.content(revision)).spec, services);
+}
+
+async function editedServices(deps: TakeDeps, content: Content): Promise<string[]> {
+  const wanted = await hashesAt(deps, deps.rollouts.wanted, content);
+  return Object.keys({ ...wanted, ...content.services }).filter(
+    (name) => wanted[name] !== content.services[name],
+  );
+}
+
 async function act(
   deps: TakeDeps,
   source: Stored<Source>,
-  facts: Facts,
+  facts: Situation,
   head: Head,
 ): Promise<Progress | 'stored'> {
   const { progress } = facts;
@@ -129,10 +143,10 @@ async function act(
 async function planAndApply(
   deps: TakeDeps,
   source: Stored<Source>,
-  facts: Facts,
+  facts: Situation,
   { commit, content, folder }: Head,
 ): Promise<Progress | Obstacle | 'stored'> {
-  const { planner, specChanges, rollouts, manifests, isPaused } = deps;
+  const { planner, specChanges, rollouts, isPaused } = deps;
   const { progress } = facts;
   if (folder === undefined || 'reason' in content) return progress;
   const { spec, file, blueprints, secretFiles } = folder.rendered;
@@ -148,11 +162,14 @@ async function planAndApply(
   const decision = decide({ ...facts, removals: await removalsOf(plan, deps) });
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
-  const { active } = rollouts.head;
-  const before =
-    active === 0 ? {} : serviceHashes(asWritten(await manifests.content(active)).spec, content.services);
-  const after = (revision: number) => withAttempt(progress, { commit, revision, content }, before);
-  const accept = progress.permit?.commit === commit.id ? progress.permit.accept : undefined;
+  const before = await hashesAt(deps, rollouts.head.active, content);
+  const after = (revision: number, services: readonly string[] = []) =>
+    withAttempt(
+      progress,
+      { commit, revision, content, keeps: keptRevisions(progress, facts.seen, services) },
+      before,
+    );
+  const { accept, despite } = (progress.permit?.commit === commit.id && progress.permit) || {};
   const { revision, changed } = await specChanges.apply(
     {
       ...text,
@@ -162,7 +179,13 @@ async function planAndApply(
       // A change by hand that arrives meanwhile wins.
       basedOn: progress.seen,
       confirmed: true,
-      together: (number) => transactionOf(source, after(number)),
+      together(number, services) {
+        // Secrets, blueprints and images can change a service whose text is the same.
+        const busy = revisionInTheWay(facts.seen, services);
+        if (busy !== undefined && !despite?.includes('busy'))
+          throw new ShoalError('revision-race', `Revision ${busy} is being rolled out`);
+        return transactionOf(source, after(number, services));
+      },
     },
     actor,
   );

@@ -14,7 +14,7 @@ import type { Condition } from '../../records/feature/condition.js';
 import { withGitAdvice } from './advice.js';
 import type { Fetched } from './follower.js';
 import { hostKeyView } from './host-keys.js';
-import type { Attempt } from './progress.js';
+import { type Attempt, completeAttempt, withKept } from './progress.js';
 import { parseRemote } from './remote.js';
 import type { Source } from './source.js';
 
@@ -45,11 +45,11 @@ export function sourceView(
   const { attempts, paused } = progress;
   const isSsh = parseRemote(url).protocol === 'ssh';
   const last = attempts.at(-1);
+  const open = withKept(progress, last).map(({ outcome }) => outcome);
+  const failure = open.findLast((outcome) => outcome.status === 'failed');
   // The follower stores this a moment later, but not while it can't fetch.
   const failed =
-    last?.outcome.status === 'failed'
-      ? ({ commit: last.commit, reason: 'failed', text: last.outcome.text } as const)
-      : null;
+    last && failure ? ({ commit: last.commit, reason: 'failed', text: failure.text } as const) : null;
   const waiting = withGitAdvice(progress.waiting ?? failed);
   const view = {
     ...{
@@ -68,8 +68,8 @@ export function sourceView(
     deployKey: isSsh ? settings.deployKey : null,
     hostKey: isSsh ? hostKeyView(settings.hostKey) : null,
     requiresSignature: settings.signers !== null,
-    running: applied(attempts.findLast(({ outcome }) => outcome.status === 'succeeded')),
-    rollingOut: applied(last?.outcome.status === 'running' ? last : undefined),
+    running: applied(completeAttempt(progress)),
+    rollingOut: applied(attempts.findLast(({ outcome }) => outcome.status === 'running')),
     waiting:
       isScoped && waiting?.reason === 'failed'
         ? { ...waiting, text: 'Its change failed or was undone' }
