@@ -1,6 +1,6 @@
 import { until } from '@shoal/common/testing/until';
 import t from 'tap';
-import { admin, apply } from '../controller.test.support.js';
+import { admin, apply, awaitsPromotion } from '../controller.test.support.js';
 import { storeRename } from '../upkeep/names/store-rename.js';
 import { countedCluster, specWith } from './counts.test.support.js';
 
@@ -237,4 +237,31 @@ t.test('a rename reaches the nodes to choose from, also those without an instanc
   await settled(1);
   await storeRename(controller.parts as never, { from: 'b', to: 'z' }, admin);
   t.match(await revisions.get(2), { spec: /nodes: \[a, z\]/ });
+});
+
+t.test("a lost instance moves beside another service's canary, and leaves that as it is", async (t) => {
+  const { controller, agent, running, settled } = await countedCluster(t, four);
+  const { rollouts, driver, conditions } = controller.parts;
+  const quick = 'placement: { moveAfter: 100ms }';
+  const services = (port: number) => ({
+    api: `count: 1, nodes: [b, d], ${quick}`,
+    shop: `count: 3, nodes: all, params: { port: ${port} }, ${quick}`,
+  });
+  await apply(controller, specWith({ shop: services(1).shop }));
+  await settled(1);
+  await apply(controller, specWith({ ...services(1), api: `count: 1, nodes: [b], ${quick}` }));
+  await settled(2);
+  await apply(controller, specWith(services(1)));
+  await settled(3);
+  await apply(controller, specWith(services(2), 'rollout: { strategy: canary }\n'));
+  await awaitsPromotion(controller, 4);
+  agent('b').disconnect();
+  await until('the replacement', () => running('api').includes('d'));
+  t.same([rollouts.find(4)?.status, rollouts.find(5)?.services], ['awaiting-promotion', ['api']]);
+  const waits = (why: RegExp) =>
+    until(`${why}`, async () => (await conditions()).some(({ text }) => why.test(text)));
+  await waits(/^shop: instances can't move until the rollout of revision 4 ends/);
+  await driver.request({ what: 'abort', keep: true, revision: 4 }, admin);
+  await waits(/^shop: .* The last change of shop didn't succeed/);
+  t.same(running('shop'), ['a', 'b', 'c']);
 });

@@ -1,4 +1,11 @@
-import { type Logger, type Placement, parseSpec, SerialQueue, ShoalError } from '@shoal/common';
+import {
+  isRolloutEnded,
+  type Logger,
+  type Placement,
+  parseSpec,
+  SerialQueue,
+  ShoalError,
+} from '@shoal/common';
 import t from 'tap';
 import { policyOf } from '../../fleet/rollout/policy.js';
 import { beginRollout, type RolloutNode, type RolloutState } from '../../fleet/rollout/state.js';
@@ -16,13 +23,30 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
   const placements = [{}, first];
   const places: NodePlace[] = [...'abcde'].map((name) => ({ name, site: name < 'c' ? 'berlin' : 'paris' }));
   const spells = new Map<string, { isMissing: boolean; since: number }>();
-  const rollouts = { head: { latest: 1, active: 1 }, newest: undefined as RolloutState | undefined };
+  const rollouts = {
+    head: { latest: 1, active: 1 },
+    newest: undefined as RolloutState | undefined,
+    get running() {
+      return this.newest && !isRolloutEnded(this.newest.status) ? [this.newest] : [];
+    },
+    get wanted() {
+      return this.running[0]?.revision ?? this.head.active;
+    },
+    async read(revision: number) {
+      return revision === this.head.latest ? this.newest : undefined;
+    },
+    ownership: async () => [],
+    changes: { leftovers: async () => [] },
+  };
   const state = { now: 60 * minute, error: undefined as Error | undefined };
   const reasons: string[] = [];
   const begin = (placement: Placement): number => {
     const revision = placements.push(placement) - 1;
     rollouts.head = { ...rollouts.head, latest: revision };
-    rollouts.newest = beginRollout({ revision, from: rollouts.head.active, at: 0, policy: policyOf() });
+    rollouts.newest = {
+      ...beginRollout({ revision, from: rollouts.head.active, at: 0, policy: policyOf() }),
+      services: Object.keys(placement),
+    };
     return revision;
   };
   const content = async (revision: number) =>
@@ -48,7 +72,7 @@ function cluster(services: Readonly<Record<string, string>>, first: Placement) {
         on.includes(node) ? [name] : [],
       ),
   } as unknown as PlacerDeps['nodes'] & InstanceMoverDeps['nodes'];
-  const manifests = { content, at: () => undefined };
+  const manifests = { content };
   const mover = new InstanceMover({
     placer: new Placer({ nodes, absences, rollouts, manifests, drains: { get: () => [] } }),
     specChanges: {

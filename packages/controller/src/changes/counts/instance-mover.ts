@@ -4,6 +4,7 @@ import {
   type Logger,
   messageOf,
   namedNodes,
+  type Placement,
   type PlanPlacement,
   renamedSince,
   runsOn,
@@ -12,10 +13,16 @@ import {
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
+import { sharedServices } from '../../fleet/rollout/overlap.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { RolloutState } from '../../fleet/rollout/state.js';
+import { hasFailed, type RolloutState } from '../../fleet/rollout/state.js';
 import type { Condition } from '../../records/feature/condition.js';
-import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import {
+  asWritten,
+  type Manifests,
+  type RevisionContent,
+  withDecisions,
+} from '../../records/manifests/manifests.js';
 import { replaceAfterMs } from '../placement/model.js';
 import { MoveRetries } from '../placement/move-retries.js';
 import { type NextMove, nextMove, nodesThat } from '../placement/next-move.js';
@@ -28,11 +35,21 @@ type CountCondition = Condition<keyof typeof alertCodes>;
 
 const intervalMs = 1000;
 
+/** A move that leaves other rollouts alone. */
+interface PlannedMove extends NextMove {
+  /** See `Policy`. */
+  readonly only: readonly string[];
+  /** The services that can't move because of a rollout, each with the end of a sentence that says why. */
+  readonly held: ReadonlyMap<string, string>;
+}
+
 export interface InstanceMoverDeps {
   readonly placer: Pick<Placer, 'place' | 'hosts'>;
   readonly specChanges: Pick<SpecChanges, 'move'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
-  readonly manifests: Pick<Manifests, 'content' | 'at'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'running' | 'read' | 'ownership'> & {
+    readonly changes: Pick<Rollouts['changes'], 'leftovers'>;
+  };
+  readonly manifests: Pick<Manifests, 'content'>;
   readonly nodes: Pick<Nodes, 'places' | 'reportedAddress'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly queue: SerialQueue;
@@ -48,9 +65,9 @@ export class InstanceMover {
   readonly #deps: InstanceMoverDeps;
   readonly #retries: MoveRetries;
   /** The last answer, and all that it depends on. */
-  #known: { readonly key: string; readonly next: NextMove } | undefined;
-  /** Its own revision, until the rollout has ended. */
-  #awaited: { readonly revision: number; readonly moves: readonly PlanPlacement[] } | undefined;
+  #known: { readonly key: string; readonly next: PlannedMove } | undefined;
+  /** The moves of its own revisions, until their rollouts have ended. */
+  readonly #awaited = new Map<number, readonly PlanPlacement[]>();
   /** The running revision at the last check. */
   #active = 0;
   #conditions: readonly CountCondition[] = [];
@@ -85,59 +102,58 @@ export class InstanceMover {
   async check(): Promise<void> {
     const { rollouts, manifests, queue, isPaused } = this.#deps;
     const { active } = rollouts.head;
-    if (active === 0 || isPaused() || !hasCounts((await manifests.content(active)).spec))
+    if (active === 0 || isPaused() || !hasCounts((await manifests.content(rollouts.wanted)).spec))
       this.#conditions = [];
     else this.#conditions = await queue.run(async () => (isPaused() ? [] : this.#keepCounts()));
   }
 
   async #keepCounts(): Promise<CountCondition[]> {
-    const { head, newest } = this.#deps.rollouts;
-    if (newest !== undefined && !isRolloutEnded(newest.status)) return this.#during(newest);
-    this.#judge(newest);
-    const next = await this.#next(head.active);
-    if (next.moves.length === 0) this.#retries.forgiveNodes();
-    const blocked = next.moves.length === 0 ? undefined : await this.#move(head.active, next);
+    const { rollouts, manifests, placer } = this.#deps;
+    const { wanted, running } = rollouts;
+    await this.#judge();
+    const next = await this.#next(wanted);
+    if (next.moves.length === 0 && this.#awaited.size === 0) this.#retries.forgiveNodes();
+    const blocked = next.moves.length === 0 ? undefined : await this.#move(wanted, next);
     const waiting = this.#retries.waiting();
+    const { spec } = await manifests.content(wanted);
+    const missing = placer.hosts().filter(({ state }) => state === 'missing');
+    // During its rollout, a service can have too many or too few instances.
+    const isReported = (name: string): boolean => {
+      const [owner, service] = [
+        running.find(({ services }) => services?.includes(name)),
+        spec.services[name],
+      ];
+      if (owner === undefined || service === undefined) return true;
+      const isWaiting =
+        owner.waits !== '' || owner.status === 'paused' || owner.status === 'awaiting-promotion';
+      return isWaiting && missing.some((host) => runsOn(service, host) && host.forMs >= moveAfterMs(service));
+    };
     return [
       ...next.shortages.map(({ service, text }) => condition('instances-missing', service, text)),
       ...next.wanted.flatMap((service) => {
-        const why = blocked ?? waiting.get(service);
-        return why === undefined
-          ? []
-          : [condition('instances-waiting', service, `instances can't move. ${why}`)];
+        const cause = blocked ?? waiting.get(service);
+        const why = next.held.get(service) ?? (cause && `. ${cause}`);
+        return why ? condition('instances-waiting', service, `instances can't move${why}`) : [];
       }),
-    ];
-  }
-
-  /** Moves wait for a rollout, unless all that it still needs is a node that is lost. */
-  async #during({ revision, status, waits, nodes }: RolloutState): Promise<CountCondition[]> {
-    if (waits === '' && status !== 'paused' && status !== 'awaiting-promotion') return [];
-    const { placer, manifests, rollouts } = this.#deps;
-    const hasTurns = nodes.some((node) => node.status === 'pending' || node.status === 'offered');
-    if (status === 'running' && !hasTurns) {
-      const next = await this.#next(revision);
-      const isReplacing = nodesThat('start', next.moves).length > 0;
-      if (isReplacing && (await this.#move(revision, next)) === undefined) return [];
-    }
-    const { spec } = await manifests.content(rollouts.head.active);
-    const missing = placer.hosts().filter(({ state }) => state === 'missing');
-    return Object.entries(spec.services).flatMap(([name, service]) => {
-      const isLost = missing.some((host) => runsOn(service, host) && host.forMs >= moveAfterMs(service));
-      const text = `instances can't move until the rollout of revision ${revision} ends`;
-      return service.count !== undefined && isLost ? [condition('instances-waiting', name, text)] : [];
-    });
+    ].filter(({ subject }) => isReported(subject.name));
   }
 
   /** Commits a revision again, with the move. Returns why that isn't possible. */
-  async #move(revision: number, { placement, moves }: NextMove): Promise<string | undefined> {
+  async #move(revision: number, { placement, moves, only }: PlannedMove): Promise<string | undefined> {
     const { specChanges, rollouts, manifests, logger } = this.#deps;
-    const { latest } = rollouts.head;
-    if (this.#isMixed(revision) || this.#hasOldNames(await manifests.content(revision), revision))
-      return `Revision ${latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
+    if (this.#hasOldNames(await manifests.content(revision), revision))
+      return `Revision ${rollouts.head.latest} didn't succeed, and a move would undo part of it. Retry it, or restore revision ${revision}`;
     const strategy = nodesThat('stop', moves).some(this.#serves()) ? 'one-by-one' : 'all-at-once';
     try {
-      const moved = await specChanges.move({ revision, placement, reason: movesText(moves), strategy });
-      this.#awaited = { revision: moved, moves };
+      const moved = await specChanges.move({
+        revision,
+        placement,
+        reason: movesText(moves),
+        strategy,
+        only,
+        isUrgent: true,
+      });
+      this.#awaited.set(moved, moves);
       return undefined;
     } catch (error) {
       if (ShoalError.from(error).reason !== 'maintenance-in-progress') {
@@ -148,30 +164,21 @@ export class InstanceMover {
     }
   }
 
-  /** Learns from the rollout that has ended. */
-  #judge(ended: RolloutState | undefined): void {
-    const { active } = this.#deps.rollouts.head;
-    const own = this.#awaited;
-    if (own === undefined || own.revision !== ended?.revision) {
-      // An operator may have fixed the cause.
-      if (active !== this.#active) this.#retries.reset();
-    } else if (ended.status === 'succeeded') this.#retries.reset(own.moves.map(({ service }) => service));
-    else this.#retries.failed(own.moves, own.revision, ended.nodes);
-    this.#awaited = undefined;
+  /** Learns from the rollouts that have ended. */
+  async #judge(): Promise<void> {
+    const { rollouts } = this.#deps;
+    const { active } = rollouts.head;
+    const isForeign = active !== this.#active && !this.#awaited.has(active);
+    // An operator may have fixed the cause, but a correction of the spec changes no node.
+    if (isForeign && (await rollouts.read(active))?.policy.only?.length !== 0) this.#retries.reset();
     this.#active = active;
-  }
-
-  /** Whether some nodes run something newer than a revision, such as after `onFailure: stop`. */
-  #isMixed(base: number): boolean {
-    const { manifests, nodes, targets } = this.#deps;
-    const hashAt = (...where: Parameters<Manifests['at']>): unknown => {
-      const compiled = manifests.at(...where);
-      return ShoalError.is(compiled) ? undefined : compiled?.hash;
-    };
-    return nodes.places().some((place) => {
-      const revision = targets.get(place.name)?.revision ?? 0;
-      return revision > base && hashAt(place, revision) !== hashAt(place, base);
-    });
+    for (const [revision, moves] of this.#awaited) {
+      const state = await rollouts.read(revision);
+      if (state && !isRolloutEnded(state.status)) continue;
+      this.#awaited.delete(revision);
+      if (state?.status === 'succeeded') this.#retries.reset(moves.map(({ service }) => service));
+      else if (state && hasFailed(state)) this.#retries.failed(moves, revision, state.nodes);
+    }
   }
 
   /** After a rename whose rollout failed, committing the old text would take the node's services away. */
@@ -187,9 +194,10 @@ export class InstanceMover {
     return (node) => !names.has(node);
   }
 
-  async #next(revision: number): Promise<NextMove> {
+  async #next(revision: number): Promise<PlannedMove> {
     const { placer, rollouts, manifests, nodes, targets } = this.#deps;
-    const { spec, written = spec, blueprints } = await manifests.content(revision);
+    const { spec, written = spec } = await manifests.content(revision);
+    const running = rollouts.running.map((one) => [one.revision, one.status, isStranded(one)]);
     const [failed, waiting] = [this.#retries.failedNodes(), this.#retries.waiting()];
     const delays = Object.values(written.services).map(moveAfterMs);
     const limits = [...new Set([...delays, ...delays.map(replaceAfterMs)])];
@@ -202,17 +210,75 @@ export class InstanceMover {
         memoryBytes,
         passed,
         nodes.reportedAddress(name),
-        targets.get(name)?.revision,
+        running.length === 0 && targets.get(name),
       ];
     });
     const retries = [...failed].map(([service, names]) => [service, waiting.has(service), ...names]);
-    const key = JSON.stringify([rollouts.head, rollouts.newest?.status, retries, hosts]);
-    if (this.#known?.key !== key) {
-      const place = (frozen: ReadonlySet<string>) => placer.place(written, blueprints, { failed, frozen });
-      this.#known = { key, next: await nextMove(place, waiting, this.#serves()) };
-    }
+    const key = JSON.stringify([rollouts.head, running, retries, hosts]);
+    if (this.#known?.key !== key) this.#known = { key, next: await this.#plan(revision) };
     return this.#known.next;
   }
+
+  async #plan(revision: number): Promise<PlannedMove> {
+    const { placer, rollouts, manifests } = this.#deps;
+    const content = await manifests.content(revision);
+    const written = asWritten(content);
+    const [failed, waiting] = [this.#retries.failedNodes(), this.#retries.waiting()];
+    const place = (frozen: ReadonlySet<string>) =>
+      placer.place(written.spec, written.blueprints, { failed, frozen });
+    const held = new Map<string, string>();
+    for (;;) {
+      const next = await nextMove(
+        place,
+        { has: (name) => held.has(name) || waiting.has(name) },
+        this.#serves(),
+      );
+      const placementAfter = (moves: readonly PlanPlacement[]): Placement => ({
+        ...content.placement,
+        ...Object.fromEntries(moves.map(({ service }) => [service, next.placement[service] ?? []])),
+      });
+      const only = new Set<string>();
+      for (const move of next.moves) {
+        // It also changes the services that know the instances' addresses.
+        const moved = withDecisions(written, { ...content, placement: placementAfter([move]) });
+        const services = [move.service, ...(await rollouts.ownership(moved, [move.service]))];
+        const overlapping = this.#overlapping(services);
+        const why = await this.#obstacle(move, services, overlapping);
+        if (why !== undefined) held.set(move.service, why);
+        for (const name of [move.service, ...overlapping.flatMap((one) => one.services ?? [])])
+          only.add(name);
+      }
+      if (!next.moves.some(({ service }) => held.has(service)))
+        return { ...next, placement: placementAfter(next.moves), only: [...only], held };
+    }
+  }
+
+  /** While a node has no target, as after a recovery, any revision replaces all rollouts. */
+  #overlapping(services: readonly string[]): RolloutState[] {
+    const { rollouts, nodes, targets } = this.#deps;
+    const replacesAll = nodes.places().some(({ name }) => targets.get(name)?.revision === 0);
+    return rollouts.running.filter((one) => replacesAll || sharedServices({ services }, one).length > 0);
+  }
+
+  async #obstacle(
+    move: PlanPlacement,
+    services: readonly string[],
+    overlapping: readonly RolloutState[],
+  ): Promise<string | undefined> {
+    const busy = overlapping.find((one) => !isStranded(one) || nodesThat('start', [move]).length === 0);
+    if (busy !== undefined) return ` until the rollout of revision ${busy.revision} ends`;
+    const left = (await this.#deps.rollouts.changes.leftovers()).find((name) => services.includes(name));
+    return (
+      left &&
+      `. The last change of ${left} didn't succeed, and a move would undo part of it. Retry or undo that change`
+    );
+  }
+}
+
+/** Whether all that a rollout still needs is a node that is offline. A move then continues it on another one. */
+function isStranded({ status, waits, nodes }: RolloutState): boolean {
+  const has = (wanted: string): boolean => nodes.some((node) => node.status === wanted);
+  return status === 'running' && waits !== '' && has('offline') && !has('pending') && !has('offered');
 }
 
 function condition(code: CountCondition['code'], service: string, text: string): CountCondition {

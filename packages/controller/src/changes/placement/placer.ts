@@ -18,7 +18,6 @@ import {
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { AbsenceTracker } from './absence-tracker.js';
 import type { Demand, Host } from './model.js';
@@ -32,7 +31,7 @@ export interface PlacerDeps {
   >;
   readonly drains: Pick<DrainRequests, 'get'>;
   readonly absences: Pick<AbsenceTracker, 'of'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'wanted' | 'running'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -148,13 +147,14 @@ export class Placer {
     versionOf: (service: ServiceSpec) => string | undefined;
   }> {
     const { rollouts, manifests, nodes } = this.#deps;
-    const revision = wantedRevision(rollouts);
+    const revision = rollouts.wanted;
     if (revision === 0) return { before: new Map(), coming: new Map(), versionOf: () => undefined };
     const { spec, written = spec, placement = {}, blueprints } = await manifests.content(revision);
     const renamed = renamedSince(nodes.places(), revision);
-    const coming = Object.entries(revision === rollouts.head.active ? {} : placement).map(
-      ([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const,
-    );
+    const changing = new Set(rollouts.running.flatMap(({ services = [] }) => services));
+    const coming = Object.entries(placement)
+      .filter(([service]) => changing.has(service))
+      .map(([service, chosen]) => [service, chosen.map((node) => renamed.get(node) ?? node)] as const);
     return {
       before: new Map(Object.entries(written.services)),
       coming: new Map(coming),
