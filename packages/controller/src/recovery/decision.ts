@@ -9,6 +9,7 @@ import {
 import { keys } from '../base/store/keys.js';
 import type { DrainRequest } from '../fleet/nodes/drain-requests.js';
 import { isSettled, type MeasuredState } from '../fleet/nodes/report.js';
+import { lastAttempt } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import { beginRollout } from '../fleet/rollout/state.js';
@@ -70,7 +71,9 @@ export async function decide(
   const { local, copy } = situation;
   const merged = copy === undefined ? withReportedDrains(situation) : merge(local, copy);
   const next = merged.snapshot;
-  const isExact = continuesExactly(situation, merged);
+  // The restored spec is rolled out as a whole, which exceptions for single services would override.
+  const isExact =
+    continuesExactly(situation, merged) && (choice === 'adopt' || !copy?.snapshot.hasExceptions);
   setTargets(merged, situation, isExact);
   const record = choice === 'adopt' ? next.wanted : local.wanted;
   for (const rollout of next.under<Header>(keys.rollouts)) {
@@ -83,6 +86,8 @@ export async function decide(
     });
   }
   if (record === undefined || (choice === 'adopt' && isExact)) {
+    const { latest, active } = next.head;
+    next.set(keys.head, { ...(isExact && copy?.snapshot.head), latest, active });
     return { next, result: { revision: next.head.latest, rollout: 'none' } };
   }
   const revision = unusedNumber(next.head.latest, situation.ahead);
@@ -109,7 +114,8 @@ export async function decide(
 /** Whether the copy's targets are right for every node: no rollout was in progress, and none has run here. */
 function continuesExactly(situation: RecoverySnapshot, { numbers, snapshot }: Merged): boolean {
   const { copy, local } = situation;
-  if (copy === undefined || !isComplete(situation) || !isRolloutEnded(copy.snapshot.status)) return false;
+  if (copy === undefined || !isComplete(situation)) return false;
+  if (![copy.snapshot, ...copy.snapshot.open].every(({ status }) => isRolloutEnded(status))) return false;
   const newestHere = local.value<RevisionRecord>(keys.revision(local.head.latest));
   if (snapshot.head.latest !== copy.mark.revision || (newestHere?.createdAt ?? 0) > copy.mark.at)
     return false;
@@ -126,7 +132,8 @@ function withReportedDrains({ local, reports }: RecoverySnapshot): Merged {
       stopped || process === 'stopped' ? service : [],
     );
     // So does a refused version.
-    if (report.failed?.failure.undone === false) stopped.push(report.failed.failure.service);
+    for (const { failed } of [report, ...(report.changes ?? [])])
+      if (failed?.failure.undone === false) stopped.push(failed.failure.service);
     const services = (report.draining ?? []).filter(
       (name) => asked.includes(name) || !stopped.includes(name),
     );
@@ -142,18 +149,33 @@ function setTargets(
   situation: RecoverySnapshot,
   isExact: boolean,
 ): void {
-  const { copy, reports } = situation;
+  const { local, copy, reports } = situation;
   const ahead = new Set(situation.ahead.map(({ node }) => node));
   const trusted = isComplete(situation) ? numbers : new Map<number, number>();
   for (const { name: node } of next.under<NodeRecord>(keys.nodes)) {
     const here = next.value<Target>(keys.target(node));
     const there = copy?.snapshot.value<Target>(keys.target(node));
     const report = reports.get(node);
-    const attempt = Math.max(...[here, there, report, report?.failed].map((one) => one?.attempt ?? 0));
-    const good = report !== undefined && !ahead.has(node) ? here?.good : trusted.get(there?.good ?? 0);
+    const attempt = Math.max(
+      lastAttempt(here),
+      lastAttempt(there),
+      report?.attempt ?? 0,
+      report?.failed?.attempt ?? 0,
+    );
+    const good =
+      report !== undefined && !ahead.has(node)
+        ? goodOf(here, local)
+        : trusted.get(goodOf(there, copy?.snapshot));
     if (!isExact) next.set(keys.target(node), { node, revision: 0, good: good ?? 0, attempt });
-    else if (there !== undefined) next.set(keys.target(node), { ...there, attempt });
+    else if (there !== undefined)
+      next.set(keys.target(node), attempt > lastAttempt(there) ? { ...there, attempt } : there);
   }
+}
+
+/** The revision that the node returns to in a rollback. Its base lacks what partial rollouts have released since. */
+function goodOf(target: Target | undefined, side: Snapshot | undefined): number {
+  if (!target?.good) return 0;
+  return side?.head.base === undefined ? target.good : side.head.active;
 }
 
 function unusedNumber(latest: number, ahead: readonly NodeAhead[]): number {
@@ -172,5 +194,5 @@ async function commit(
   const { nodes: _, ...begun } = beginRollout({ revision, from, at, policy });
   next.set(keys.revision(revision), { ...record, basedOn: next.head.latest });
   next.set(keys.rollout(revision), { ...begun, status, pausedAt: status === 'paused' ? at : null });
-  next.set(keys.head, { ...next.head, latest: revision });
+  next.set(keys.head, { latest: revision, active: next.head.active });
 }

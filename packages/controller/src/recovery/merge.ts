@@ -69,7 +69,11 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
     const number = same?.number ?? Math.max(record.number, latest + 1);
     numbers.set(record.number, number);
     const rollout = copy.value<Header>(keys.rollout(record.number));
-    if (rollout !== undefined && rollout.status !== next.value<Header>(keys.rollout(number))?.status) {
+    const known = next.value<Header>(keys.rollout(number));
+    if (
+      rollout !== undefined &&
+      (rollout.status !== known?.status || rollout.isPartial !== known.isPartial)
+    ) {
       const from = numbers.get(rollout.from) ?? 0;
       next.set(keys.rollout(number), { ...rollout, revision: number, from, carried: {} });
       yield `Revision ${record.number} by ${record.author} (${rollout.status}): ${record.reason || 'no reason given'}`;
@@ -80,7 +84,12 @@ function* mergeRevisions(next: Snapshot, copy: Snapshot, numbers: Map<number, nu
   }
   // A rollout from the backup can succeed here while the nodes on which it failed are still offline.
   const active = next.hasFailed(next.head.active) ? 0 : next.head.active;
-  next.set(keys.head, { latest, active: Math.max(active, numbers.get(copy.head.active) ?? 0) });
+  const open = (copy.head.open ?? []).flatMap((revision) => numbers.get(revision) ?? []);
+  next.set(keys.head, {
+    latest,
+    active: Math.max(active, numbers.get(copy.head.active) ?? 0),
+    ...(open.length > 0 && { open }),
+  });
 }
 
 function* mergeSecrets(next: Snapshot, copy: Snapshot): Generator<string> {

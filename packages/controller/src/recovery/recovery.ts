@@ -43,7 +43,7 @@ const allows = [
 
 export interface RecoveryDeps extends CheckpointsDeps {
   readonly manifests: Pick<Manifests, 'prepare' | 'at'>;
-  readonly targets: Pick<Targets, 'get' | 'load'>;
+  readonly targets: Pick<Targets, 'hasExceptions' | 'get' | 'load'>;
   readonly drains: Pick<DrainRequests, 'load'>;
   readonly vault: Pick<Vault, 'load'>;
   readonly certificateStore: Pick<CertificateStore, 'load'>;
@@ -115,7 +115,8 @@ export class Recovery {
       latest: rollouts.head.latest,
       target: targets.get(node),
       stored: nodes.measured(node),
-      hash: isMarked ? undefined : await this.#hashAt(node, report.runningRevision),
+      // A manifest with services from several revisions has the hash of none of them.
+      hash: isMarked || targets.hasExceptions ? undefined : await this.#hashAt(node, report.runningRevision),
       gossipKeys: isMarked ? [] : keyStore.ring.keys.map(({ fingerprint }) => fingerprint),
     });
   }
@@ -225,7 +226,12 @@ export class Recovery {
   async #reload(next: Snapshot): Promise<void> {
     const { store, manifests, targets, drains, vault, keyStore, license, nodes, rollouts } = this.#deps;
     await manifests.prepare(next.head.active);
-    for (const { revision } of next.under<Target>(keys.targets)) await manifests.prepare(revision);
+    const { base = 0, services = {} } = next.head;
+    const parts = next
+      .under<Target>(keys.targets)
+      .flatMap((one) => [one, ...Object.values(one.services ?? {})]);
+    for (const revision of new Set([base, ...Object.values(services), ...parts.map((one) => one.revision)]))
+      await manifests.prepare(revision);
     await Promise.all([
       targets.load(store),
       drains.load(),

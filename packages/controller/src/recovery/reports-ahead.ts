@@ -1,4 +1,5 @@
 import type { MeasuredState } from '../fleet/nodes/report.js';
+import { lastAttempt } from '../fleet/nodes/service-targets.js';
 import type { Target } from '../fleet/nodes/targets.js';
 
 /** What the controller's data says about a node. */
@@ -30,7 +31,7 @@ function runsUnknown(
   if (runningRevision > latest || (hash !== undefined && hash !== runningHash)) return true;
   if (target === undefined || target.revision === 0) return false;
   // A rollout got further than the data says. In a rollback, the target has the higher attempt.
-  return runningRevision > target.revision && attempt > (target.attempt ?? attempt);
+  return runningRevision > target.revision && target.attempt !== undefined && attempt > lastAttempt(target);
 }
 
 function usesUnknownKey(

@@ -23,7 +23,7 @@ export class Scene {
 
   /** Nodes `a` and `b` run revision 1, which is backed up. `areOld`: their agents keep no checkpoints. */
   static async create(t: Test, areOld = false): Promise<Scene> {
-    const directory = fixture(t);
+    const directory = fixture(t, ['web', 'api']);
     const scene = new Scene(directory, await startController(options(directory)), areOld);
     t.teardown(() => scene.#stop());
     for (const name of ['a', 'b']) await scene.enroll(name);

@@ -62,10 +62,22 @@ export class Snapshot extends Map<string, unknown> {
     return this.value<Header>(keys.rollout(this.head.latest))?.status ?? 'succeeded';
   }
 
-  /** The revision that the cluster should run: the newest, unless that failed. */
+  /** The rollouts of `Head.open`. */
+  get open(): Header[] {
+    return (this.head.open ?? []).flatMap((revision) => this.value<Header>(keys.rollout(revision)) ?? []);
+  }
+
+  /** Whether services have revisions of their own. */
+  get hasExceptions(): boolean {
+    return this.head.base !== undefined || this.under<Target>(keys.targets).some(({ services }) => services);
+  }
+
+  /** The revision that the cluster should run: the newest that hasn't failed. */
   get wanted(): RevisionRecord | undefined {
-    const { latest, active } = this.head;
-    return this.value(keys.revision(this.hasFailed(latest) ? active : latest));
+    const { latest, active, open = [] } = this.head;
+    return this.value(
+      keys.revision(Math.max(active, ...[...open, latest].filter((one) => !this.hasFailed(one)))),
+    );
   }
 
   /** Whether a revision's rollout failed or was aborted. */
@@ -90,6 +102,7 @@ export class Snapshot extends Map<string, unknown> {
       // Adds nothing without certificates and signing keys, so that stored digests stay valid.
       ...this.under<StoredCertificate>(keys.certificates).map(({ name, version }) => [name, version]),
       ...this.under<KeySet>(keys.keySets).map((set) => ['signing key', set.name, versionOf(set)]),
+      ...this.open.map(({ status }) => status),
     ];
     return sha256(JSON.stringify(decided));
   }
@@ -116,7 +129,8 @@ function revisionKeys(number: number): string[] {
 export async function readOutline(store: Store): Promise<Snapshot> {
   const snapshot = new Snapshot();
   for (const prefix of outlined) await addUnder(snapshot, store, prefix);
-  await add(snapshot, store, revisionKeys(snapshot.head.latest));
+  const { latest, open = [] } = snapshot.head;
+  await add(snapshot, store, [...revisionKeys(latest), ...open.map(keys.rollout)]);
   // A backup from the middle of a system update must not reboot hosts again after that update has ended.
   for (const entry of await store.list(keys.maintenanceRuns, { limit: 1, reverse: true })) {
     const stored = decodeJson<{ run: { endedAt: number | null } }>(entry);
@@ -135,11 +149,20 @@ export async function readSnapshot(
   await addUnder(snapshot, store, keys.targets);
   await addUnder(snapshot, store, keys.acmeRenewals);
   await addUnder(snapshot, store, keys.removedNodes);
-  const { latest, active } = snapshot.head;
+  const { latest, active, base = active, services = {} } = snapshot.head;
   const numbers = [
     active,
+    base,
+    ...Object.values(services),
+    ...snapshot.open.flatMap(({ revision, from }) => [revision, from]),
     ...Array.from({ length: Math.min(recent, latest) }, (_, back) => latest - back),
-    ...snapshot.under<Target>(keys.targets).flatMap(({ revision, good }) => [revision, good]),
+    ...snapshot
+      .under<Target>(keys.targets)
+      .flatMap(({ revision, good, services: own = {} }) => [
+        revision,
+        good,
+        ...Object.values(own).flatMap((one) => [one.revision, one.before]),
+      ]),
   ];
   await add(snapshot, store, [keys.secretsKey, keys.acmeAccounts, ...numbers.flatMap(revisionKeys), ...also]);
   await add(snapshot, store, [
