@@ -48,7 +48,7 @@ export interface FeatureContext
   /** Runs operations with their audit records. Not while features open. */
   readonly operations: () => Dispatcher;
   /** The active revision, and the newest unless it was rolled back. */
-  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly revisionsInUse: (service?: string) => Promise<readonly RevisionContent[]>;
   readonly places: () => readonly NodePlace[];
   readonly balancing: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
 }

@@ -77,7 +77,7 @@ export async function openLeaderContext(
     takeover,
     isLeading,
     isPaused: () => !isLeading() || holds.isHeld,
-    revisionsInUse: () => revisionsInUse(rollouts, manifests),
+    revisionsInUse: (service) => revisionsInUse(rollouts, manifests, service),
     places: () => nodes.places(),
     async balancing(traffic) {
       if (rollouts.head.latest === 0) return undefined;

@@ -41,7 +41,6 @@ import { readClocks } from './fleet/rollout/clock.js';
 import { RolloutDriver } from './fleet/rollout/driver.js';
 import { Rollouts } from './fleet/rollout/rollouts.js';
 import { StepEvents } from './fleet/rollout/step-events.js';
-import { wantedRevision } from './fleet/rollout/wanted-revision.js';
 import { migrations } from './fleet/tasks/rollout-tasks.js';
 import { TaskReports } from './fleet/tasks/task-reports.js';
 import { TaskRuns } from './fleet/tasks/task-runs.js';
@@ -189,7 +188,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     events,
     queue,
     limit: config.apply.parallelRollouts ?? cluster.parallelRollouts ?? 1,
-    checkStart: () => maintenance.checkNoRun(),
+    checkStart: (state) => maintenance.checkRollout(state),
     logger,
   });
   const moves = new NodeMoves({ ...deps, nodes, growth, license, manifests, targets, rollouts });
@@ -265,7 +264,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
   const losses = new LossDetector({ revisions, manifests, nodes, unconfirmed });
   const secretsInUse = (): Promise<SecretsInUse> => {
-    const inUse = [wantedRevision(rollouts), rollouts.head.active].filter((revision) => revision > 0);
+    const inUse = [rollouts.wanted, rollouts.head.active].filter((revision) => revision > 0);
     return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
   };
   const creations = new Creations({ vault, secretsInUse, certificateStore, library, scopes, logger });

@@ -151,7 +151,7 @@ Services:
       running, but new nodes may be unable to install it.
     remedy: Upload the release again with `shoal deploy SERVICE PATH`.
   uploads-nearly-full:
-    shows: ["Uploads use … of … (uploads.maxBytes in controller.yaml), so deploys may soon be refused"]
+    shows: ["Uploads use … of …, so deploys may soon be refused"]
     means: Uploads fill at least 80% of their quota. A release is kept as long as any stored revision uses it.
     remedy: Remove old releases with `shoal upload rm --older-than 30d --force`, or raise `uploads.maxBytes`.
   spec-misread:

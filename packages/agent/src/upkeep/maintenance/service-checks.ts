@@ -152,8 +152,9 @@ export class ServiceChecks {
 
   /** The services that should work, and that the task is about. */
   #concerned({ params }: Waiting): readonly ServiceInForce[] {
-    const { services, stopped = [] } = this.#deps.converger.inForce();
-    return services.filter(({ name }) => name === (params?.['service'] ?? name) && !stopped.includes(name));
+    const { services, stopped = [], kept } = this.#deps.converger.inForce();
+    const idle = params?.['service'] === undefined ? [...stopped, ...(kept?.refused ?? [])] : stopped;
+    return services.filter(({ name }) => name === (params?.['service'] ?? name) && !idle.includes(name));
   }
 
   #missing(task: Waiting): string | undefined {

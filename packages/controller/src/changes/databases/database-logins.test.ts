@@ -76,3 +76,16 @@ t.test('the plan says what happens to the login', async (t) => {
   t.same(removedDatabaseWarnings(one, both), []);
   t.same(await scene().after([both], [old]), []);
 });
+
+t.test("another service's rollout doesn't keep a removed login alive", async (t) => {
+  const [disabled, active] = [[] as string[], [both]];
+  const logins = new DatabaseLogins({
+    ...{ store: new MemoryStore(), logger, now: () => 0, isPaused: () => false },
+    revisionsInUse: async (service) => (service === 'db' ? active : [both, both, ...active]),
+    disable: async ({ service, name }) => void disabled.push(`${service}/${name}`),
+  });
+  await logins.check();
+  active[0] = one;
+  await logins.check();
+  t.same(disabled, ['db/blog']);
+});

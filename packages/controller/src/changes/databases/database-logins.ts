@@ -4,14 +4,22 @@ import { createNotice, type Logger, messageOf, type Notice } from '@shoal/common
 import { getJson, putJson } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import { type Database, databasesIn, disableAction, removedDatabases } from './removed-databases.js';
+import {
+  type Database,
+  databaseServices,
+  databasesIn,
+  disableAction,
+  removedDatabases,
+} from './removed-databases.js';
 
 export const databasesKey = 'databases';
 
 export interface DatabaseLoginsDeps {
   readonly store: Store;
   /** The active revision first. */
-  readonly revisionsInUse: () => Promise<readonly Pick<RevisionContent, 'spec' | 'blueprints'>[]>;
+  readonly revisionsInUse: (
+    service?: string,
+  ) => Promise<readonly Pick<RevisionContent, 'spec' | 'blueprints'>[]>;
   /** Rejects unless the login is disabled. */
   readonly disable: (database: Database) => Promise<unknown>;
   readonly isPaused: () => boolean;
@@ -82,19 +90,31 @@ export class DatabaseLogins {
   async check(): Promise<void> {
     const { store, revisionsInUse, disable, isPaused, now } = this.#deps;
     const contents = isPaused() ? [] : await revisionsInUse();
-    const [active, next = active] = contents;
-    if (active === undefined || next === undefined) return;
-    const specs = [active.spec, next.spec];
-    const last = this.#checked?.specs.every((spec, index) => spec === specs[index])
-      ? this.#checked
-      : undefined;
+    if (contents.length === 0) return;
+    this.#known ??= (await getJson<Database[]>(store, databasesKey))?.value ?? [];
+    const names = new Set(contents.flatMap(databaseServices));
+    const inUse = await Promise.all(
+      [...names].map(async (name) => [name, await revisionsInUse(name)] as const),
+    );
+    const specs = inUse.flatMap(([, own]) => own.map(({ spec }) => spec));
+    const isSame =
+      this.#checked?.specs.length === specs.length &&
+      this.#checked.specs.every((spec, index) => spec === specs[index]);
+    const last = isSame ? this.#checked : undefined;
     if (last !== undefined && now() < last.retryAt) return;
 
-    this.#known ??= (await getJson<Database[]>(store, databasesKey))?.value ?? [];
-    const [known, failures] = [databasesIn(active), [] as (Database & { error: string })[]];
-    for (const { canDisable, ...database } of removedDatabases(this.#known, active)) {
+    const [known, failures] = [[] as Database[], [] as (Database & { error: string })[]];
+    const removed = inUse.flatMap(([name, [active, ...next]]) => {
+      if (active === undefined) return [];
+      const isOwn = ({ service }: Database): boolean => service === name;
+      known.push(...databasesIn(active).filter(isOwn));
+      return removedDatabases(this.#known ?? [], active)
+        .filter(isOwn)
+        .map((one) => ({ ...one, next }));
+    });
+    for (const { canDisable, next, ...database } of removed) {
       if (!canDisable || this.#stop.signal.aborted) continue;
-      const isComingBack = removedDatabases([database], next).length === 0;
+      const isComingBack = next.some((content) => removedDatabases([database], content).length === 0);
       const error = isComingBack ? undefined : await disable(database).then(() => undefined, messageOf);
       if (error !== undefined) failures.push({ ...database, error });
       if (error !== undefined || isComingBack) known.push(database);

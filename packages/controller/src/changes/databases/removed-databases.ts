@@ -26,6 +26,14 @@ function postgresqlServices({ spec, blueprints }: Content) {
   });
 }
 
+/** The names of the services that can have databases. */
+export function databaseServices({ spec, blueprints }: Content): string[] {
+  return Object.entries(spec.services).flatMap(([name, service]) => {
+    const blueprint = blueprints.get(service.blueprint);
+    return blueprint && kindOf(blueprint) === 'sql-database' ? name : [];
+  });
+}
+
 /** All that a spec lists. */
 export function databasesIn(content: Content): Database[] {
   return postgresqlServices(content).flatMap(({ service, names }) =>

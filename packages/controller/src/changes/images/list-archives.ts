@@ -23,8 +23,10 @@ export async function listArchives({
   revisions,
   targets,
 }: ArchiveSources): Promise<OperationOutput<'image.list'>> {
-  const { latest, active } = (await revisions.head()).value;
-  const numbers = [...new Set([latest, active, ...targets.revisions()])].filter((number) => number > 0);
+  const { latest, active, open = [] } = (await revisions.head()).value;
+  const numbers = [...new Set([latest, active, ...open, ...targets.revisions()])].filter(
+    (number) => number > 0,
+  );
   const records = await Promise.all(numbers.sort((a, b) => a - b).map((number) => revisions.record(number)));
   const all = await archives.all();
   return {

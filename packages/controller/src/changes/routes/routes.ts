@@ -18,7 +18,6 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SpecChecker } from '../spec-checker.js';
@@ -29,7 +28,7 @@ const mostAsked = 20;
 
 export interface RoutesDeps {
   readonly nodes: Pick<Nodes, 'places' | 'view' | 'connection'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'wanted'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly scopes: Pick<Scopes, 'reach' | 'hiddenNames'>;
   readonly checker: Pick<SpecChecker, 'check'>;
@@ -51,7 +50,7 @@ export class Routes {
     const { nodes, rollouts, scopes, manifests } = this.#deps;
     const reach = scopes.reach(actor);
     reach.check({ service });
-    const revision = wantedRevision(rollouts);
+    const revision = rollouts.wanted;
     if (revision === 0) return noRoutes;
     const places = nodes.places().filter(({ name }) => reach.has(name, service));
     const list = listRoutes(await manifests.content(revision), service, places);
@@ -84,7 +83,7 @@ export class Routes {
     reach.check({ service, node });
     // Throws for an unknown node.
     if (node !== undefined) nodes.view(node);
-    const revision = spec === undefined ? wantedRevision(rollouts) : 0;
+    const revision = spec === undefined ? rollouts.wanted : 0;
     const all =
       spec === undefined
         ? await this.#balancers(revision)
@@ -107,7 +106,7 @@ export class Routes {
 
   /** Maintenance pages that are on, and ways around access rules. `isShown`: by node and service. */
   async notices(isShown: (node: string, service: string) => boolean = () => true): Promise<Notice[]> {
-    const all = await this.#balancers(wantedRevision(this.#deps.rollouts));
+    const all = await this.#balancers(this.#deps.rollouts.wanted);
     const shown = all.filter(({ service, nodes }) => nodes.some((node) => isShown(node, service)));
     const bypasses = ruleBypasses(shown).map(({ service: name, text }) =>
       createNotice({ code: 'access-rule-bypassed', subject: { kind: 'service', name }, text }),

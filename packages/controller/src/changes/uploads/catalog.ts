@@ -6,7 +6,6 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
 import { neededRevisions } from '../../fleet/rollout/revision-retention.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { wantedRevision } from '../../fleet/rollout/wanted-revision.js';
 import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
@@ -29,7 +28,7 @@ export interface UploadCatalogDeps {
   readonly store: Store;
   readonly revisions: Pick<Revisions, 'pages'>;
   readonly manifests: Pick<Manifests, 'content' | 'at'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'current'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'current'>;
   readonly nodes: Pick<Nodes, 'place' | 'places' | 'measured'>;
   readonly targets: Pick<Targets, 'get'>;
   readonly resolver: { foreign(content: RevisionContent, scope: Scope): ReadonlySet<string> };
@@ -56,7 +55,7 @@ export class UploadCatalog {
     );
     if (caller?.scope === undefined) return all;
     const { name, scope } = caller;
-    const revision = wantedRevision(rollouts);
+    const revision = rollouts.wanted;
     const content = revision === 0 ? noContent : asWritten(await manifests.content(revision));
     const foreign = resolver.foreign(content, scope);
     const isWithin = (service: string): boolean =>

@@ -12,11 +12,12 @@ import type { StoredCertificate } from '../../records/certificates/stored-certif
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { entryOf } from '../nodes/service-targets.js';
 import type { Targets } from '../nodes/targets.js';
 
 export interface NodeNeedsDeps {
   readonly nodes: Pick<Nodes, 'place' | 'reportedAddress' | 'reconcile' | 'certificates'>;
-  readonly targets: Pick<Targets, 'get'>;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf'>;
   readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepare'>;
   readonly membership: Pick<Membership, 'member'>;
 }
@@ -98,10 +99,26 @@ export class NodeNeeds {
     const place = nodes.place(node);
     const target = targets.get(node);
     if (place === undefined || target === undefined) return [];
-    const { revision, good } = target;
-    return (revision === good ? [revision] : [revision, good])
-      .map((one) => this.#manifestAt(place, one))
-      .filter((manifest) => manifest !== undefined);
+    const exceptions = targets.exceptionsOf(node);
+    const revisionsOf = (service: string): number[] => {
+      const own = entryOf(exceptions, service);
+      return own === undefined
+        ? [target.revision, target.good]
+        : [own, entryOf(target.services, service)?.good ?? own];
+    };
+    const revisions = new Set([
+      target.revision,
+      target.good,
+      ...Object.keys(exceptions ?? {}).flatMap(revisionsOf),
+    ]);
+    return [...revisions].flatMap((revision) => {
+      const manifest = this.#manifestAt(place, revision);
+      if (manifest === undefined || exceptions === undefined) return manifest ?? [];
+      return {
+        ...manifest,
+        services: manifest.services.filter(({ name }) => revisionsOf(name).includes(revision)),
+      };
+    });
   }
 
   #manifestAt(place: NodePlace, revision: number): Manifest | undefined {

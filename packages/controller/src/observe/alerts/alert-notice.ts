@@ -59,10 +59,18 @@ function expiryNotice(alert: Alert, { at, days, isImported }: NonNullable<Alert[
   });
 }
 
-function actionsOf({ code, subject, nodes, revision, switchover, undo }: Alert): readonly NoticeAction[] {
+function actionsOf({
+  code,
+  subject,
+  nodes,
+  revision,
+  switchover,
+  undo,
+  undoCommand,
+}: Alert): readonly NoticeAction[] {
   const { kind, name } = subject;
   if (undo !== undefined) {
-    const command = `shoal revision restore ${undo}`;
+    const command = undoCommand ?? `shoal revision restore ${undo}`;
     return [{ code: 'revision-restore', text: 'Undo the change', command, link: `/revisions/${undo}` }];
   }
   if (kind === 'certificate') return [seeAction(`shoal certificate show ${name}`, `/certificates/${name}`)];

@@ -67,7 +67,7 @@ export interface AlertsDeps {
   readonly conditions: () => Promise<readonly Condition[]>;
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
-  readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'newest'>>;
+  readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'current'>>;
   readonly watcher?: Pick<Watcher, 'switchover'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
@@ -200,7 +200,9 @@ export class Alerts {
       const facts = this.#measure();
       const conditions = [
         ...found,
-        ...badChange(this.#deps.rollouts.newest, facts.now),
+        ...(this.#deps.rollouts.current ?? []).flatMap((one, _, all) =>
+          badChange(one, facts.now, one === all.at(-1)),
+        ),
         ...allConditions(facts, settings, this.#alerts.filter(isActive)),
         ...silentLogs(await this.#quietLogs(facts)),
       ];

@@ -13,12 +13,14 @@ interface KnownCluster {
   readonly run: KnownRun;
   /** Null: there was no rollout yet. */
   readonly rollout: KnownRollout | null;
+  /** The earlier rollouts that can still change. Absent: none. */
+  readonly open?: readonly KnownRollout[];
   readonly license: KnownLicense;
 }
 
 /** Rollouts, license and the controller itself, as the timeline sees them. */
 export interface WatchedCluster {
-  readonly rollouts: { readonly newest: RolloutState | undefined };
+  readonly rollouts: { readonly current: readonly RolloutState[] };
   readonly revisions: { record(revision: number): Promise<Author> };
   readonly license: { readonly effective: SeenLicense };
   readonly version: string;
@@ -71,11 +73,13 @@ export class ClusterWatch {
   async look(now: number, isLast: boolean): Promise<Finding> {
     const { license, rollouts, version, leader } = this.#parts;
     const before = this.#known;
-    const { newest } = rollouts;
+    const { current } = rollouts;
+    const statuses = current.map(({ revision, status }) => ({ revision, status }));
     const seenLicense = license.effective;
     const known: KnownCluster = {
       run: { version, leader, stoppedAt: isLast ? now : null },
-      rollout: newest === undefined ? null : { revision: newest.revision, status: newest.status },
+      rollout: statuses.at(-1) ?? null,
+      ...(statuses.length > 1 && { open: statuses.slice(0, -1) }),
       license: knownLicense(seenLicense),
     };
     const start = () =>
@@ -84,7 +88,7 @@ export class ClusterWatch {
         : leaderEvent(before?.run, leader, version);
     const drafts = this.#isStarted ? [] : [start()];
     if (before !== undefined) {
-      drafts.push(...(await this.#rolloutEvents(before.rollout, newest)));
+      drafts.push(...(await this.#rolloutEvents(before, current)));
       drafts.push(...licenseEvents(before.license, seenLicense, { now, by: this.#requester() }));
     }
     const isSame = JSON.stringify(known) === JSON.stringify(before);
@@ -99,15 +103,20 @@ export class ClusterWatch {
   }
 
   /** A rollout that was replaced in the meantime is read from the store. */
-  async #rolloutEvents(before: KnownRollout | null, newest: RolloutState | undefined): Promise<EventDraft[]> {
-    if (newest === undefined) return [];
-    if (before?.revision === newest.revision && before.status === newest.status) return [];
+  async #rolloutEvents(
+    { rollout, open = [] }: KnownCluster,
+    current: readonly RolloutState[],
+  ): Promise<EventDraft[]> {
+    const known = new Map([...open, ...(rollout ? [rollout] : [])].map((one) => [one.revision, one.status]));
+    const latest = current.at(-1)?.revision ?? 0;
+    const first = Math.max((rollout?.revision ?? 0) + 1, latest - mostRollouts);
+    const added = Array.from({ length: latest - first + 1 }, (_, index) => first + index);
     const drafts: EventDraft[] = [];
-    const first = Math.max(before?.revision ?? 1, newest.revision - mostRollouts);
-    for (let revision = first; revision <= newest.revision; revision += 1) {
-      const state = revision === newest.revision ? newest : (await readRollout(this.#store, revision))?.value;
-      if (state === undefined) continue;
-      const status = revision === before?.revision ? before.status : undefined;
+    for (const revision of [...known.keys(), ...added]) {
+      const state =
+        current.find((one) => one.revision === revision) ?? (await readRollout(this.#store, revision))?.value;
+      const status = known.get(revision);
+      if (state === undefined || state.status === status) continue;
       drafts.push(...rolloutEvents(status, state, await this.#parts.revisions.record(revision)));
     }
     return drafts;

@@ -47,7 +47,7 @@ class Scene {
       },
       drains: { get: (name: string) => nodes.get(name)?.drained ?? [] },
       membership: { member: () => undefined },
-      rollouts: { newest: undefined },
+      rollouts: { current: [] },
       revisions: { record: async () => ({ author: 'ann', reason: '' }) },
       license: { effective: { license: null, tier: 'free', state: 'none', next: [], problems: [] } },
     } as unknown as TimelineDeps;

@@ -20,7 +20,7 @@ export interface NodeMovesDeps {
   readonly license: Pick<LicenseKeeper, 'moveRefused' | 'onChange'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly targets: Pick<Targets, 'get'>;
-  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'current'>;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -98,8 +98,11 @@ export class NodeMoves {
   /** Judges all revisions that the node can get without a new one: by a rollout, a retry or an undo. */
   async #gains(record: NodeRecord, site: string): Promise<string[]> {
     const { manifests, targets, rollouts } = this.#deps;
-    const { revision = 0, good = 0 } = targets.get(record.name) ?? {};
-    const revisions = [...new Set([rollouts.head.active, rollouts.head.latest, revision, good])];
+    const { head, current } = rollouts;
+    const { revision = 0, good = 0, services = {} } = targets.get(record.name) ?? {};
+    const open = current.flatMap((one) => (one.status === 'succeeded' ? [] : [one.from, one.revision]));
+    const own = Object.values(services).flatMap((one) => [one.revision, one.good]);
+    const revisions = [...new Set([head.active, head.latest, revision, good, ...open, ...own])];
     const contents = revisions.filter((one) => one > 0).map((one) => manifests.content(one));
     return moveGains(record, site, await Promise.all(contents));
   }

@@ -17,6 +17,8 @@ export interface Condition<Code extends string = string> {
   readonly backendNodes?: readonly string[];
   /** The revision to restore, with `change-bad`. */
   readonly undo?: number;
+  /** With `undo`, if only some services should return to it. */
+  readonly undoCommand?: string;
   /** With `latency-high`: the usual p95 in seconds. With `client-errors-high`: the usual 2xx per second. */
   readonly usual?: number;
   /** With `errors-high`: a route that used to work, and keeps failing. */

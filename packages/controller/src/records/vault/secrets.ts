@@ -1,7 +1,7 @@
-import type { Logger, SecretView, SerialQueue, Spec } from '@shoal/common';
+import type { Logger, RolloutView, SecretView, SerialQueue, Spec } from '@shoal/common';
 import { resolveParams, runsOn, ShoalError, secretReferences } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
-import { listJson, putJson } from '../../base/store/json.js';
+import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
 import type { Manifests, NodePlace } from '../manifests/manifests.js';
@@ -143,7 +143,7 @@ export class Secrets {
   async #remove(name: string, force: boolean, actor: Actor): Promise<readonly number[]> {
     const { vault, revisions, logger } = this.#deps;
     vault.check(name);
-    const { latest } = (await revisions.head()).value;
+    const { latest, open = [] } = (await revisions.head()).value;
     const uses = await this.#uses(name);
     const using = uses.map(({ revision }) => revision);
     if (using.includes(latest) && !force) {
@@ -157,6 +157,26 @@ export class Secrets {
             `${Apply} a spec without it first. With --force, nodes that have it keep working, but others can't get this revision.`,
         },
       );
+    }
+    for (const revision of force ? [] : open.filter((one) => using.includes(one))) {
+      const rollout = (
+        await getJson<Pick<RolloutView, 'status' | 'undone' | 'services'>>(
+          this.#deps.store,
+          keys.rollout(revision),
+        )
+      )?.value;
+      if (rollout === undefined || rollout.status === 'succeeded' || rollout.undone) continue;
+      const user = (await this.#users(revision))
+        .get(name)
+        ?.find(({ service }) => rollout.services?.includes(service) ?? true);
+      if (user !== undefined)
+        throw new ShoalError(
+          'secret-in-use',
+          `Secret "${name}" is used by ${user.service} in revision ${revision}`,
+          {
+            hint: 'Finish or undo that rollout first, or use --force.',
+          },
+        );
     }
     await vault.remove(name);
     logger.info({ secretName: name, by: actor.name, revisions: using }, 'secret removed');

@@ -72,7 +72,9 @@ export class Adoptions {
         programs.map(({ program }) => program),
         5,
       )} on ${node}`;
-    return this.#deps.specChanges.apply({ spec, file, reason, basedOn, confirmed: true }, actor);
+    // The whole spec would undo what another service's failed release has left.
+    const edit = (await this.#deps.revisions.head()).value.open && { editOf: basedOn };
+    return this.#deps.specChanges.apply({ spec, file, reason, basedOn, ...edit, confirmed: true }, actor);
   }
 
   async #prepare(

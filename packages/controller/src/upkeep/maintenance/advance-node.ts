@@ -131,6 +131,8 @@ function startWork(turn: Turn): RunNode {
   const waiting = node.deadline === null ? node : { ...node, deadline: null };
   if (hasRelapse(run)) return waiting;
   const waitFor = (message: string) => (node.message === message ? waiting : { ...waiting, message });
+  if (snapshot.rollingOut !== undefined)
+    return waitFor(`waiting for the rollout of revision ${snapshot.rollingOut}`);
   const obstacle = controllerObstacle(run, seen, snapshot);
   if (obstacle !== undefined)
     return obstacle.passes ? waitFor(obstacle.message) : end(turn, 'skipped', obstacle.message);

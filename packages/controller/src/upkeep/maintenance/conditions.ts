@@ -13,11 +13,13 @@ export function unhealthyService({ services }: Pick<NodeView, 'services'>): stri
 function troubleOf(
   { drains }: Run,
   { view, presence }: SeenNode,
-  { kind }: MaintenanceSnapshot,
+  { kind, refused = [] }: MaintenanceSnapshot,
 ): string | undefined {
   if (presence !== 'connected') return 'it is offline';
   if (drains && (view.member === 'dead' || view.member === 'left')) return "it isn't in the gossip";
-  return kind.ignoresHealth ? undefined : unhealthyService(view);
+  // A refused release stays unhealthy until its team fixes it.
+  const services = view.services.filter(({ service }) => drains || !refused.includes(service));
+  return kind.ignoresHealth ? undefined : unhealthyService({ services });
 }
 
 /** Why a changed node doesn't pass the gate now; undefined if it does. */

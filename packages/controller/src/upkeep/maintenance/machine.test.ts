@@ -53,6 +53,11 @@ class Scene {
     this.wait(0);
   }
 
+  rollouts(seen: Pick<MaintenanceSnapshot, 'refused' | 'rollingOut'>): this {
+    this.#snapshot = { ...this.#snapshot, ...seen };
+    return this.wait(0);
+  }
+
   get states(): string {
     return `${this.run.status}: ${this.run.nodes.map(({ status }) => status).join(' ')}`;
   }
@@ -229,4 +234,15 @@ t.test('a restart begins with the unhealthy nodes', async (t) => {
     () => 0,
   );
   t.match(run.nodes, [{ node: 'b' }, { node: 'a' }]);
+});
+
+t.test('a refused release keeps no node from an upgrade', async (t) => {
+  const scene = new Scene('ab', upgrade).rollouts({ refused: ['web'] }).set('b', unhealthy);
+  t.equal(scene.pass('a').pass('b').states, 'succeeded: done done');
+});
+
+t.test('no node is interrupted while a rollout has continued by itself', async (t) => {
+  const scene = new Scene('a', upgrade).rollouts({ rollingOut: 2 }).answer('a');
+  t.equal(scene.wait(2 * timeoutMs).states, 'running: preparing');
+  t.equal(scene.rollouts({ rollingOut: undefined }).states, 'running: working');
 });

@@ -2,11 +2,11 @@ import { hostname } from 'node:os';
 import {
   extraTimeOf,
   type GatePolicy,
-  isRolloutEnded,
   type Logger,
   type MaintenanceRunView,
   type Notice,
   nodeRanks,
+  rolloutSettings,
   type SerialQueue,
   ShoalError,
   type Spec,
@@ -19,6 +19,7 @@ import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import { hasFailed, type RolloutState } from '../../fleet/rollout/state.js';
 import { WorkScheduler } from '../../fleet/rollout/work-scheduler.js';
 import type { AuditRecord } from '../../records/audit/audit.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
@@ -26,6 +27,7 @@ import { type AskBalancers, BalancerGate } from './balancer-gate.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
+import { blocks, conflicts, type Work } from './rollout-conflicts.js';
 import { type MaintenanceSnapshot, type Run, reportOf, runView, type SeenNode } from './run.js';
 import { readNewestRun, readRun, storeRun } from './runs.js';
 import { TaskSender, type TaskSenderDeps } from './task-sender.js';
@@ -41,7 +43,7 @@ export interface MaintenanceDeps extends TaskSenderDeps {
   readonly roster?: Pick<Roster, 'members'> | undefined;
   readonly nodes: Nodes;
   readonly drains: Pick<DrainRequests, 'add' | 'forMaintenance'>;
-  readonly rollouts: Pick<Rollouts, 'newest' | 'head'>;
+  readonly rollouts: Pick<Rollouts, 'running' | 'current' | 'head'>;
   readonly manifests: Pick<Manifests, 'spec'>;
   /** Shared with rollouts, so that the two never start at the same time. */
   readonly queue: SerialQueue;
@@ -142,14 +144,26 @@ export class Maintenance {
     );
   }
 
-  /** @throws ShoalError `conflict` during a run or rollout, `failed_precondition` during a hold */
-  checkIdle(): void {
+  /** @throws ShoalError `conflict` if the rollout can't change nodes beside the run in progress */
+  checkRollout(state: RolloutState): void {
+    if (this.#run !== undefined && conflicts(state, this.#run, this.#spec)) this.checkNoRun();
+  }
+
+  /** The revision whose rollout this work has to wait for. */
+  blockingRevision(work: Work): number | undefined {
+    return this.#deps.rollouts.running.find((state) => blocks(state, work, this.#spec))?.revision;
+  }
+
+  /** @throws ShoalError `conflict` during a run or a rollout that is in the way, `failed_precondition` during a hold */
+  checkIdle(work: Work): void {
     this.checkNoRun();
-    const { rollouts, nodes } = this.#deps;
-    nodes.holds.check('maintenance.start');
-    if (rollouts.newest === undefined || isRolloutEnded(rollouts.newest.status)) return;
-    const message = `Maintenance can't start while revision ${rollouts.newest.revision} is being rolled out`;
-    throw new ShoalError('maintenance-blocked', message, { hint: 'Wait for it: shoal rollout watch' });
+    this.#deps.nodes.holds.check('maintenance.start');
+    const revision = this.blockingRevision(work);
+    if (revision === undefined) return;
+    const message = `Maintenance can't start while revision ${revision} is being rolled out`;
+    throw new ShoalError('maintenance-blocked', message, {
+      hint: `Wait for it: shoal rollout watch --revision ${revision}`,
+    });
   }
 
   /**
@@ -163,7 +177,7 @@ export class Maintenance {
   /** @throws ShoalError like `plan` and `checkIdle` */
   start(request: MaintenanceRequest, actor: AuditRecord['actor']): Promise<MaintenanceRunView> {
     return this.#deps.queue.run(async () => {
-      this.checkIdle();
+      this.checkIdle(request);
       const run = this.#begin(request, actor.name);
       await this.#put(run);
       return this.#view(run);
@@ -200,7 +214,8 @@ export class Maintenance {
   }
 
   #gate(batch: number): GatePolicy {
-    return gateOf(this.#spec?.rollout ?? {}, this.#deps.strictness, batch);
+    const service = this.#run?.params['service'];
+    return gateOf(rolloutSettings(this.#spec, service ? [service] : []), this.#deps.strictness, batch);
   }
 
   #view(run: Run): MaintenanceRunView {
@@ -240,6 +255,7 @@ export class Maintenance {
       nodes: seen,
       kind,
       controllers,
+      refused: this.#deps.rollouts.current.filter(hasFailed).flatMap(({ migrated = [] }) => migrated),
       definitions: (name) => nodes.definitions(name),
       extraTimeMs: (name) => extraTimeOf(nodes.definitions(name)) + (nodes.measured(name)?.extraTimeMs ?? 0),
       trafficProblem: (run, node) => this.#balancers.problem(run, node),
@@ -278,7 +294,7 @@ export class Maintenance {
         reportOf(run, node, nodes.measured(node.node)?.tasks)?.state === 'done'
       )
         this.#balancers.check(run, node, this.#gate(2));
-    return advance(run, this.#look(kind));
+    return advance(run, { ...this.#look(kind), rollingOut: this.blockingRevision(run) });
   }
 
   #send(node: string): void {

@@ -48,6 +48,10 @@ export interface MaintenanceSnapshot {
   /** The controllers on etcd. */
   readonly controllers?: readonly Pick<Member, 'name' | 'host' | 'alive'>[];
   readonly kind: MaintenanceKind;
+  /** The services whose new version was refused after a migration. Default: none. */
+  readonly refused?: readonly string[];
+  /** A revision whose rollout has begun to change nodes by itself, such as a canary that is undone. */
+  readonly rollingOut?: number | undefined;
   readonly definitions: (
     node: string,
   ) => readonly Pick<ManifestService, 'name' | 'peers' | 'quorum' | 'health'>[];

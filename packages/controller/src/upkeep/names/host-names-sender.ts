@@ -1,13 +1,6 @@
 import { isIP } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import {
-  isRolloutEnded,
-  parseAddress,
-  presentNames,
-  SerialQueue,
-  type Spec,
-  wordsInParams,
-} from '@shoal/common';
+import { parseAddress, presentNames, SerialQueue, type Spec, wordsInParams } from '@shoal/common';
 import type { Session } from '../../fleet/nodes/session.js';
 import type { NamesDeps } from './deps.js';
 import { HostList } from './host-list.js';
@@ -48,9 +41,8 @@ export class HostNamesSender {
 
   async #update(): Promise<void> {
     const { nodes, rollouts, manifests } = this.#deps;
-    const { head, newest } = rollouts;
-    const isRolling = newest !== undefined && !isRolloutEnded(newest.status);
-    const revisions = [head.active, isRolling ? head.latest : 0].filter(Boolean);
+    const changing = rollouts.running.flatMap(({ from, revision }) => [from, revision]);
+    const revisions = [...new Set([rollouts.head.active, ...changing])].filter(Boolean);
     if (nodes.holds.isHeld || this.#upToDateWith === revisions.join()) return;
     const specs = await Promise.all(revisions.map(async (one) => (await manifests.content(one)).spec));
     this.#upToDateWith = revisions.join();

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { isRolloutEnded, type OperationOutput, quorumOf, ShoalError, validateNodeName } from '@shoal/common';
+import { type OperationOutput, quorumOf, ShoalError, validateNodeName } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
@@ -111,9 +111,9 @@ export class NodeNames {
       );
     }
     maintenance.checkNoRun();
-    const { newest } = rollouts;
-    if (newest === undefined || isRolloutEnded(newest.status)) return;
-    throw new ShoalError('node-change-blocked', `Revision ${newest.revision} is being rolled out`, {
+    const [busy] = rollouts.running;
+    if (busy === undefined) return;
+    throw new ShoalError('node-change-blocked', `Revision ${busy.revision} is being rolled out`, {
       hint: 'Wait for it: shoal rollout watch',
     });
   }

@@ -47,6 +47,11 @@ export async function storeRename(
       hint: ({ apply }) => `The rename would roll it out again. First ${apply} a spec that works${restore}`,
     });
   }
+  const [left] = await rollouts.changes.leftovers();
+  if (left !== undefined)
+    throw new ShoalError('node-rename-blocked', `The last change of ${left} didn't succeed`, {
+      hint: 'The rename would undo what is left of it. First retry, fix or undo that change.',
+    });
   const { spec: text, file, placement: chosen } = await revisions.record(latest);
   const spec = await renameNodes(text, new Map([[from, to]]));
   const renamed = (nodes: readonly string[]): string[] =>

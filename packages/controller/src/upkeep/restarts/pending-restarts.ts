@@ -1,16 +1,9 @@
-import {
-  createNotice,
-  isRolloutEnded,
-  type Logger,
-  listed,
-  type NodeView,
-  type Notice,
-  poolsOf,
-} from '@shoal/common';
+import { createNotice, type Logger, listed, type NodeView, type Notice, poolsOf } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
+import { concerns } from '../maintenance/rollout-conflicts.js';
 import { controlRequest } from '../service-control/service-control.js';
 import { pauseAfter, planRestarts, type RestartPlan } from './plan-restarts.js';
 
@@ -21,10 +14,10 @@ const lookMsPerNode = 3;
 const leastGapMs = 3000;
 
 export interface PendingRestartsDeps {
-  readonly maintenance: Pick<Maintenance, 'start' | 'view'>;
+  readonly maintenance: Pick<Maintenance, 'blockingRevision' | 'start' | 'view'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
-  readonly manifests: Pick<Manifests, 'content'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'current'>;
+  readonly manifests: Pick<Manifests, 'spec' | 'content'>;
   readonly isPaused: () => boolean;
   readonly logger: Logger;
   readonly now: () => number;
@@ -69,14 +62,11 @@ export class PendingRestarts {
 
   /** Starts the next restart, if one is due. @throws ShoalError like `Maintenance.start` */
   async startNext(): Promise<void> {
-    const { maintenance, rollouts, isPaused, now } = this.#deps;
+    const { maintenance, isPaused, now } = this.#deps;
     if (this.#outdated.size === 0 || isPaused()) return;
-    const { newest } = rollouts;
-    // A run would block the rollback of a change that is still watched.
-    if (newest && (!isRolloutEnded(newest.status) || newest.watch?.status === 'watching')) return;
     const { endedAt = 0 } = maintenance.view() ?? {};
     if (endedAt === null) return;
-    const plan = (await this.#plans()).find(({ obstacle }) => obstacle === undefined);
+    const plan = (await this.#plans()).find((one) => one.obstacle === undefined && !this.#awaitsRollout(one));
     if (plan === undefined || now() - endedAt < Math.max(leastGapMs, plan.gapMs)) return;
     const request = controlRequest(plan.service, plan.command, [plan.next]);
     await maintenance.start(
@@ -87,6 +77,16 @@ export class PendingRestarts {
       },
       { name: 'the controller', door: 'controller' },
     );
+  }
+
+  #awaitsRollout({ service, command }: RestartPlan): boolean {
+    const { maintenance, rollouts, manifests } = this.#deps;
+    const spec = manifests.spec(rollouts.head.active);
+    // A run would block the rollback of a change that is still watched.
+    const isWatched = rollouts.current.some(
+      (one) => one.watch?.status === 'watching' && concerns(one, service, spec),
+    );
+    return isWatched || maintenance.blockingRevision(controlRequest(service, command, [])) !== undefined;
   }
 
   async notices(): Promise<Notice[]> {

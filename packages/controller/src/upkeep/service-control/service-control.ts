@@ -54,7 +54,7 @@ export function controlRequest(
 export interface ServiceControlDeps {
   readonly maintenance: Pick<Maintenance, 'register' | 'start'>;
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'ownerOf'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -139,7 +139,7 @@ export class ServiceControl {
     return { node, files: await this.#deps.nodes.ask(node).serviceFiles(name) };
   }
 
-  /** A service of the newest revision. It must run on the `named` nodes. */
+  /** A service as it was changed last. It must run on the `named` nodes. */
   async #find(
     name: string,
     named: readonly string[],
@@ -148,7 +148,8 @@ export class ServiceControl {
     const { manifests, rollouts } = this.#deps;
     scope?.check({ service: name });
     for (const node of named) scope?.checkChange(node, name);
-    const content = rollouts.head.latest === 0 ? undefined : await manifests.content(rollouts.head.latest);
+    const revision = rollouts.ownerOf(name)?.revision ?? rollouts.head.latest;
+    const content = revision === 0 ? undefined : await manifests.content(revision);
     const services = content?.spec.services ?? {};
     const service = Object.hasOwn(services, name) ? services[name] : undefined;
     if (service === undefined)

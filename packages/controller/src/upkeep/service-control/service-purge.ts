@@ -1,5 +1,4 @@
 import {
-  isRolloutEnded,
   listed,
   messageOf,
   type OperationInput,
@@ -13,7 +12,7 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 
 export interface ServicePurgeDeps {
   readonly nodes: Nodes;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'running'>;
   readonly manifests: Pick<Manifests, 'content'>;
 }
 
@@ -65,9 +64,9 @@ export class ServicePurge {
         hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
       });
     // A rollback would start the service again, without its data.
-    const { newest } = rollouts;
-    if (newest !== undefined && !isRolloutEnded(newest.status))
-      throw new ShoalError('service-purge-blocked', `Revision ${newest.revision} is being rolled out`, {
+    const busy = rollouts.running.find((one) => one.services?.includes(name));
+    if (busy !== undefined)
+      throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
         hint: 'Wait for it: shoal rollout watch',
       });
   }

@@ -15,7 +15,7 @@ export interface ScheduleWatchDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'places' | 'measured'>;
   /** The active revision first. */
-  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly revisionsInUse: (service?: string) => Promise<readonly RevisionContent[]>;
   readonly isPaused: () => boolean;
   readonly startedAt: number;
   readonly logger: Logger;
@@ -70,22 +70,26 @@ export class ScheduleWatch {
   async #check(): Promise<void> {
     const { store, taskRuns, nodes, revisionsInUse, isPaused, now } = this.#deps;
     if (isPaused()) return;
-    const contents = await revisionsInUse();
-    const [active = [], ...others] = contents.map(tasksIn);
+    const all = (await revisionsInUse()).toReversed().flatMap(tasksIn);
     const unused = new Set(this.#checked.keys());
-    // While a rollout changes a schedule, nodes have different ones.
-    const isShared = (task: ServiceTask) =>
-      others.every((tasks) => tasks.map(definitionKey).includes(definitionKey(task)));
-    for (const task of active.filter((one) => one.schedule !== undefined && isShared(one))) {
-      const key = `${taskSchedulesPrefix}${task.service}/${task.name}`;
-      unused.delete(key);
-      await this.#checkSchedule(key, task, this.#expected(task.service, contents));
+    for (const service of new Set(all.map((task) => task.service))) {
+      const contents = await revisionsInUse(service);
+      const [active = [], ...others] = contents.map((one) =>
+        tasksIn(one).filter((task) => task.service === service),
+      );
+      // While a rollout changes a schedule, nodes have different ones.
+      const isShared = (task: ServiceTask) =>
+        others.every((tasks) => tasks.map(definitionKey).includes(definitionKey(task)));
+      for (const task of active.filter((one) => one.schedule !== undefined && isShared(one))) {
+        const key = `${taskSchedulesPrefix}${service}/${task.name}`;
+        unused.delete(key);
+        await this.#checkSchedule(key, task, this.#expected(service, contents));
+      }
     }
     for (const key of unused) {
       await store.transact({ writes: [{ type: 'delete', key }] });
       this.#checked.delete(key);
     }
-    const all = [...others.flat(), ...active];
     for (const runs of taskRuns.all()) {
       const task = all.find(({ service, name }) => service === runs[0]?.service && name === runs[0].task);
       await taskRuns.remove(obsoleteRuns(runs, task, nodes.places().length, now()));

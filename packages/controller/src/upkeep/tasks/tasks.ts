@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import {
-  isRolloutEnded,
   meantOrKnown,
   messageOf,
   type NodeView,
@@ -29,9 +28,9 @@ import { openProblems, type TaskCondition, taskConditions } from './task-conditi
 export interface TasksDeps {
   readonly taskRuns: TaskRuns;
   readonly nodes: Pick<Nodes, 'views' | 'ask' | 'connection' | 'has' | 'place'>;
-  readonly rollouts: Pick<Rollouts, 'newest'>;
+  readonly rollouts: Pick<Rollouts, 'running'>;
   /** The newest last. */
-  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly revisionsInUse: (service?: string) => Promise<readonly RevisionContent[]>;
   readonly now: () => number;
 }
 
@@ -129,11 +128,7 @@ export class Tasks {
     const isOnEach = task.nodes === 'each';
     const chosen =
       node !== undefined ? [node] : isOnEach ? placed.map((one) => one.name) : [chooseNode(placed, service)];
-    if (
-      task.version !== undefined &&
-      rollouts.newest !== undefined &&
-      !isRolloutEnded(rollouts.newest.status)
-    )
+    if (task.version !== undefined && rollouts.running.some(({ services }) => services?.includes(service)))
       throw new ShoalError('task-in-progress', `Task ${name} is part of rollouts, and one is in progress`);
     const begun = await taskRuns.queue.run(async () => {
       const at = now();
@@ -241,7 +236,7 @@ export class Tasks {
     scope: ResolvedScope | undefined,
   ): Promise<{ readonly tasks: ServiceTask[]; readonly content: RevisionContent | undefined }> {
     scope?.check({ service });
-    const content = (await this.#deps.revisionsInUse()).at(-1);
+    const content = (await this.#deps.revisionsInUse(service)).at(-1);
     const hasRuns = () => this.#deps.taskRuns.all().some(([run]) => run?.service === service);
     if (service !== undefined && !Object.hasOwn(content?.spec.services ?? {}, service) && !hasRuns())
       throw new ShoalError('service-unknown', `There is no service "${service}"`, {

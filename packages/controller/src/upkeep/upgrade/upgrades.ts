@@ -181,7 +181,7 @@ export class Upgrades {
   ): Promise<StoredUpgrade> {
     const { maintenance, host, directory, version, now } = this.#deps;
     this.#checkIdle();
-    maintenance.checkIdle();
+    maintenance.checkIdle({ kind: 'upgrade', params: {} });
     const packages = await readStagedPackages(directory);
     if (packages[0] !== undefined) checkControllers(this.#deps.roster?.members() ?? [], packages[0].version);
     const to = checkStaged(packages, { version, arch: process.arch, isPackaged: host !== undefined });

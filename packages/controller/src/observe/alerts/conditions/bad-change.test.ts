@@ -26,3 +26,18 @@ t.test('undoing a revision is only offered while the evidence points to it', asy
   t.same(offer(['bad', 'bad', 'fine']), [['app answers worse after revision 3', 2]]);
   t.same(offer(['doubt', 'doubt', 'doubt']), unclear, 'its database has failed');
 });
+
+t.test('after other changes, only its own services are to be undone', async (t) => {
+  const watch = { status: 'alerted', until: 1, service: 'lb', text: '' };
+  const rollout = {
+    revision: 3,
+    from: 2,
+    watch,
+    policy: {},
+    services: ['shop'] as readonly string[],
+  } as RolloutState;
+  t.same(
+    [true, false].map((isNewest) => badChange(rollout, 0, isNewest)[0]?.undoCommand),
+    [undefined, 'shoal revision restore 2 --service shop'],
+  );
+});

@@ -1,9 +1,14 @@
+import { restoreCommand } from '../../../fleet/rollout/requests.js';
 import type { RolloutState } from '../../../fleet/rollout/state.js';
 import { alertMs } from '../../watch/after-end.js';
 import type { MeasuredCondition } from '../alert-codes.js';
 
 /** Services went bad after the newest rollout, and the watch has left the decision to a person. */
-export function badChange(rollout: RolloutState | undefined, now: number): MeasuredCondition[] {
+export function badChange(
+  rollout: RolloutState | undefined,
+  now: number,
+  isNewest = true,
+): MeasuredCondition[] {
   if (rollout?.watch?.status !== 'alerted' || now >= rollout.watch.until + alertMs) return [];
   const { revision, from, watch } = rollout;
   return [
@@ -14,6 +19,9 @@ export function badChange(rollout: RolloutState | undefined, now: number): Measu
       details: watch.text,
       nodes: [],
       ...(!watch.isCauseUnclear && { undo: from }),
+      ...((rollout.isPartial || !isNewest) && {
+        undoCommand: restoreCommand({ ...rollout, isPartial: true }, from),
+      }),
     },
   ];
 }

@@ -1,0 +1,63 @@
+import type { OperationOutput } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
+import { type Test, t } from 'tap';
+import {
+  admin,
+  agents,
+  apply,
+  awaitsPromotion,
+  ended,
+  fixture,
+  start,
+  twoServices,
+} from '../controller.test.support.js';
+
+/** Revision 2 is a waiting canary of `web`. */
+async function scene(t: Test) {
+  const controller = await start(t, fixture(t, ['web', 'api']));
+  const { parts } = controller;
+  const all = await agents(t, controller, ['a', 'b']);
+  await ended(controller, (await apply(controller, twoServices('w1', 'a1'))).revision);
+  await apply(controller, twoServices('w2', 'a1', 'canary'));
+  await awaitsPromotion(controller, 2);
+  for (const agent of all) agent.sendReport({ tasks: { kinds: ['service', 'upgrade'] } });
+  await until('the reports', () => ['a', 'b'].every((name) => parts.nodes.measured(name)?.tasks));
+  const restart = (name: string) => parts.serviceControl.control({ name, command: 'restart' }, admin);
+  return { ...parts, controller, restart };
+}
+
+t.test('a waiting canary only holds up its own restart, and reboots', async (t) => {
+  const { controller, maintenance, systemUpdates, restart } = await scene(t);
+  await ended(controller, (await apply(controller, twoServices('w2', 'a2'))).revision);
+  await t.rejects(restart('web'), /while revision 2 is being rolled out/);
+  await t.rejects(systemUpdates.start({}, admin), /while revision 2 is being rolled out/);
+  t.doesNotThrow(() => maintenance.checkIdle({ kind: 'upgrade', params: {} }));
+  t.has(await restart('api'), { status: 'running' });
+  await t.rejects(apply(controller, twoServices('w2', 'a3')), /Restart of api/);
+  await ended(controller, (await apply(controller, twoServices('w3', 'a2'))).revision);
+  t.has(maintenance.view(), { status: 'running' }, 'web was released beside it');
+});
+
+t.test("a canary isn't promoted during work on whole hosts", async (t) => {
+  const { controller, maintenance, driver } = await scene(t);
+  maintenance.register({ name: 'upgrade', drains: false });
+  await maintenance.start({ kind: 'upgrade', title: 'Upgrade', params: {}, timeoutMs: 60_000 }, admin);
+  await t.rejects(driver.request({ what: 'promote' }, admin), /Maintenance is in progress/);
+  await maintenance.abort({ now: true });
+  await driver.request({ what: 'promote' }, admin);
+  await ended(controller, 2);
+});
+
+t.test('the timeline reports the end of a rollout that a later one has passed', async (t) => {
+  const { controller, driver, operations } = await scene(t);
+  const hasEnded = async (revision: number) => {
+    const answer = await operations().call('event.list', {}, admin, new AbortController().signal);
+    const { events } = answer as OperationOutput<'event.list'>;
+    return events.some(({ kind, link }) => kind === 'rollout-ended' && link === `/rollouts/${revision}`);
+  };
+  await apply(controller, twoServices('w2', 'a2'));
+  await until('the end of revision 3', () => hasEnded(3));
+  t.notOk(await hasEnded(2));
+  await driver.request({ what: 'promote' }, admin);
+  await until('the end of revision 2', () => hasEnded(2));
+});
