@@ -524,12 +524,12 @@ export const subjects: readonly Subject[] = [
       blueprints(
         'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/',
       ),
-      controller('changes/uploads/'),
+      controller('changes/uploads/ changes/edits/ changes/releases/'),
       cli('tasks/uploads/'),
       docs('guides/deploy.md guides/static-sites.md'),
       ['README.md'],
     ],
-    [lab('deploy/deploy-uploads.'), integration('deploy-command.')],
+    [lab('deploy/deploy-uploads.'), integration('deploy-command. service-releases.')],
   ),
   subject(
     [

@@ -10,13 +10,13 @@ import type { Store } from './base/store/store.js';
 import { usedBlueprints } from './changes/blueprint-changes.js';
 import { Commits } from './changes/commits.js';
 import { Creations } from './changes/creations.js';
+import { ServiceEdits } from './changes/edits/service-edits.js';
 import { ImageArchives } from './changes/images/archives.js';
 import { ImagePins } from './changes/images/image-pins.js';
 import { LossDetector } from './changes/loss-detector.js';
 import { NodeChanges } from './changes/node-changes.js';
 import { AbsenceTracker } from './changes/placement/absence-tracker.js';
 import { Placer } from './changes/placement/placer.js';
-import { ServiceEdits } from './changes/releases/service-edits.js';
 import { createDisclose } from './changes/scopes/disclose.js';
 import { Scopes } from './changes/scopes/scopes.js';
 import { SpecChanges } from './changes/spec-changes.js';
@@ -296,7 +296,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     releases,
     blueprints: () => library.current(),
   });
-  const serviceEdits = new ServiceEdits({ revisions, manifests, rollouts, nodes });
+  const serviceEdits = new ServiceEdits({ taskRuns, revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({
     serviceEdits,
     releases,

@@ -9,7 +9,7 @@ import { randomSecret } from '../records/vault/random-secret.js';
 import { newestSecrets, secretsOf } from '../records/vault/secrets.js';
 import type { SecretsInUse, StoredValue, Vault } from '../records/vault/vault.js';
 import { attachedValues, type OpenedAttachments } from './attachments.js';
-import { keepSecrets, type Subset } from './releases/subset.js';
+import { keepSecrets, type Subset } from './edits/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 
 export interface CreationsDeps {

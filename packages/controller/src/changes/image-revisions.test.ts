@@ -109,3 +109,32 @@ t.test(
     });
   },
 );
+
+t.test('an edit and an undo of one service move no tag of another', { skip }, async (t) => {
+  const registry = await startRegistry(t);
+  const image = `${registry.host}/web:stable`;
+  const first = await registry.push('web:stable', { content: 'first' });
+  const { controller, agent, settled } = await countedCluster(t, { a: 'default' });
+  const { specChanges, serviceReleases } = controller.parts;
+  const digests = () =>
+    Object.fromEntries(
+      (agent('a').offers.at(-1)?.services ?? []).map(({ name, images }) => [name, images?.[image]?.digest]),
+    );
+  const service = `count: 1, ${params(image)}`;
+  const services = { shop: service, jobs: 'extends: shop', blog: service };
+  await apply(controller, specWith(services));
+  await settled(1);
+  const second = await registry.push('web:stable', { content: 'second' });
+  const edit = async (name: 'shop' | 'jobs', editOf: number) => {
+    services[name] += ', drift: repair';
+    await specChanges.apply({ spec: specWith(services), file, reason: '', editOf }, admin);
+    await settled(editOf + 1);
+  };
+  await edit('jobs', 1);
+  t.same(digests(), { shop: first, jobs: first, blog: first });
+  await edit('shop', 2);
+  t.same(digests(), { shop: second, jobs: second, blog: first });
+  await serviceReleases.restore({ service: 'shop' }, admin);
+  await settled(4);
+  t.same(digests(), { shop: first, jobs: first, blog: first });
+});

@@ -151,6 +151,7 @@ t.test('secrets and blueprints are renewed and restored only if no other service
   const old = { spec, file, reason: '', basedOn: 1, uploads: { shop: await c.upload('shop', 'one') } };
   t.same((await c.done(c.specChanges.apply(old, admin))).services, ['shop'], 'a deploy by version 0.3');
   const plan = await c.planner.plan(await c.form('a.drift', 'repair'), admin);
+  await t.rejects(c.set('a.params.novel', 1), { message: /novel/, hint: /a keeps web@1.0.0/ });
   t.same([plan.secrets, plan.blueprints], [[], []]);
   t.same((await c.done(c.set('a.drift', 'repair'))).services, ['a']);
   t.same((await c.done(c.set('db.drift', 'repair'))).services, ['db']);
@@ -238,6 +239,7 @@ t.test('the version before a migration only starts on request', async (t) => {
   await t.rejects(c.specChanges.scale({ name: 'shop', count: 1 }, admin), refused);
   await t.rejects(c.set('shop.params.port', 8081), refused);
   await t.rejects(c.serviceReleases.restore({ service: 'shop' }, admin), refused);
+  await t.rejects(c.specChanges.restore({ revision: 1, services: ['shop'] }, admin), refused);
   t.equal(c.running('shop')[0], 's2');
   await c.done(c.serviceReleases.restore({ service: 'shop', pastMigrations: true }, owner('shop')));
   t.same(

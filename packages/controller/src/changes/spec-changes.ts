@@ -3,6 +3,7 @@ import {
   type BlueprintSet,
   type EditedSpec,
   type HiddenNames,
+  meantOrKnown,
   type OperationInput,
   type Placement,
   parseSpecAsync,
@@ -25,9 +26,10 @@ import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, openAttachments } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
-import type { RestoredSpec } from './releases/restore-services.js';
-import type { EditRequest, ServiceEdits } from './releases/service-edits.js';
-import { keepImages, type Subset, withExtenders } from './releases/subset.js';
+import { refuseMigrations } from './edits/passed-migrations.js';
+import type { RestoredSpec } from './edits/restore-services.js';
+import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
+import { keepImages, type Subset, withExtenders } from './edits/subset.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker, SpecText } from './spec-checker.js';
 import { editSpec } from './spec-editor.js';
@@ -45,7 +47,7 @@ export interface SpecChangesDeps {
   readonly scopes: Pick<Scopes, 'admit' | 'hiddenNames'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'newest' | 'wanted' | 'ownerOf'>;
   readonly vault: Pick<Vault, 'value' | 'ageKey'>;
   readonly library: Pick<BlueprintLibrary, 'stage'>;
   /** Commits run here, so that what they checked doesn't change before they are stored. */
@@ -145,20 +147,26 @@ export class SpecChanges {
    */
   async restore(input: OperationInput<'spec.restore'>, actor: Actor): Promise<ApplyResult> {
     const { scopes, serviceEdits, queue } = this.#deps;
-    const { revision, services, reason, ...options } = input;
+    const { revision, services, pastMigrations, reason, ...options } = input;
     const change = { ...options, reason: reason || `restores revision ${revision}` };
     return queue.run(async () => {
       if (!services) return this.#restore(revision, change, actor, await scopes.hiddenNames(actor));
       const restored = await serviceEdits.restored(
         Object.fromEntries(services.map((name) => [name, revision])),
       );
-      const audited = {
-        operation: 'spec.restore',
-        input: { restored: revision, services, accept: undefined },
-      };
+      const checked = await this.checkRestore(restored, revision, actor);
+      const known = Object.keys({ ...restored.subset.base.spec.services, ...restored.content.spec.services });
+      const unknown = services.find((name) => !known.includes(name) && !this.#deps.rollouts.ownerOf(name));
+      if (unknown)
+        throw new ShoalError(
+          'service-unknown',
+          `There is no service "${unknown}"${meantOrKnown(unknown, known)}`,
+        );
+      if (!pastMigrations) refuseMigrations((await serviceEdits.lastRelease(restored, revision)).migrations);
+      const noted = { restored: revision, services, pastMigrations, accept: undefined };
       return this.commitRestore(
-        await this.checkRestore(restored, revision, actor),
-        { ...change, audited },
+        checked,
+        { ...change, audited: { operation: 'spec.restore', input: noted } },
         actor,
       );
     });

@@ -40,8 +40,9 @@ import type { CertificateStore } from '../records/certificates/certificate-store
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
+import { blueprintChanges, type SpecWithBlueprints } from './blueprint-changes.js';
+import { keepBlueprints } from './edits/subset.js';
 import { portChanges } from './port-changes.js';
-import { keepBlueprints } from './releases/subset.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
@@ -125,7 +126,12 @@ export class SpecChecker {
       running.map((content) => content.spec),
       document,
     );
-    const warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
+    let warnings: readonly Problem[];
+    try {
+      warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
+    } catch (thrown) {
+      throw await this.#withBlueprintHint(ShoalError.from(thrown), { spec, blueprints }, request);
+    }
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
@@ -143,6 +149,22 @@ export class SpecChecker {
       ...sharedCertificateWarnings({ spec, blueprints }),
     ];
     return { spec, blueprints, warnings: all, document, text: completed.text };
+  }
+
+  /** Forms and the manual describe the newest blueprint, but an edit keeps the version of a shared one. */
+  async #withBlueprintHint(
+    error: ShoalError,
+    kept: SpecWithBlueprints,
+    { subset }: ReleaseRequest,
+  ): Promise<ShoalError> {
+    if (subset === undefined || error.reason !== 'spec-invalid') return error;
+    const newer = blueprintChanges(kept, { ...kept, blueprints: await this.#deps.blueprints() });
+    const held = newer.find(({ service }) => subset.services.includes(service));
+    if (held === undefined) return error;
+    return new ShoalError('spec-invalid', error.message, {
+      problems: error.problems,
+      hint: `${held.service} keeps ${held.before}, because other services use it too. For ${held.after}, apply the whole spec first, or name that version as its blueprint.`,
+    });
   }
 
   async #parse(

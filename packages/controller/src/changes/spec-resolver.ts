@@ -24,9 +24,9 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { StoredValue } from '../records/vault/vault.js';
+import { keepImages, type Subset } from './edits/subset.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
-import { keepImages, type Subset } from './releases/subset.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
 import type { SpecText } from './spec-checker.js';
 

@@ -1,7 +1,7 @@
 import { listed, type RevisionSummary, type Spec } from '@shoal/common';
 import { changedSecrets } from '../records/manifests/changed-secrets.js';
 import type { RevisionRecord } from '../records/manifests/revisions.js';
-import { changedKeys } from './releases/merge-edit.js';
+import { changedKeys } from './edits/merge-edit.js';
 
 /** A revision with its spec as it was written. */
 export interface RevisionWithSpec

@@ -4,8 +4,8 @@ import type { ControllerClient } from '../../client/client.js';
 /** @throws ShoalError `deploy-git-followed` if `change` would pause the Git branch that the cluster follows */
 export async function refuseIfFollowingGit(
   client: ControllerClient,
-  change: string,
-  hint: string,
+  change = 'a rollback',
+  hint = 'Revert the commit instead. To roll back here anyway, add --pause-git.',
 ): Promise<void> {
   const { source } = await client.call('git.get', {});
   if (source && !source.paused)

@@ -17,8 +17,6 @@ import type { RestoreFlags } from './revision.js';
 export interface UndoFlags extends RestoreFlags {
   readonly yes?: boolean;
   readonly to?: number;
-  readonly pastMigrations?: boolean;
-  readonly pauseGit?: boolean;
 }
 
 function suggestUpgrade(thrown: unknown): never {
@@ -40,12 +38,7 @@ export async function undoService(
   const { revision, changes, secrets, migrations } = await client
     .call('release.plan', { service, ...(to && { revision: to }) })
     .catch(suggestUpgrade);
-  if (!flags.pauseGit)
-    await refuseIfFollowingGit(
-      client,
-      'an undo',
-      'Revert the commit instead. To undo it here anyway, add --pause-git.',
-    );
+  if (!flags.pauseGit) await refuseIfFollowingGit(client);
   context.progress(
     (paint) =>
       `This restores ${service} from revision ${revision}:\n${changeLines(changes, paint)}${secretLines(secrets, paint)}`,

@@ -16,6 +16,7 @@ import { formatTable } from '../../terminal/output/table.js';
 import { localTime, type Palette, printable } from '../../terminal/output/text.js';
 import { followApplied } from './applied.js';
 import { commitOnce } from './commit-once.js';
+import { refuseIfFollowingGit } from './followed-git.js';
 
 function revisionTable(revisions: readonly RevisionView[]): string {
   return formatTable(revisions, [
@@ -59,6 +60,8 @@ export interface RestoreFlags {
   readonly reason?: string;
   readonly basedOn?: number;
   readonly detach?: boolean;
+  readonly pastMigrations?: boolean;
+  readonly pauseGit?: boolean;
   readonly strategy?: RolloutStrategy;
 }
 
@@ -72,7 +75,7 @@ export async function restoreRevision(
 ): Promise<void> {
   const input = {
     revision,
-    ...(services && { services }),
+    ...(services && { services, pastMigrations: flags.pastMigrations === true }),
     ...(flags.reason === undefined ? {} : { reason: flags.reason }),
     ...(flags.basedOn === undefined ? {} : { basedOn: flags.basedOn }),
     ...(flags.strategy === undefined ? {} : { strategy: flags.strategy }),
@@ -97,7 +100,10 @@ async function restore(
   flags: RestoreFlags & { service?: string[] },
 ): Promise<void> {
   const revision = positiveInteger(number);
-  await context.withClient((client) => restoreRevision(context, client, revision, flags, flags.service));
+  await context.withClient(async (client) => {
+    if (flags.service && !flags.pauseGit) await refuseIfFollowingGit(client);
+    await restoreRevision(context, client, revision, flags, flags.service);
+  });
 }
 
 /** Adds the flags of `restoreRevision`. */
@@ -106,6 +112,11 @@ export function withRestoreOptions(command: Command): Command {
     .option('--reason <text>', 'Record why you make this change; the text is stored with the revision')
     .option('--based-on <revision>', 'Fail if another revision was committed after this one', positiveInteger)
     .addOption(strategyOption())
+    .option('--past-migrations', 'Restore a single service even if a task has migrated its data since')
+    .option(
+      '--pause-git',
+      'Restore a single service even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',
+    )
     .option('--detach', "Don't wait for the rollout to end");
 }
 

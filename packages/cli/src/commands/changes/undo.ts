@@ -78,14 +78,6 @@ export function addUndoCommand(program: Command): void {
       'Restore the service from this revision, from "shoal service releases"',
       positiveInteger,
     )
-    .option(
-      '--past-migrations',
-      'Restore the service even if a task has migrated its data since; --yes alone refuses that',
-    )
-    .option(
-      '--pause-git',
-      'Restore the service even though the cluster follows a Git branch. New commits then wait until you run "shoal git resume"',
-    )
     .option('-y, --yes', "Don't ask for confirmation");
   withRestoreOptions(command).action(action(undo));
 }

@@ -126,6 +126,8 @@ export interface ChangeOperations {
       revision: RevisionNumber;
       /** Only these services. One that the revision lacks is removed. Default: the whole spec. @minItems 1 @maxItems 1000 */
       services?: readonly Name[];
+      /** With `services`: as for `release.restore`. */
+      pastMigrations?: boolean;
     };
     output: ApplyResult;
   };

@@ -11,26 +11,24 @@ import {
 import type { Actor } from '../../base/callers/actor.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Header } from '../../fleet/rollout/stored.js';
-import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import { changedSecrets } from '../../records/manifests/changed-secrets.js';
 import { diffImages } from '../../records/manifests/diff-decisions.js';
 import { diffSpecs } from '../../records/manifests/diff-specs.js';
 import { asWritten, type Manifests, type RevisionContent } from '../../records/manifests/manifests.js';
 import { blueprintChanges } from '../blueprint-changes.js';
+import { leftRelease } from '../edits/left-release.js';
+import { refuseMigrations } from '../edits/passed-migrations.js';
+import type { ServiceEdits } from '../edits/service-edits.js';
 import type { Scopes } from '../scopes/scopes.js';
 import type { SpecChanges } from '../spec-changes.js';
-import { leftRelease } from './left-release.js';
-import { passedMigrations } from './passed-migrations.js';
 import { ReleaseHistory, type ReleaseHistoryDeps, resultOf } from './release-history.js';
-import type { ServiceEdits } from './service-edits.js';
 
 export interface ServiceReleasesDeps extends ReleaseHistoryDeps {
-  readonly rollouts: Pick<Rollouts, 'view' | 'ownerOf' | 'activeOf'>;
+  readonly rollouts: Pick<Rollouts, 'view' | 'ownerOf'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly serviceEdits: ServiceEdits;
   readonly specChanges: Pick<SpecChanges, 'apply' | 'checkRestore' | 'commitRestore'>;
   readonly scopes: Pick<Scopes, 'reach'>;
-  readonly taskRuns: Pick<TaskRuns, 'all'>;
   readonly queue: SerialQueue;
 }
 
@@ -111,10 +109,7 @@ export class ServiceReleases {
     const revision = await this.#target(input, actor);
     return this.#deps.queue.run(async () => {
       const { plan, restored } = await this.#prepare(service, revision, actor);
-      if (plan.migrations.length > 0 && !pastMigrations)
-        throw new ShoalError('release-migrated', plan.migrations.join('. '), {
-          hint: 'Nothing was changed. To restore it anyway, add --past-migrations (API: "pastMigrations": true).',
-        });
+      if (!pastMigrations) refuseMigrations(plan.migrations);
       const reason = options.reason || `restores ${service} from revision ${revision}`;
       const audited = {
         operation: 'release.restore',
@@ -125,7 +120,7 @@ export class ServiceReleases {
   }
 
   async #prepare(service: string, revision: number, actor: Actor) {
-    const { serviceEdits, specChanges, rollouts, manifests, taskRuns } = this.#deps;
+    const { serviceEdits, specChanges, manifests } = this.#deps;
     if (!Object.hasOwn((await manifests.content(revision)).spec.services, service))
       throw new ShoalError('service-unknown', `Revision ${revision} has no service "${service}"`, {
         hint: `List its releases: shoal service releases ${service}`,
@@ -135,16 +130,9 @@ export class ServiceReleases {
       revision,
       actor,
     );
-    const { content: target, subset, warnings } = restored;
-    const last = rollouts.ownerOf(service);
-    const left =
-      last?.status !== 'succeeded' && last?.migrated?.length ? last : leftRelease(rollouts, service);
-    const current = left ? (await serviceEdits.restored({ [service]: left.revision })).content : subset.base;
-    const since = (await this.#history.record(revision))?.createdAt ?? 0;
-    const migrations = subset.services.flatMap((name) =>
-      passedMigrations(name, { current, target, since }, taskRuns.all()),
-    );
-    return { restored, plan: { revision, ...differences(current, target), migrations, warnings } };
+    const { current, migrations } = await serviceEdits.lastRelease(restored, revision);
+    const { content, warnings } = restored;
+    return { restored, plan: { revision, ...differences(current, content), migrations, warnings } };
   }
 
   async #target({ service, revision }: OperationInput<'release.plan'>, actor: Actor): Promise<number> {

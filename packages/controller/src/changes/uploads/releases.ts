@@ -16,8 +16,8 @@ import {
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
-import { leftRelease } from '../releases/left-release.js';
-import type { Subset } from '../releases/subset.js';
+import { leftRelease } from '../edits/left-release.js';
+import type { Subset } from '../edits/subset.js';
 import { noContent } from '../scopes/spec-effect.js';
 import type { UploadCatalog } from './catalog.js';
 import { chooseReleases, releaseOf } from './choose-releases.js';
@@ -94,6 +94,8 @@ export class Releases {
     const later = new Set(unsent.map(uploadChecksum));
     for (const { path, service, sha256 } of await this.#added(wanted)) {
       if (wanted.subset?.services.includes(service) === false) continue;
+      // `Scopes.admit` refuses it, with advice for an outdated file.
+      if (!scopeListHas(caller.scope?.services, service)) continue;
       const invalid = (text: string): ShoalError => {
         const position = wanted.document.positionOf(path);
         const problem = { message: `${path.join('.')}: ${text}`, path: `/${path.join('/')}`, position };

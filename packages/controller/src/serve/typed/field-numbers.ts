@@ -541,7 +541,7 @@ export const fieldNumbers: FieldNumbers = {
   'SpecsPreviewRequest': 'blueprints secret_files spec file uploads new_secrets edit_of',
   'SpecsPreviewRequest.Blueprints': 'file files',
   'SpecsPreviewRequest.SecretFiles': 'file text',
-  'SpecsRestoreRequest': 'reason based_on strategy revision services',
+  'SpecsRestoreRequest': 'reason based_on strategy revision services past_migrations',
   'SpecsRestoreRequest.Services': 'values',
   'SpecsRestoreRequest.Strategy': 'one-by-one batches canary all-at-once',
   'StagedPackage': 'name version architecture bytes sha256',

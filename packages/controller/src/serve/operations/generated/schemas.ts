@@ -7619,6 +7619,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           minItems: 1,
           maxItems: 1000,
         },
+        pastMigrations: { type: 'boolean', description: 'With `services`: as for `release.restore`.' },
       },
       required: ['revision'],
       additionalProperties: false,

@@ -2,10 +2,13 @@ import { renamedSince, renameNodes, runsOn, ShoalError } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
+import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
 import { noContent } from '../scopes/spec-effect.js';
+import { leftRelease } from './left-release.js';
 import { mergeEdit } from './merge-edit.js';
+import { passedMigrations } from './passed-migrations.js';
 import { type RestoredSpec, restoreServices, type Snapshot } from './restore-services.js';
 import { type Subset, withExtenders } from './subset.js';
 
@@ -13,6 +16,7 @@ export interface ServiceEditsDeps {
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownerOf' | 'activeOf'>;
+  readonly taskRuns: Pick<TaskRuns, 'all'>;
   readonly nodes: Pick<Nodes, 'places'>;
 }
 
@@ -90,6 +94,27 @@ export class ServiceEdits {
       .filter(([, service]) => !places.some((place) => runsOn(service, place)))
       .map(([name]) => name);
     return restoreServices(current, sources, idle);
+  }
+
+  /** What a restore from `revision` replaces, including failed releases, and the migrations that it passes. */
+  async lastRelease(
+    { content: target, subset }: RestoredSpec,
+    revision: number,
+  ): Promise<{ current: RevisionContent; migrations: string[] }> {
+    const { rollouts, revisions, taskRuns } = this.#deps;
+    const failed = subset.services.flatMap((name) => {
+      const last = rollouts.ownerOf(name);
+      const left =
+        last?.status !== 'succeeded' && last?.migrated?.length ? last : leftRelease(rollouts, name);
+      return left ? [[name, left.revision]] : [];
+    });
+    const current =
+      failed.length === 0 ? subset.base : (await this.restored(Object.fromEntries(failed))).content;
+    const since = (await revisions.record(revision)).createdAt;
+    const migrations = subset.services
+      .filter((name) => Object.hasOwn(target.spec.services, name))
+      .flatMap((name) => passedMigrations(name, { current, target, since }, taskRuns.all()));
+    return { current, migrations };
   }
 
   /** @throws ShoalError `release-migrated` if the edit would start the version from before a refused release */

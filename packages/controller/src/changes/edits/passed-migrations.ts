@@ -1,3 +1,4 @@
+import { ShoalError } from '@shoal/common';
 import { lastMigration } from '../../fleet/tasks/decide-claim.js';
 import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import type { RunRecord } from '../../fleet/tasks/run-record.js';
@@ -25,5 +26,13 @@ export function passedMigrations(
     const before = lastMigration(ofTask.filter(({ version }) => version !== last.version));
     if (keepsVersion || fits(last) || (now?.oldVersionWorks && fits(before))) return [];
     return `The task ${last.task} has migrated the data of ${service} for a later release, and this one may not work with it`;
+  });
+}
+
+/** @throws ShoalError `release-migrated` if there are any */
+export function refuseMigrations(passed: readonly string[]): void {
+  if (passed.length === 0) return;
+  throw new ShoalError('release-migrated', passed.join('. '), {
+    hint: 'Nothing was changed. To restore it anyway, add --past-migrations (API: "pastMigrations": true).',
   });
 }
