@@ -5,9 +5,12 @@ import {
   checkBlame,
   checkRepeats,
   checkRequests,
+  checkRestarts,
+  checkRollouts,
   checkStatus,
   checkWrites,
 } from '../lab/subjects/soak/checks.js';
+import { blogReader } from '../lab/subjects/soak/clients.js';
 import type { Finding, History, Request, Span } from '../lab/subjects/soak/history.js';
 import {
   drawRound,
@@ -16,6 +19,7 @@ import {
   pairsOf,
   parseSchedule,
   shrink,
+  withBlogRelease,
 } from '../lab/subjects/soak/schedule.js';
 
 // The parts of the soak that need no hosts. Times are in seconds.
@@ -101,6 +105,23 @@ t.test('only a bad release may be blamed', async (t) => {
       }),
     );
   t.same(['switchover', 'bad-release'].map(blamedAfter), ['false-blame', '']);
+});
+
+t.test('an application restarts only for its own changes, or with its host', async (t) => {
+  const restartedBy = (client: string, action: string, host = 'controller') => {
+    const requests = [1, 2].map((pid) => write(pid, { client, node: 'n1', pid }));
+    return checks(checkRestarts(history(requests, { ...fault(host, 0, 9), action })));
+  };
+  t.same([restartedBy('w', 'deploy'), restartedBy('w', 'blog')], ['', 'not-isolated']);
+  t.same([restartedBy(blogReader, 'blog'), restartedBy(blogReader, 'deploy')], ['', 'not-isolated']);
+  t.same([restartedBy('w', 'power', 'n1'), restartedBy('w', 'power', 'n2')], ['', 'not-isolated']);
+});
+
+t.test('the blog is released beside the shop, but never in the same rollout', async (t) => {
+  const [round = []] = parseSchedule('upgrade; deploy; restart db', actions);
+  t.match(formatRound(withBlogRelease(round, seededRandom(1))), /blog \w+; deploy|deploy; blog/);
+  const owning = (...services: string[]) => checks(checkRollouts(history([]), [{ revision: 2, services }]));
+  t.same([owning('jobs', 'shop'), owning('blog', 'shop')], ['', 'not-isolated']);
 });
 
 t.test('the status must show an outage within half a minute', async (t) => {

@@ -70,6 +70,15 @@ export const actions: Readonly<Record<string, Action>> = {
     finish: release,
     retry: deploy,
   },
+  blog: {
+    targets: ['good', 'broken'],
+    async finish(context) {
+      // A broken release should be refused, and its fix follows.
+      if (context.word === 'broken') await deployBlog(context, 'broken').catch(() => undefined);
+      await deployBlog(context);
+    },
+    retry: deployBlog,
+  },
   git: {
     retry: deploy,
     async finish(context) {
@@ -232,13 +241,17 @@ async function release({ operator }: Context): Promise<void> {
   await operator.deploy();
 }
 
+async function deployBlog({ operator }: Context, kind: 'good' | 'broken' = 'good'): Promise<void> {
+  await operator.shoal(`deploy blog ${await operator.buildBlog(kind)} --yes`);
+}
+
 /** As PostgreSQL's guide describes it: once all nodes use the other login, the former one gets a new password. */
 async function rotatePassword({ operator }: Context): Promise<void> {
   const former = operator.desired.login;
   await operator.deploy();
   operator.desired.login = former === 'shop' ? 'shop-2' : 'shop';
   await operator.deploy();
-  const { rollout } = await operator.status();
+  const rollout = (await operator.rollouts()).find(({ services }) => services?.includes('shop') ?? true);
   if (rollout?.nodes.some(({ status }) => status !== 'succeeded'))
     throw new Error('a node may still use the former login');
   await operator.setSecret(former);

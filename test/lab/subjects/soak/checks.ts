@@ -1,8 +1,12 @@
+import type { RolloutView } from '@shoal/common';
 import {
+  applications,
   type Finding,
   type History,
   isBalancer,
   type Request,
+  releaseActions,
+  requestsTo,
   type Span,
   type StatusSample,
   type Stored,
@@ -113,9 +117,42 @@ export function checkStatus(history: History): Finding[] {
 
 /** The status only offers to undo a revision that was bad. */
 export function checkBlame({ statuses, spans }: History): Finding[] {
-  const wrong = statuses.find(({ blame }) => blame !== undefined);
-  if (wrong === undefined || spans.some(({ action }) => action === 'bad-release')) return [];
+  const wasBad = (blame: string): boolean =>
+    spans.some(({ action, target }) =>
+      /\bblog\b/.test(blame) ? action === 'blog' && target === 'broken' : action === 'bad-release',
+    );
+  const wrong = statuses.find(({ blame }) => blame !== undefined && !wasBad(blame));
+  if (wrong === undefined) return [];
   return [{ check: 'false-blame', text: `an undo was offered at ${timeOfDay(wrong.at)}: ${wrong.blame}` }];
+}
+
+/** An application only gets new processes from its own changes, from an action aimed at it, or with its host. */
+export function checkRestarts({ requests, spans }: History): Finding[] {
+  return applications.flatMap((application): Finding[] => {
+    const mayRestart = (node: string): boolean =>
+      spans.some(
+        ({ action, target, hosts }) =>
+          releaseActions[application].includes(action) ||
+          target?.endsWith(application) ||
+          (['power', 'system-update'].includes(action) && hosts.includes(node)),
+      );
+    const own = requestsTo(application, requests);
+    const first = new Map(own.toReversed().map(({ node, pid }) => [node, pid]));
+    const wrong = own.find(({ node, pid }) => node && pid !== first.get(node) && !mayRestart(node));
+    if (wrong === undefined) return [];
+    const text = `${application} was restarted on ${wrong.node} before ${timeOfDay(wrong.ended)}, without a change of its own`;
+    return [{ check: 'not-isolated', text }];
+  });
+}
+
+/** Nobody changes both applications in one command, so no rollout has both. A recovery covers the whole cluster. */
+export function checkRollouts(
+  { spans }: History,
+  rollouts: readonly Pick<RolloutView, 'revision' | 'services'>[],
+): Finding[] {
+  const wrong = rollouts.find(({ services }) => applications.every((name) => services?.includes(name)));
+  if (wrong === undefined || spans.some(({ action }) => action === 'restore')) return [];
+  return [{ check: 'not-isolated', text: `the rollout of revision ${wrong.revision} has both applications` }];
 }
 
 /** No confirmed write is lost, and nothing that was stored `before` the round. */

@@ -10,7 +10,7 @@ import type { Request } from './history.js';
 const timeoutMs = 25_000;
 let orders = 0;
 
-type Answer = Pick<Request, 'error' | 'node' | 'release' | 'primary'>;
+type Answer = Pick<Request, 'error' | 'node' | 'release' | 'pid' | 'primary'>;
 
 function answerOf(status: number | undefined, body: string): Answer {
   return status === 200
@@ -18,13 +18,14 @@ function answerOf(status: number | undefined, body: string): Answer {
     : { error: `${status} ${body.replace(/\s+/g, ' ').slice(0, 300)}` };
 }
 
-function sendHttp1(method: string, path: string): Promise<Answer> {
+function sendHttp1(method: string, path: string, host?: string): Promise<Answer> {
   return new Promise((resolve) => {
     const fail = ({ message }: Error): void => resolve({ error: message });
     const options = {
       host: process.argv[2],
       method,
       path,
+      headers: host ? { host } : {},
       agent: false,
       signal: AbortSignal.timeout(timeoutMs),
     };
@@ -55,12 +56,12 @@ async function sendHttp2(method: string, path: string): Promise<Answer> {
 }
 
 /** Each client has one request open at a time. */
-async function repeat({ name, method, path, pauseMs, isHttp2 }: Client): Promise<never> {
-  const send = isHttp2 ? sendHttp2 : sendHttp1;
+async function repeat({ name, method, path, pauseMs, isHttp2, host }: Client): Promise<never> {
+  const send: typeof sendHttp1 = isHttp2 ? sendHttp2 : sendHttp1;
   for (;;) {
     const sent = Date.now();
     const order = method === 'POST' ? ++orders : undefined;
-    const answer = await send(method, `${path}${order ?? ''}`);
+    const answer = await send(method, `${path}${order ?? ''}`, host);
     console.log(JSON.stringify({ client: name, order, sent, ended: Date.now(), ...answer }));
     await delay(pauseMs);
   }

@@ -1,5 +1,6 @@
 import { isRolloutEnded, type RecoveryView, type StatusView } from '@shoal/common';
 import { clients } from './clients.js';
+import { type Application, requestsTo } from './history.js';
 import type { Operator } from './operator.js';
 import type { Testbed } from './testbed.js';
 
@@ -38,9 +39,10 @@ export async function decideRecovery({ notices }: StatusView, operator: Operator
 
 /** Takes the decisions that the guides leave to an operator after an interrupted operation. */
 export async function takeDecisions(testbed: Testbed, operator: Operator): Promise<void> {
-  const { drained, rollout, git, notices } = await operator.status();
+  const { drained, rollout, rollouts, git, notices } = await operator.status();
   if (git !== undefined) await operator.unfollow();
-  if (rollout?.status === 'paused') await operator.shoal('rollout resume');
+  for (const { status, revision } of rollouts ?? (rollout ? [rollout] : []))
+    if (status === 'paused') await operator.shoal(`rollout resume --revision ${revision}`);
   // A bad run stays reported for five minutes, unless a person repeats it. The schedule must have recovered first.
   if (notices.some(({ code }) => code.startsWith('task-')) && (await progressOf(testbed)).hasTaskRun)
     await operator.shoal('task run shop report');
@@ -58,7 +60,13 @@ export async function assertHealed(testbed: Testbed, operator: Operator): Promis
   const { release, hasExtra } = operator.desired;
   const now = Date.now();
   const recent = testbed.requests.filter(({ ended }) => ended > now - calmMs);
-  const instances = [...new Set(recent.flatMap(({ node }) => node ?? []))].sort().join();
+  const unlessServed = (application: Application, name: string, nodes: string): string | false => {
+    const own = requestsTo(application, recent);
+    if (own.some((request) => request.release !== name))
+      return `not all answers of ${application} come from ${name}`;
+    const instances = [...new Set(own.flatMap(({ node }) => node ?? []))].sort().join();
+    return instances !== nodes && `the instances that serve ${application} are ${instances}`;
+  };
   const { isWorking, hasTaskRun } = await progressOf(testbed);
   const problems = [
     ...problemsOf(status),
@@ -69,8 +77,8 @@ export async function assertHealed(testbed: Testbed, operator: Operator): Promis
     status.notices.find(({ code }) => code === 'maintenance-in-progress')?.text,
     recent.find(({ error }) => error !== undefined)?.error,
     new Set(recent.map(({ client }) => client)).size < clients.length && 'a client gets no answer',
-    recent.some((request) => request.release !== release.name) && `not all answers come from ${release.name}`,
-    instances !== `${hasExtra ? 'extra,' : ''}n1,n2` && `the instances that serve are ${instances}`,
+    unlessServed('shop', release.name, `${hasExtra ? 'extra,' : ''}n1,n2`),
+    unlessServed('blog', operator.blogRelease, 'n1,n2'),
     !isWorking && "the worker doesn't work",
     !hasTaskRun && "the scheduled task doesn't run",
   ].filter(Boolean);

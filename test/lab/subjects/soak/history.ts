@@ -1,4 +1,5 @@
 // What a soak records. All times are milliseconds since the epoch.
+import { blogReader } from './clients.js';
 
 /** A request, as its client saw it. */
 export interface Request {
@@ -12,6 +13,7 @@ export interface Request {
   /** The instance that answered. */
   readonly node?: string;
   readonly release?: string;
+  readonly pid?: number;
   /** The PostgreSQL server that took a write. */
   readonly primary?: string;
 }
@@ -34,6 +36,7 @@ export type Impact = 'none' | 'failover' | 'write-failover' | 'write-outage';
 /** The time in which an action was in effect. */
 export interface Span {
   readonly action: string;
+  readonly target?: string;
   readonly hosts: readonly string[];
   readonly impact: Impact;
   readonly from: number;
@@ -61,9 +64,23 @@ export interface Finding {
     | 'false-green'
     | 'false-blame'
     | 'false-drain'
+    | 'not-isolated'
     | 'not-healed'
     | 'crash';
   readonly text: string;
+}
+
+export const applications = ['shop', 'blog'] as const;
+export type Application = (typeof applications)[number];
+
+/** The actions that roll out a change of each application. */
+export const releaseActions: Readonly<Record<Application, readonly string[]>> = {
+  shop: ['release', 'deploy', 'bad-release', 'git', 'secret', 'password', 'add-or-remove-host'],
+  blog: ['blog'],
+};
+
+export function requestsTo(application: Application, requests: readonly Request[]): Request[] {
+  return requests.filter(({ client }) => (client === blogReader) === (application === 'blog'));
 }
 
 /** Whether the host of that name runs a load balancer. The others that faults hit are data nodes. */

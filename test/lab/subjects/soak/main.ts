@@ -17,6 +17,7 @@ import {
   parseSchedule,
   type Round,
   shrink,
+  withBlogRelease,
 } from './schedule.js';
 import { Soak } from './soak.js';
 import { formatEntry } from './timeline.js';
@@ -70,7 +71,10 @@ function* drawRounds(flags: Flags): Generator<Round> {
   const catalog = Object.fromEntries(Object.entries(actions).filter(([name]) => names.includes(name)));
   const random = seededRandom(seed);
   console.log(`Seed ${seed}`);
-  while (Date.now() < end) yield drawRound(catalog, triedPairs(flags), random);
+  while (Date.now() < end) {
+    const round = drawRound(catalog, triedPairs(flags), random);
+    yield names.includes('blog') ? withBlogRelease(round, random) : round;
+  }
 }
 
 /** A cluster that doesn't heal is replaced for the next round. */

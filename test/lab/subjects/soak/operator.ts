@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type GitSourceView, SerialQueue, type StatusView, sha256 } from '@shoal/common';
+import { type GitSourceView, type RolloutView, SerialQueue, type StatusView, sha256 } from '@shoal/common';
 import { fingerprintOf } from '../../machine/ssh.js';
-import type { Finding } from './history.js';
+import type { Application, Finding } from './history.js';
 import { type Desired, specText } from './spec.js';
 import type { Testbed } from './testbed.js';
 
-const program = join(import.meta.dirname, '../../../../lab/subjects/soak/shop.py');
+const programs = join(import.meta.dirname, '../../../../lab/subjects/soak');
 const commandMs = 600_000;
 
 /** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
@@ -20,6 +20,8 @@ export class Operator {
   };
   /** Commands that ended with an unexpected error, or reported something untrue. */
   readonly findings: Finding[] = [];
+  /** The blog's last good release. The spec doesn't name it. */
+  blogRelease = '';
   readonly #testbed: Testbed;
   readonly #log: (text: string) => void;
   readonly #pushes = new SerialQueue();
@@ -56,22 +58,35 @@ export class Operator {
     return JSON.parse(stdout);
   }
 
+  /** The latest rollouts, newest first. */
+  rollouts(): Promise<RolloutView[]> {
+    return this.#testbed.cluster.ask('rollout', 'ls');
+  }
+
   /** Publishes a version of the application, and makes it the desired one. `shop.py` has the kinds. */
   async publish(kind: string): Promise<void> {
-    const { name, text } = this.#build(kind);
+    const { name, text } = this.#build('shop', kind);
     await this.#testbed.cluster.lab.host('forge').write(`/srv/${name}`, text);
     this.desired.release = { name, sha256: sha256(text) };
   }
 
   /** Uploads a good version, and rolls it out: by `shoal deploy`, or as a pipeline does while the cluster follows Git. */
   async deployBuild(): Promise<void> {
-    const { name, text } = this.#build('good');
+    const { name, text } = this.#build('shop', 'good');
     await this.#testbed.cluster.controller.write(`/root/${name}`, text);
     // Other operations apply the desired state meanwhile, so it must only name an upload that exists.
     const upload = (await this.shoal(`upload add shop /root/${name}`)).trim();
     this.desired.release = { name, sha256: sha256(text), upload };
     if (this.#isFollowing) await this.deploy();
     else await this.shoal(`deploy shop /root/${name} --spec - --yes`, this.#spec());
+  }
+
+  /** Builds a version of the blog, and returns its path. */
+  async buildBlog(kind: 'good' | 'broken'): Promise<string> {
+    const { name, text } = this.#build('blog', kind);
+    await this.#testbed.cluster.controller.write(`/root/${name}`, text);
+    if (kind === 'good') this.blogRelease = name;
+    return `/root/${name}`;
   }
 
   /** Rolls the desired state out: through Git while the cluster follows it. */
@@ -119,9 +134,12 @@ export class Operator {
     });
   }
 
-  #build(kind: string): { name: string; text: string } {
+  #build(application: Application, kind: string): { name: string; text: string } {
     const name = `${kind}-${this.next()}`;
-    return { name, text: readFileSync(program, 'utf8').replace('@RELEASE@', name) };
+    return {
+      name,
+      text: readFileSync(join(programs, `${application}.py`), 'utf8').replace('@RELEASE@', name),
+    };
   }
 
   #spec(): string {

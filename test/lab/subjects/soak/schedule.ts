@@ -1,4 +1,4 @@
-import type { Span } from './history.js';
+import { releaseActions, type Span } from './history.js';
 
 /** One action of a round. As text: `wait 5, power primary for 60`. */
 export interface Step {
@@ -61,6 +61,15 @@ export function drawRound(catalog: Catalog, tried: ReadonlySet<string>, random: 
     target: pick(catalog[action]?.targets ?? []) ?? '',
     seconds: catalog[action]?.begin === undefined ? 0 : (pick(durations) ?? 0),
   }));
+}
+
+/** Adds a release of the blog: beside a change of the shop if the round has one, and to half of the other rounds. */
+export function withBlogRelease(round: Round, random: () => number): Round {
+  const shopAt = round.findIndex(({ action }) => releaseActions.shop.includes(action));
+  if (round.some(({ action }) => action === 'blog') || (shopAt < 0 && random() < 0.5)) return round;
+  const at = shopAt < 0 ? Math.floor(random() * round.length) : shopAt;
+  const step = { wait: 0, action: 'blog', target: random() < 0.5 ? 'good' : 'broken', seconds: 0 };
+  return round.toSpliced(at + Math.round(random()), 0, step);
 }
 
 /** A line of a schedule. */

@@ -2,9 +2,25 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@shoal/common';
 import { waitFor } from '../../machine/wait-for.js';
 import { actions, type Context } from './actions.js';
-import { checkBlame, checkRepeats, checkRequests, checkStatus, checkWrites } from './checks.js';
+import {
+  checkBlame,
+  checkRepeats,
+  checkRequests,
+  checkRestarts,
+  checkRollouts,
+  checkStatus,
+  checkWrites,
+} from './checks.js';
 import { assertHealed, blameOf, decideRecovery, problemsOf, takeDecisions } from './healing.js';
-import type { Finding, History, Span, StatusSample, Stored } from './history.js';
+import {
+  applications,
+  type Finding,
+  type History,
+  requestsTo,
+  type Span,
+  type StatusSample,
+  type Stored,
+} from './history.js';
 import { Operator } from './operator.js';
 import { formatRound, type Round, type Step } from './schedule.js';
 import { Testbed } from './testbed.js';
@@ -38,11 +54,12 @@ export class Soak {
     this.#operator = new Operator(testbed, (text) => this.#log(text));
   }
 
-  /** Returns once the application serves. */
+  /** Returns once the applications serve. */
   static async start(onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
     const soak = new Soak(await Testbed.create(), onEntry);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
+    await operator.shoal(`upload add blog ${await operator.buildBlog('good')}`);
     await operator.deploy();
     await operator.shoal('backup --output /root/backup');
     await operator.shoal('task run shop report');
@@ -54,6 +71,7 @@ export class Soak {
 
   /** Plays the steps, lets the cluster heal, and judges what the clients recorded. */
   async play(round: Round): Promise<Played> {
+    const began = Date.now();
     const ended = new AbortController();
     const sampling = this.#sample(ended.signal);
     // The writes that the last round has counted must be older than what Redis may lose.
@@ -64,7 +82,13 @@ export class Soak {
     ended.abort();
     const history = { statuses: await sampling, spans, requests: this.testbed.requests.slice(this.#judged) };
     this.#judged += history.requests.length;
-    findings.push(...checkRequests(history), ...checkStatus(history), ...checkBlame(history));
+    for (const application of applications) {
+      const own = { ...history, requests: requestsTo(application, history.requests) };
+      for (const { check, text } of [...checkRequests(own), ...checkStatus(own)])
+        findings.push({ check, text: `${application}: ${text}` });
+    }
+    findings.push(...checkBlame(history), ...checkRestarts(history));
+    findings.push(...(await this.#checkRollouts(history, began)));
     findings.push(...(await this.#checkStores(history)), ...this.#operator.findings.splice(0));
     return { ...history, findings, timeline: timeline(history, this.#entries.splice(0)) };
   }
@@ -89,7 +113,7 @@ export class Soak {
     return Promise.all(spans);
   }
 
-  async #finish({ action, seconds }: Step, context: Context, from: number): Promise<Span> {
+  async #finish({ action, target, seconds }: Step, context: Context, from: number): Promise<Span> {
     const finish = async (): Promise<unknown> => actions[action]?.finish(context);
     await delay(seconds * 1000);
     await finish().catch((error) => {
@@ -99,6 +123,7 @@ export class Soak {
     this.#log(`${action} ends`);
     return {
       action,
+      target,
       hosts: [context.host.name, context.other.name],
       impact: actions[action]?.impact?.(context) ?? 'none',
       from,
@@ -117,6 +142,17 @@ export class Soak {
       'the cluster to heal',
       afterDecisions(() => assertHealed(testbed, operator)),
     );
+  }
+
+  async #checkRollouts(history: History, since: number): Promise<Finding[]> {
+    try {
+      const rollouts = (await this.#operator.rollouts()).filter(({ startedAt }) => startedAt >= since);
+      for (const { startedAt: at, revision, services = [], status } of rollouts)
+        this.#log(`revision ${revision} starts for [${services.join(', ')}]; in the end: ${status}`, at);
+      return checkRollouts(history, rollouts);
+    } catch (error) {
+      return [{ check: 'not-healed', text: `the rollouts can't be read: ${messageOf(error)}` }];
+    }
   }
 
   async #checkStores(history: History): Promise<Finding[]> {
@@ -156,8 +192,8 @@ export class Soak {
     await waitFor(() => work().then(() => true, report), { what, ...healing });
   }
 
-  #log(text: string): void {
-    const entry = { at: Date.now(), text };
+  #log(text: string, at: number = Date.now()): void {
+    const entry = { at, text };
     this.#entries.push(entry);
     this.#onEntry(entry);
   }

@@ -28,7 +28,7 @@ create:
   secrets: [shop, shop-2, cache, api-key]
   certificates:
     db: { hosts: [postgresql.internal] }
-    edge: { hosts: [shop.example] }
+    edge: { hosts: [shop.example, blog.example] }
     cache: { hosts: [redis.internal] }
     cache-client: { hosts: [redis-client.internal] }
 services:
@@ -61,10 +61,20 @@ services:
     nodes: [lb1]
     params:
       command: [./${release.upload ? 'shop' : 'jobs'}, work]
+  blog: # Without a source, it keeps the release that its own team has deployed.
+    blueprint: app
+    nodes: [n1, n2]
+    params: { port: 8090, healthPath: /healthz, startTimeout: 15s }
   edge:
     blueprint: haproxy
     nodes: [lb1, lb2]
-    params: { service: shop, checkPath: /healthz, tlsCertificate: { certificate: edge }, tlsRedirect: false }
+    params:
+      service: shop
+      checkPath: /healthz
+      tlsCertificate: { certificate: edge }
+      tlsRedirect: false
+      backends: { blog: { service: blog, port: 8090, checkPath: /healthz } }
+      sites: [{ hosts: [blog.example], backend: blog }]
   address: { blueprint: keepalived, nodes: [lb1, lb2], needs: [edge], params: { service: edge, addresses: [${address}] } }
 `;
 }
