@@ -86,12 +86,14 @@ const slowParts = {
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'systems-(oldest|cloud)-edge': () => script('programs/oauth2-proxy.mjs', '--install'),
   'systems-.*-identity': () => script('programs/keycloak.mjs', '--install'),
+  'teams-git': async () => (await lab('subjects/git/git-server.js')).ensureGitLayers(),
   'git-|guards-upgrade': async () => {
     script('programs/sops.mjs', '--install');
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
   'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
-  'guards-upgrade|requests-drain': async () => (await lab('cluster/released-packages.js')).releasedPackages(),
+  'guards-upgrade|requests-drain|teams-upgrade': async () =>
+    (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };
 

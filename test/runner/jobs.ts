@@ -29,6 +29,7 @@ const alone = [
   'outage-identity',
   'outage-year-',
   'requests-table',
+  'teams-ten.',
   'test/lab/subjects/soak/',
 ];
 /** Loading a package costs about a second. Larger groups would save little, and leave a core idle at the end. */

@@ -450,6 +450,7 @@ export const subjects: readonly Subject[] = [
     [common('model/disruption/'), controller('upkeep/maintenance/'), agent('upkeep/maintenance/')],
     [lab('together/together-policy.')],
   ),
+  subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject(
     [blueprints('redis openldap keycloak/ shared/systemd/'), ['blueprint-kit/']],

@@ -1,0 +1,85 @@
+import { type NodeView, version } from '@shoal/common';
+import t, { type Test } from 'tap';
+import { describeLoad } from '../../cluster/load.js';
+import { releasedPackages } from '../../cluster/released-packages.js';
+import { packageFiles, packagesDirectory, type ShoalPackage } from '../../cluster/shoal.js';
+import { type Extras, Scene, withMigration } from './scene.js';
+
+// A cluster of 0.3.0 is upgraded while shop's release is unfinished. It has one rollout, so each case has a cluster.
+
+t.setTimeout(1_500_000);
+const newPackages = packagesDirectory();
+process.env['SHOAL_LAB_PACKAGES'] = await releasedPackages();
+const files = (...names: ShoalPackage[]): string[] =>
+  packageFiles(newPackages, 'shoal', ...names).map((file) => `/opt/new/${file}`);
+
+async function oldCluster(t: Test, shop: Extras): Promise<Scene> {
+  const scene = await Scene.create(t, ['shop', 'blog'], { binds: { '/opt/new': newPackages } });
+  await scene.cluster.apply(scene.spec({ shop }, { gate: { observe: '1s' } }), 'Begin');
+  return scene;
+}
+
+/** Upgrades the controller, and then the agents. The blog is deployed after each, and nothing else may change. */
+async function upgrade(t: Test, scene: Scene): Promise<void> {
+  const { cluster } = scene;
+  const load = await scene.startLoad(t, ['shop', 'blog']);
+  const others = async () => ({
+    starts: await scene.starts('shop'),
+    rollout: (await scene.rollout(2)).status,
+    balancer: await cluster.lab.host('lb').read('/etc/haproxy/haproxy.cfg'),
+  });
+  const before = await others();
+  const deployBlog = async (release: string, agents: string): Promise<void> => {
+    await scene.until(`agents of ${agents}`, async () =>
+      (await cluster.ask<NodeView[]>('node', 'ls')).every(
+        (node) => node.connected && node.agentVersion === agents,
+      ),
+    );
+    t.match(await scene.deploy('blog', release), /^0:/);
+    t.same(await scene.answers('blog'), [release, release]);
+    t.same(await others(), before, `nothing else changes with agents of ${agents}`);
+  };
+  await cluster.controller.install(...files('shoal-controller'));
+  await scene.until(
+    'the new controller',
+    async () => (await scene.api.get<{ version: string }>('status')).version === version,
+  );
+  await deployBlog('blog-2', '0.3.0');
+  const text = await scene.run(['upgrade', ...files('shoal-agent', 'shoal-controller'), '--yes']);
+  t.match(text, new RegExp(`^0:.*3 on ${version}`, 's'));
+  await deployBlog('blog-3', version);
+  const report = await load.stop();
+  t.comment(describeLoad(report));
+  t.equal(report.standardFailures, 0);
+}
+
+async function finish(t: Test, scene: Scene, command: string, release: string): Promise<void> {
+  t.match(await scene.run(['rollout', command, '--revision', '2', '--follow']), /^0:/);
+  t.same(await scene.starts('shop'), [`shop-1 ${release}`, `shop-1 ${release}`]);
+  t.same(await scene.starts('blog'), ['blog-1 blog-2 blog-3', 'blog-1 blog-2 blog-3']);
+  await scene.until('all nodes to serve', async () =>
+    (await scene.cluster.ask<NodeView[]>('node', 'ls')).every(
+      ({ status, draining }) => status === 'ok' && draining.length === 0,
+    ),
+  );
+  const spec = (await scene.cluster.shoal(['revision', 'show'])).stdout;
+  t.match(spec, await scene.upload('shop', release), 'the spec has both releases');
+  t.match(spec, await scene.upload('blog', 'blog-3'));
+}
+
+t.test('a waiting canary is promoted after the upgrade', async (t) => {
+  const scene = await oldCluster(t, {});
+  t.match(await scene.deploy('shop', 'shop-2', '--strategy', 'canary', '--no-wait'), /^0:/);
+  t.match(await scene.settled(2), { status: 'awaiting-promotion' });
+  t.same(await scene.answers('shop'), ['shop-2', 'shop-1']);
+  await upgrade(t, scene);
+  await finish(t, scene, 'promote', 'shop-2');
+});
+
+t.test('a version that was refused after its migration is accepted after the upgrade', async (t) => {
+  const scene = await oldCluster(t, withMigration);
+  t.match(await scene.deploy('shop', 'shop-moved'), /^7:/);
+  t.same(await scene.answers('shop'), ['shop-moved', 'shop-1']);
+  await upgrade(t, scene);
+  await finish(t, scene, 'accept', 'shop-moved');
+});
