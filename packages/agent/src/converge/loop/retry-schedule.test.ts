@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import type { Manifest } from '@shoal/common';
+import { type Manifest, manifestHash } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { type Clock, systemClock } from '../../host/clock.js';
@@ -9,10 +9,16 @@ import { manifestOf, startHost, type TestHost, toyService } from '../testing/har
 
 /** Waits within an attempt take no time. */
 const hasty: Clock = { ...systemClock, sleep: (ms, signal) => systemClock.sleep(Math.min(ms, 50), signal) };
+/** The same, but a retry is never due. */
+const patient: Clock = {
+  ...systemClock,
+  sleep: (ms, signal) => systemClock.sleep(ms > 4000 ? 3_600_000 : Math.min(ms, 50), signal),
+};
 const content = 'a package';
 
 interface Scene {
   readonly host: TestHost;
+  readonly directory: string;
   /** What the server answers from now on. */
   status: number;
   manifest(revision: number): Manifest;
@@ -31,6 +37,7 @@ async function sceneOf(t: Test, port: number, clock: Clock = hasty): Promise<Sce
   const url = `http://127.40.0.1:${port}/package`;
   const scene: Scene = {
     host,
+    directory,
     status: 503,
     manifest: (revision) =>
       manifestOf(
@@ -69,10 +76,6 @@ t.test('what fails for a reason that lasts is not', async (t) => {
 });
 
 t.test('an offer ends the wait: the same one tries now, another one takes its place', async (t) => {
-  const patient: Clock = {
-    ...systemClock,
-    sleep: (ms, signal) => systemClock.sleep(ms > 4000 ? 3_600_000 : Math.min(ms, 50), signal),
-  };
   const scene = await sceneOf(t, 18264, patient);
   const { host } = scene;
   const waits = () => until('the node to wait', () => host.converger.report().retry);
@@ -85,4 +88,32 @@ t.test('an offer ends the wait: the same one tries now, another one takes its pl
   host.offer(scene.manifest(3));
   await until('it to run', () => host.converger.report().state === 'IDLE');
   t.match(host.converger.report(), { runningRevision: 3, retry: null });
+});
+
+t.test('a part keeps waiting while another is applied, until it has a higher attempt', async (t) => {
+  const scene = await sceneOf(t, 18266, patient);
+  const { host, directory } = scene;
+  const { converger } = host;
+  const changeOf = (name: string) =>
+    converger.report().changes?.services?.find(({ service }) => service === name);
+  host.offer(scene.manifest(1));
+  const retry = await until('the wait', () => changeOf('toy')?.retry);
+  scene.status = 200;
+  const other = toyService({ name: 'other', directory, port: 18268, body: 'other' });
+  const both = manifestOf(2, ...scene.manifest(1).services, other);
+  const offer = (attempt: number): void => {
+    const parts = [
+      { revision: 1, attempt },
+      { services: ['other'], revision: 2, attempt: 2 },
+    ];
+    converger.offer(both, manifestHash(both), { retryFailed: false, attempt: Math.max(2, attempt), parts });
+  };
+  offer(0);
+  await until('the other part', () => changeOf('other')?.state === 'IDLE');
+  t.match(changeOf('toy'), { state: 'CONVERGING', runningHash: 'none', retry });
+  offer(3);
+  await until('both', () => converger.report().state === 'IDLE');
+  t.match(converger.report(), { runningHash: manifestHash(both), runningRevision: 2, retry: null });
+  const revisions = new Set(host.events.map(({ service, revision }) => `${service} ${revision}`));
+  t.strictSame([...revisions], ['toy 1', 'other 2'], 'events name the revision of their part');
 });

@@ -90,10 +90,15 @@ async function gather(step: RenderedDownload, partial: string, context: StepCont
   const { path, maxBytes, sha256 } = step;
   for (const source of context.ahead === undefined ? [path] : [join(context.ahead, sha256), path]) {
     const present = await statOf(source);
-    if (!present?.isFile() || (await checksumOf(source, context.signal)) !== sha256) continue;
-    await rm(partial, { force: true });
-    await copyFile(source, partial).catch((thrown: unknown) => Promise.reject(diskError(thrown, partial)));
-    return present.size;
+    try {
+      if (!present?.isFile() || (await checksumOf(source, context.signal)) !== sha256) continue;
+      await rm(partial, { force: true });
+      await copyFile(source, partial).catch((thrown: unknown) => Promise.reject(diskError(thrown, partial)));
+      return present.size;
+    } catch (thrown) {
+      // Another attempt may have dropped what was fetched ahead.
+      if (await statOf(source)) throw thrown;
+    }
   }
   const { clock, signal, output } = context;
   const options = {
