@@ -6,8 +6,10 @@ import {
   agents,
   apply,
   awaitsPromotion,
+  blueprint,
   ended,
   fixture,
+  specOf,
   start,
   twoServices,
 } from '../controller.test.support.js';
@@ -60,4 +62,27 @@ t.test('the timeline reports the end of a rollout that a later one has passed', 
   t.notOk(await hasEnded(2));
   await driver.request({ what: 'promote' }, admin);
   await until('the end of revision 2', () => hasEnded(2));
+});
+
+t.test('a purge only waits for the rollout that removes its service', async (t) => {
+  const { controller, servicePurge } = await scene(t);
+  await apply(controller, specOf('w2', 'rollout: { strategy: canary }'));
+  await awaitsPromotion(controller, 3);
+  await t.rejects(servicePurge.list({ name: 'api', nodes: [] }), /Revision 3 is being rolled out/);
+  await t.resolves(servicePurge.list({ name: 'old', nodes: [] }));
+});
+
+t.test('a secret stays while a failed release uses it, although the newest spec does not', async (t) => {
+  const { controller, library, secrets, driver, rollouts } = await scene(t);
+  const text = blueprint.replace('name: web', 'name: shop').replace('default: hello', 'secret: true');
+  await library.add({ place: 'shop', texts: new Map([['blueprint.yaml', text]]) }, admin);
+  await secrets.set('key', 'a secret value', admin);
+  const spec = (api: string, strategy?: string) =>
+    twoServices('{ secret: key }', api, strategy).replace('blueprint: web', 'blueprint: shop');
+  await apply(controller, spec('a1', 'canary'));
+  await awaitsPromotion(controller, 3);
+  await ended(controller, (await apply(controller, spec('a2'))).revision);
+  await driver.request({ what: 'abort', keep: true }, admin);
+  await until('the corrected spec', () => rollouts.head.active === 5);
+  await t.rejects(secrets.remove('key', false, admin), /used by web in revision 3/);
 });

@@ -11,7 +11,7 @@ import { t } from 'tap';
 import type { ServiceInForce } from '../../converge/model/state.js';
 import { StepError } from '../../host/step-error.js';
 import { Traffic } from '../../observe/traffic/traffic.js';
-import { ServiceChecks } from './service-checks.js';
+import { type ServiceCheckDeps, ServiceChecks } from './service-checks.js';
 import type { TaskHandler } from './task-handler.js';
 import { TaskRunner } from './task-runner.js';
 
@@ -181,4 +181,17 @@ t.test('after a reboot, a page that was served before it and is now missing fail
     boot(404).checks.compare(before.checks.baseline(), { changedAnswers: 'stop' }, true, context),
     /sale were answered with 404/,
   );
+});
+
+t.test("work on a host doesn't wait for a refused release, but a restart of that service does", async (t) => {
+  const checks = new ServiceChecks({
+    clock: { elapsed: () => 0, sleep: () => Promise.reject(new Error('it waits')) },
+    converger: {
+      inForce: () => ({ services: [{ name: 'web', health: {} }], kept: { refused: ['web'] } }),
+      report: () => ({ services: [{ service: 'web', health: 'unhealthy' }] }),
+    },
+  } as unknown as ServiceCheckDeps);
+  const task = { signal: new AbortController().signal, progress: () => {} };
+  await t.resolves(checks.health(task));
+  await t.rejects(checks.health({ ...task, params: { service: 'web' } }), /it waits/);
 });
