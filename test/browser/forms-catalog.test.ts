@@ -78,7 +78,6 @@ async function change(t: Test, story: Story): Promise<void> {
   const other = `# From a colleague\n${await stored()}rollout: { gate: { observe: 0s } }\n`;
   await post(story, '/spec/apply', { spec: other });
   await field(page, 'Body').fill('ahoy');
-  await button(page, 'Continue with the newest revision').click();
   await yaml(page).getByText('body: ahoy').waitFor();
   await button(page, 'Review…').click();
   await page.getByText(/^web (reloads|restarts) on node-1\.$/).waitFor();

@@ -54,17 +54,18 @@ async function undo(t: Test, story: Story): Promise<void> {
   await post(story, '/spec/apply', { spec: spec('second'), reason: markup });
   await goTo(page, 'Services');
   await section(page, 'web').click();
-  await page.getByRole('row', { name: `3 active Changed body of web ${markup}` }).waitFor();
+  await page.getByRole('row', { name: `3 current ${markup}` }).waitFor();
   const address = await region(page, 'About')
     .getByRole('link', { name: /^http:/ })
     .getAttribute('href');
   t.equal(await (await fetch(address ?? '')).text(), 'second', 'the service answers at its address');
   await checkLooks(t, page, 'service-about');
-  await button(page, 'Undo revision 3').first().click();
+  await button(page, 'Roll back…').click();
   const dialog = page.getByRole('dialog');
-  await dialog.getByText('The spec of revision 1 is committed').waitFor();
+  await dialog.getByText('Roll web back to revision 1?').waitFor();
+  await dialog.getByText('services.web.params.body').waitFor();
   await checkLooks(t, page, 'undo');
-  await dialog.getByRole('button', { name: 'Undo' }).click();
+  await dialog.getByRole('button', { name: 'Roll back' }).click();
   await heading(page, /^Rollout of revision 4 succeeded/).waitFor();
   t.equal(await cluster.ask(1), 'first', 'not the revision between them, which failed');
 }

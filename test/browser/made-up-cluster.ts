@@ -76,6 +76,7 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
       ...{ updatedAt: null, updatedBy: null, problem: null, consoleUrl: '' },
     }),
     'route.list': () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),
+    'release.list': () => ({ releases: [] }),
     'rollout.list': () => ({ rollouts: [] }),
     'gossip-key.list': () => ({ encrypted: false, members: nodes.length + 1, keys: [], rotation: null }),
     'stat.query': () => ({ series: [] }),

@@ -37,7 +37,7 @@ import { RevisionPage } from '../pages/revision-page.js';
 import { RevisionsPage } from '../pages/revisions-page.js';
 import { RolloutPage } from '../pages/rollout-page.js';
 import { SecretsPage } from '../pages/secrets-page.js';
-import { NewServicePage, ServiceSettingsPage } from '../pages/service-form-pages.js';
+import { NewServicePage, ServiceSettingsPage, ServiceVariablesPage } from '../pages/service-form-pages.js';
 import { ServicePage } from '../pages/service-page.js';
 import { ServicesPage } from '../pages/services-page.js';
 import { SigningKeysPage } from '../pages/signing-keys-page.js';
@@ -59,6 +59,7 @@ const routes: readonly (readonly [pattern: string, page: ComponentType<PageProps
   ['/services', ServicesPage, 'guides/applications.md'],
   ['/catalog', NewServicePage, 'guides/console.md#add-or-change-a-service'],
   ['/services/:name', ServicePage, 'guides/troubleshooting.md'],
+  ['/services/:name/variables', ServiceVariablesPage, 'guides/console.md#release-a-service'],
   ['/services/:name/settings', ServiceSettingsPage, 'guides/console.md#add-or-change-a-service'],
   ['/nodes', NodesPage, 'guides/hosts.md'],
   ['/nodes/:name', NodePage, 'guides/troubleshooting.md#what-a-nodes-status-means'],

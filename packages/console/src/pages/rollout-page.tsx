@@ -82,8 +82,8 @@ function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {
         <span class="muted">
           – {services.length > 0 && `${listed(services, 5)}: `}
           {strategyWords(rollout.strategy, rollout.queued ? undefined : rollout.batches)}, from{' '}
-          {from === 0 ? 'nothing' : <Link to={`/revisions/${from}`}>revision {from}</Link>}, started{' '}
-          <Time at={startedAt} />
+          {from === 0 ? 'nothing' : <Link to={`/revisions/${from}`}>revision {from}</Link>},{' '}
+          {rollout.queued ? 'queued' : 'started'} <Time at={startedAt} />
           {endedAt !== null && (
             <>
               , finished <Time at={endedAt} />

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { Catalog } from '../changes/forms/catalog.js';
 import { ServiceForm } from '../changes/forms/service-form.js';
 import { RecipeForm } from '../changes/recipes/recipe-form.js';
+import { variableParameters } from '../changes/releases/variables-panel.js';
 import { ApiError } from '../data/api/api-error.js';
 import { call } from '../data/api/operations.js';
 import { sentence } from '../data/lib/format.js';
@@ -45,12 +46,30 @@ export function ServiceSettingsPage({ user, params }: PageProps): JSX.Element {
   );
 }
 
+/** The same form with only the environment variables. */
+export function ServiceVariablesPage({ user, params }: PageProps): JSX.Element {
+  const name = params['name'] ?? '';
+  return (
+    <Page title={`Variables of ${name}`}>
+      {may(user.role, 'operator') ? <LoadedForm name={name} only={variableParameters} /> : <OnlyViewer />}
+    </Page>
+  );
+}
+
 function OnlyViewer(): JSX.Element {
   return <Notice tone="warn" title="Your role can view services, but not change them." />;
 }
 
 /** Needs either the name of an existing service, or the blueprint of a new one. */
-function LoadedForm({ name, blueprint: wanted }: { name?: string; blueprint?: string }): JSX.Element {
+function LoadedForm({
+  name,
+  blueprint: wanted,
+  only,
+}: {
+  name?: string;
+  blueprint?: string;
+  only?: readonly string[];
+}): JSX.Element {
   const query = useQuery(async (signal) => {
     const base = await call('spec.edit', { edits: [] }, signal);
     const services = new Map(Object.entries(base.content.services));
@@ -61,7 +80,7 @@ function LoadedForm({ name, blueprint: wanted }: { name?: string; blueprint?: st
     const { blueprint } = await call('blueprint.get', { name: reference }, signal);
     let free = blueprint.name;
     for (let number = 2; services.has(free); number += 1) free = `${blueprint.name}-${number}`;
-    return { base, name: name ?? free, subject: { reference, blueprint, service } };
+    return { base, name: name ?? free, subject: { reference, blueprint, service, only } };
   }, []);
   return (
     <QueryResult query={query} what="the form">

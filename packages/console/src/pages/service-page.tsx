@@ -2,7 +2,11 @@ import type { ServiceView } from '@shoal/common';
 import { newLeaderText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { ChangeTable, useRevisions } from '../changes/change-table.js';
+import { DeployButton } from '../changes/releases/deploy-button.js';
+import { ReleaseHistory } from '../changes/releases/release-history.js';
+import { RollBackButton } from '../changes/releases/roll-back-button.js';
+import { useReleases, useSettings } from '../changes/releases/use-releases.js';
+import { VariablesPanel } from '../changes/releases/variables-panel.js';
 import { call } from '../data/api/operations.js';
 import { usePoll } from '../data/lib/use-poll.js';
 import { may } from '../data/state/roles.js';
@@ -31,9 +35,8 @@ import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { NoticeList } from '../ui/notice-list.js';
 import { Loading, Page } from '../ui/page.js';
-import { UndoButton } from '../ui/undo-button.js';
 
-/** One service, live: what it is, where its requests come from, its nodes, and its backends. */
+/** One service, live: its releases, where its requests come from, its nodes, and its backends. */
 export function ServicePage({ params }: PageProps): JSX.Element {
   const name = params['name'] ?? '';
   const { data, error } = usePoll((signal) => call('service.get', { name }, signal), servicesEveryMs, [name]);
@@ -53,15 +56,14 @@ export function ServicePage({ params }: PageProps): JSX.Element {
       </Page>
     );
   }
-  return <ServiceContent service={data} />;
+  return <ServiceContent key={data.name} service={data} />;
 }
 
 function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
   const mayChange = may(useRights().role, 'operator');
   const { name, blueprint, hasTraffic } = service;
-  const { data: revisions = [] } = useRevisions();
-  const history = revisions.filter(({ summary }) => summary?.services.includes(name));
-  const last = history.find(({ status }) => status !== 'failed' && status !== 'aborted');
+  const { data: history, error } = useReleases(name);
+  const settings = useSettings(service, history);
   const { front, behind } = useMemo(() => {
     const all = groupBackends(service.backends);
     return {
@@ -79,6 +81,8 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       }
       actions={
         <>
+          {settings && <DeployButton service={name} settings={settings} />}
+          {history?.previous !== undefined && <RollBackButton service={name} revision={history.previous} />}
           {mayChange && (
             <Link to={`${servicePath(name)}/settings`} class="button">
               Change settings
@@ -89,14 +93,18 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <Link to={logsPath(name)} class="button">
             Logs
           </Link>
-          {last !== undefined && <UndoButton revision={last} />}
           <RemoveButton service={name} />
         </>
       }
     >
       <NoticeList notices={service.notices} />
-      <AboutService service={service} last={last} />
-      <RoutesPanel key={name} service={name} />
+      <div class="columns">
+        <AboutService service={service} current={history?.releases.find(({ isCurrent }) => isCurrent)} />
+        {settings && <VariablesPanel service={name} settings={settings} />}
+      </div>
+      <RoutesPanel service={name} />
+      {error !== undefined && <ErrorNotice error={error} />}
+      {history && <ReleaseHistory service={name} newest={history} />}
       {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       <ServiceMap service={name} />
       {hasTraffic ? (
@@ -147,14 +155,6 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
           <TopGroups title="Where requests come from" service={name} by="client" />
           <TopGroups title="Top routes" service={name} by="route" />
         </div>
-      )}
-      {history.length > 0 && (
-        <section aria-labelledby="history">
-          <h2 id="history" class="table-title">
-            History
-          </h2>
-          <ChangeTable revisions={history.slice(0, 5)} />
-        </section>
       )}
       <RecentEvents service={name} limit={8} />
     </Page>

@@ -14,6 +14,7 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Commits } from './commits.js';
+import { mergeEdit } from './edits/merge-edit.js';
 import type { Scopes } from './scopes/scopes.js';
 import { checkSpecSize, type SpecChecker } from './spec-checker.js';
 
@@ -67,6 +68,13 @@ export async function editSpec(
   }
   const text = { spec: edited.text, file: 'cluster.yaml' };
   checkSpecSize(text.spec, text.file);
+  if (check && base !== wanted) {
+    const current = await checker.withPresentNames((await revisions.record(wanted)).spec, wanted);
+    // A form learns of a conflict while it can still merge it. Its mistakes are part of the preview.
+    await mergeEdit({ original: before, edited: text.spec, current }, text.file).catch((thrown: unknown) => {
+      if (ShoalError.from(thrown).code !== 'invalid_input') throw thrown;
+    });
+  }
   const attached = newSecrets && { actor, blueprints: [], secrets: new Map(), newSecrets };
   return {
     ...(check && (await checker.preview(text, base, await scopes.hiddenNames(actor), attached))),

@@ -35,6 +35,7 @@ export function createBriefProgress(paint: Palette, startedAt: number, deployed?
 
   const step = (event: StepEventView): string => {
     if (filter.explainsWait(event)) newest = event;
+    else if (event.node === newest?.node && event.service === newest.service) newest = undefined;
     return filter.step(event);
   };
   const rollout = (view: RolloutView): string => {

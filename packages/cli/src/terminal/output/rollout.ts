@@ -89,7 +89,7 @@ function evidenceText({ nodes }: RolloutView, paint: Palette): string {
 
 /** Restoring a whole revision would also undo what other services have released since. */
 export function undoCommand({ from, services = [] }: RolloutView): string {
-  return services.length === 1 ? `shoal undo ${services[0]}` : `shoal revision restore ${from}`;
+  return `shoal revision restore ${from}${services.map((name) => ` --service ${name}`).join('')}`;
 }
 
 /** The state of the watch after a rollout, and what to do; empty if there is none. */

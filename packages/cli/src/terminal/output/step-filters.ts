@@ -72,6 +72,8 @@ export function diffFilter(paint: Palette): StepFilter {
 /** The phase that an event begins, to precede the service's name. */
 function phaseOf({ step, kind }: StepEventView): string | undefined {
   if (kind === 'undone') return 'rolling back';
+  // A health check that passes at once reports nothing. It follows the start of the process.
+  if (step === 'run' && kind === 'done') return stepActivities.get('health');
   // These two report no start.
   if (kind !== 'started' && step !== 'health' && step !== 'rehearsal') return undefined;
   return (
@@ -107,6 +109,7 @@ export function phaseFilter(paint: Palette, deployed: string): StepFilter {
     rollout: ({ nodes }) =>
       nodes.map((one) => (one.failure === null ? '' : failure(keyOf(one.node, one.failure)))).join(''),
     // Load balancers report each reply of their sockets while they follow the service's drains.
-    explainsWait: ({ service, step }) => service === deployed || stepActivities.has(step),
+    explainsWait: ({ service, step, kind }) =>
+      kind !== 'done' && (service === deployed || stepActivities.has(step)),
   };
 }

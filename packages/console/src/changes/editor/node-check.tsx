@@ -23,7 +23,11 @@ export interface NodeCheck {
 }
 
 /** Runs a dry run on each node that the plan affects. One request per node, so that progress can be shown. */
-export function useNodeCheck(spec: string, plan: Plan, attached: SpecAttachments = {}): NodeCheck {
+export function useNodeCheck(
+  spec: string,
+  plan: Plan,
+  attached: SpecAttachments & { editOf?: number } = {},
+): NodeCheck {
   const [results, setResults] = useState<ReadonlyMap<string, PlanNode>>(new Map());
   const [busy, setBusy] = useState(false);
   const isOpen = useRef(true);

@@ -6,6 +6,7 @@ import { call } from '../../data/api/operations.js';
 import { DialogDraftContext } from '../../data/drafts/dialog-draft.js';
 import { removeDraft } from '../../data/drafts/drafts.js';
 import { useDraft } from '../../data/drafts/use-draft.js';
+import { editBase, planBase } from '../../data/lib/edit-base.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
@@ -42,7 +43,10 @@ interface ChangeReviewProps {
 /** The plan of an edited spec in plain words. It is checked on the nodes before it can be applied. */
 export function ChangeReview(props: ChangeReviewProps): JSX.Element {
   const { edited, newSecrets = {}, onBack } = props;
-  const plan = useQuery((signal) => call('spec.plan', { spec: edited.spec, newSecrets }, signal), [edited]);
+  const plan = useQuery(
+    (signal) => call('spec.plan', { spec: edited.spec, newSecrets, ...planBase(edited) }, signal),
+    [edited],
+  );
   return (
     <div class="service-form">
       <StepPanel title="What will happen">
@@ -77,14 +81,14 @@ function Planned({
   onBack,
   onApplied,
 }: ChangeReviewProps & { plan: Plan }): JSX.Element {
-  const { spec, basedOn, ports = [] } = edited;
+  const { spec, ports = [] } = edited;
   const draftKey = `reason ${suggested}`;
   // A dialog keeps its fields itself.
   const isDone = useContext(DialogDraftContext) !== undefined;
   const [reason, setReason, restored] = useDraft(draftKey, () => suggested, { isDone });
   const [confirmed, setConfirmed] = useState(false);
   const { busy, error, run } = useRequest();
-  const check = useNodeCheck(spec, plan, { newSecrets });
+  const check = useNodeCheck(spec, plan, { newSecrets, ...planBase(edited) });
   useEffect(() => void check.run(), []);
   const removals = (plan.losses ?? []).filter(({ kind }) => kind === 'removal').map(({ text }) => text);
   const lostRules = [...lostRuleWords(plan.rollout.intended), ...weakenedRules];
@@ -101,7 +105,7 @@ function Planned({
       const { revision } = await call('spec.apply', {
         spec,
         reason,
-        basedOn,
+        ...editBase(edited),
         confirmed,
         newSecrets,
         ...(accept && { accept }),

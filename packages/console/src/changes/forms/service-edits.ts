@@ -22,6 +22,8 @@ export interface Subject {
   readonly blueprint: Pick<Blueprint, 'parameters' | 'peers'>;
   /** Undefined: the service is new. */
   readonly service: ServiceSpec | undefined;
+  /** The form has only these parameters. Default: all, with name and nodes. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** What the user has entered. It holds nothing else. `rebased` fits it to a newer revision. */

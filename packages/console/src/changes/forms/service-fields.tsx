@@ -25,11 +25,13 @@ export function ServiceFields({
   mistakes,
   onChange,
 }: ServiceFieldsProps): JSX.Element {
-  const { service, blueprint } = subject;
-  const schema = paramsSchema(subject);
+  const { service, blueprint, only } = subject;
+  const whole = paramsSchema(subject);
+  const shown = Object.entries(properties(whole)).filter(([key]) => only?.includes(key) ?? true);
+  const schema = { ...whole, properties: Object.fromEntries(shown) };
   const { members } = paramsInput(subject, entered);
   const inParams = mistakesAt(mistakes, 'params');
-  const placed = ['nodes', 'params', ...(blueprint.peers ? [] : ['count'])];
+  const placed = only ? ['params'] : ['nodes', 'params', ...(blueprint.peers ? [] : ['count'])];
   const others = [
     mistakeText(mistakes, placed),
     mistakeText(inParams, Object.keys(properties(schema))),
@@ -45,13 +47,15 @@ export function ServiceFields({
           autocomplete="off"
         />
       )}
-      <NodePicker
-        value={entered.nodes ?? service?.nodes ?? 'all'}
-        needsNames={blueprint.peers !== undefined}
-        error={mistakeText(mistakesAt(mistakes, 'nodes'))}
-        onChange={(nodes) => onChange({ ...entered, nodes })}
-      />
-      {blueprint.peers === undefined && (
+      {!only && (
+        <NodePicker
+          value={entered.nodes ?? service?.nodes ?? 'all'}
+          needsNames={blueprint.peers !== undefined}
+          error={mistakeText(mistakesAt(mistakes, 'nodes'))}
+          onChange={(nodes) => onChange({ ...entered, nodes })}
+        />
+      )}
+      {!only && blueprint.peers === undefined && (
         <Field
           label="Instances"
           value={entered.count ?? String(service?.count ?? '')}

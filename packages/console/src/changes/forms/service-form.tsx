@@ -4,6 +4,7 @@ import type { JSX, RefObject } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../../data/api/api-error.js';
 import { call } from '../../data/api/operations.js';
+import { editBase } from '../../data/lib/edit-base.js';
 import { count, sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
@@ -118,7 +119,7 @@ function Editing({ subject, base, reload, entered, tried, onChange, onReview }: 
         : [{ op: 'remove', path: ['services', tried] } as const];
     return call(
       'spec.edit',
-      { edits: [...renamed, ...edits], basedOn: base.basedOn, check: true, ...assumedSecrets(newSecrets) },
+      { edits: [...renamed, ...edits], ...editBase(base), check: true, ...assumedSecrets(newSecrets) },
       signal,
     );
   };

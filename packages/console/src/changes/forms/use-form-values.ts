@@ -18,9 +18,9 @@ export interface FormState {
 
 /** Keeps what the user has entered, until it `isDone`. When the subject gets a newer revision, that is merged into it. */
 export function useFormValues(subject: Subject, name: string, isDone: boolean): FormState {
-  const { service, reference } = subject;
+  const { service, reference, only = [] } = subject;
   const [draft, setDraft, restored] = useDraft(
-    service === undefined ? `blueprint ${reference}` : `service ${name}`,
+    service === undefined ? `blueprint ${reference}` : ['service', name, ...only].join(' '),
     () => serviceDraft(service, initialValues(subject, name)),
     { isDone, withoutSecrets: (whole) => withoutSecretParams(subject, whole) },
   );

@@ -5,6 +5,7 @@ import { listed } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { editBase } from '../../data/lib/edit-base.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { useRequest } from '../../data/lib/use-request.js';
@@ -84,7 +85,7 @@ export function RecipeQuestions(props: RecipeQuestionsProps): JSX.Element {
   const { edits, passwords, mistakes } = evaluated;
   const change = {
     edits: [...undo, ...edits],
-    basedOn: base.basedOn,
+    ...editBase(base),
     check: true,
     ...assumedSecrets(passwords),
   };

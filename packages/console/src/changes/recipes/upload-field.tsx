@@ -48,14 +48,24 @@ interface UploadFieldProps {
   readonly hint: string;
   readonly error: string | undefined;
   readonly service: string;
+  /** Names the unfinished upload among the drafts. */
+  readonly draftKey?: string;
   readonly value: Uploaded | undefined;
   readonly onChange: (value: Uploaded | undefined) => void;
 }
 
 /** Uploads a file as soon as it is chosen, so that a draft only needs its checksum. */
-export function UploadField({ label, hint, error, service, value, onChange }: UploadFieldProps): JSX.Element {
+export function UploadField({
+  label,
+  hint,
+  error,
+  service,
+  draftKey = 'recipe upload',
+  value,
+  onChange,
+}: UploadFieldProps): JSX.Element {
   // As a draft, an unfinished upload continues after a link, and a reload asks first.
-  const [content, setContent] = useDraft<File | null>('recipe upload', () => null, {
+  const [content, setContent] = useDraft<File | null>(draftKey, () => null, {
     withoutSecrets: () => null,
   });
   const [progress, setProgress] = useState({ verb: 'Read', done: 0 });

@@ -7,6 +7,7 @@ import { fieldText } from '../../changes/forms/mistakes.js';
 import { EditError, useFocusOnMistake } from '../../changes/forms/service-form.js';
 import { ApiError } from '../../data/api/api-error.js';
 import { call } from '../../data/api/operations.js';
+import type { EditBase } from '../../data/lib/edit-base.js';
 import { sentence } from '../../data/lib/format.js';
 import { useRequest } from '../../data/lib/use-request.js';
 import { DialogActions } from '../../ui/dialog.js';
@@ -20,7 +21,7 @@ export interface BalancerContext {
   readonly spec: Spec;
   /** Without overrides. */
   readonly params: WrittenParams;
-  readonly basedOn: number;
+  readonly base: EditBase;
   /** Loads the newest spec. What the user has entered stays. */
   readonly reload: () => void;
   readonly isReloading: boolean;
@@ -63,7 +64,9 @@ export function RouteChange({ context, host, edit, accept, children }: RouteChan
   if (reviewed !== undefined)
     return <ChangeReview {...reviewed} accept={accept} onBack={back} onApplied={setRevision} />;
   // The key clears a conflict when the newest revision arrives.
-  return <Fields key={context.basedOn} {...{ context, edit, children }} onReview={setReviewed} />;
+  return (
+    <Fields key={JSON.stringify(context.base)} {...{ context, edit, children }} onReview={setReviewed} />
+  );
 }
 
 interface Prepared {
@@ -73,14 +76,14 @@ interface Prepared {
   readonly weakenedRules: readonly string[];
 }
 
-async function prepare({ service, spec, basedOn }: BalancerContext, edit: Edit): Promise<Prepared> {
+async function prepare({ service, spec, base }: BalancerContext, edit: Edit): Promise<Prepared> {
   const written = spec.services[service];
   if (written === undefined) throw refusal(`The service ${service} is no longer in the spec`);
   const editor = new BalancerEditor(service, written);
   const reason = edit(editor).slice(0, 200);
   const { newSecrets, warnings, weakenedRules } = editor;
   const edits = editor.edits();
-  const edited = await call('spec.edit', { edits, basedOn, check: true, newSecrets });
+  const edited = await call('spec.edit', { edits, ...base, check: true, newSecrets });
   const { problems = [] } = edited;
   if (problems.length > 0)
     throw new ApiError({ code: 'invalid_input', message: 'The spec has mistakes', problems });

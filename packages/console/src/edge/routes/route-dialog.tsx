@@ -1,6 +1,7 @@
 import type { CertificateView, ListedRoute, RouteList } from '@shoal/common';
 import type { JSX } from 'preact';
 import { call } from '../../data/api/operations.js';
+import { editBase } from '../../data/lib/edit-base.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { Dialog } from '../../ui/dialog.js';
 import { QueryResult } from '../../ui/query-result.js';
@@ -39,14 +40,14 @@ export function RouteDialog({ service, list, certificates, task, onClose }: Rout
   return (
     <Dialog title={title} onClose={onClose}>
       <QueryResult query={query} what="the form">
-        {({ content: spec, basedOn }) => {
+        {({ content: spec, ...loaded }) => {
           const params = spec.services[service]?.params ?? {};
           const context = {
             service,
             list,
             spec,
             params,
-            basedOn,
+            base: editBase(loaded),
             reload: query.reload,
             isReloading: query.loading,
             onClose,

@@ -1,27 +1,42 @@
-import type { RevisionView, ServiceView } from '@shoal/common';
+import type { ReleaseView, RolloutView, ServiceView } from '@shoal/common';
 import type { JSX } from 'preact';
+import { cluster } from '../../data/state/cluster.js';
 import { blueprintPath, nodePath } from '../../data/state/router.js';
+import { useStore } from '../../data/state/store.js';
 import { CopyButton } from '../../ui/copy-button.js';
 import { type Fact, FactList } from '../../ui/fact-list.js';
 import { Link } from '../../ui/link.js';
 import { Section } from '../../ui/page.js';
+import { progressWords } from '../../ui/rollout-progress.js';
+import { RolloutBadge } from '../../ui/status.js';
 import { Time } from '../../ui/text.js';
 
 const mostAddresses = 3;
 
 interface AboutServiceProps {
   readonly service: ServiceView;
-  /** The revision that changed it last. */
-  readonly last: RevisionView | undefined;
+  /** Its last release that succeeded. */
+  readonly current: ReleaseView | undefined;
 }
 
-/** What a service is: its addresses, blueprint, primary and last change. */
-export function AboutService({ service, last }: AboutServiceProps): JSX.Element {
-  const { addresses = [], blueprint, nodes } = service;
+/** What a service is: its release, addresses, blueprint and primary. */
+export function AboutService({ service, current }: AboutServiceProps): JSX.Element {
+  const { addresses = [], publicAddresses = [], blueprint, nodes } = service;
   const [name, version] = blueprint.split('@');
   const primary = nodes.find((member) => member.primary)?.node;
+  const unsettled = useStore(cluster, (state) => state.status?.rollouts) ?? [];
+  const rollouts = unsettled.filter(({ services }) => services?.includes(service.name));
   const facts: Fact[] = [];
-  if (addresses.length > 0) facts.push(['addresses', <Addresses key="addresses" addresses={addresses} />]);
+  if (current !== undefined) facts.push(['release', <Release key="release" release={current} />]);
+  if (rollouts.length > 0)
+    facts.push(['rollout', rollouts.map((one) => <Rollout key={one.revision} rollout={one} />)]);
+  const isPublic = publicAddresses.length > 0;
+  if (isPublic) facts.push(['address', <Addresses key="public" addresses={publicAddresses} />]);
+  if (addresses.length > 0)
+    facts.push([
+      isPublic ? 'on its nodes' : 'addresses',
+      <Addresses key="addresses" addresses={addresses} />,
+    ]);
   facts.push([
     'blueprint',
     <>
@@ -36,19 +51,38 @@ export function AboutService({ service, last }: AboutServiceProps): JSX.Element 
         {primary}
       </Link>,
     ]);
-  if (last !== undefined) {
-    facts.push([
-      'last change',
-      <>
-        <Link to={`/revisions/${last.number}`}>revision {last.number}</Link> by {last.author},{' '}
-        <Time at={last.createdAt} />
-      </>,
-    ]);
-  }
   return (
     <Section title="About" class="about-service">
       <FactList facts={facts} />
     </Section>
+  );
+}
+
+function Release({
+  release: { source, revision, author, createdAt },
+}: {
+  release: ReleaseView;
+}): JSX.Element {
+  return (
+    <>
+      {source !== '' && (
+        <div>
+          <strong>{source}</strong>
+        </div>
+      )}
+      <Link to={`/revisions/${revision}`}>revision {revision}</Link> by {author}, <Time at={createdAt} />
+    </>
+  );
+}
+
+/** Some nodes may run this one instead of the release. */
+function Rollout({ rollout }: { rollout: RolloutView }): JSX.Element {
+  return (
+    <div>
+      <Link to={`/rollouts/${rollout.revision}`}>revision {rollout.revision}</Link>{' '}
+      <RolloutBadge status={rollout.status} rollout={rollout} />{' '}
+      <span class="muted">{progressWords(rollout)}</span>
+    </div>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../../data/api/operations.js';
+import { editBase, planBase } from '../../data/lib/edit-base.js';
 import { sentence } from '../../data/lib/format.js';
 import { useQuery } from '../../data/lib/use-query.js';
 import { may } from '../../data/state/roles.js';
@@ -33,7 +34,7 @@ function RemoveDialog({ service, onClose }: { service: string; onClose: () => vo
         { edits: [{ op: 'remove', path: ['services', service] }] },
         signal,
       );
-      const plan = await call('spec.plan', { spec: edited.spec }, signal);
+      const plan = await call('spec.plan', { spec: edited.spec, ...planBase(edited) }, signal);
       const losses = (plan.losses ?? []).map(({ text }) => text);
       return { ...edited, effects: [...new Set([...losses, ...edited.warnings, ...plan.warnings])] };
     },
@@ -41,8 +42,8 @@ function RemoveDialog({ service, onClose }: { service: string; onClose: () => vo
   );
   const remove = async () => {
     if (query.data === undefined) return;
-    const { spec, basedOn } = query.data;
-    const { revision } = await call('spec.apply', { spec, basedOn, confirmed: true });
+    const { spec } = query.data;
+    const { revision } = await call('spec.apply', { spec, ...editBase(query.data), confirmed: true });
     navigate(`/rollouts/${revision}`);
   };
   return (

@@ -118,13 +118,14 @@ function rolloutParts(
   scope: ResolvedScope,
 ): Pick<CoreOperationDeps, 'rollouts' | 'driver' | 'canary' | 'status' | 'events'> {
   const check = scopes.checkRollout.bind(scopes, scope.caller);
-  // A stream sends a rollout again for each of its nodes, so the last answer is kept.
-  let judged = { revision: 0, mayAct: false };
+  // A stream sends a rollout again for each of its nodes, so the answer is kept while it accepts requests.
+  const judged = new Map<number, boolean>();
   const show = async (rollout: RolloutView): Promise<RolloutView> => {
-    const { revision, possible } = rollout;
-    if (possible.length === 0) return scopedRollout(rollout, scope, false);
-    if (judged.revision !== revision) judged = { revision, mayAct: await isPermitted(check(rollout)) };
-    return scopedRollout(rollout, scope, judged.mayAct);
+    const { revision, possible, nodes } = rollout;
+    const mayAct = possible.length > 0 && (judged.get(revision) ?? (await isPermitted(check(rollout))));
+    if (possible.length > 0 && nodes.length > 0) judged.set(revision, mayAct);
+    else judged.delete(revision);
+    return scopedRollout(rollout, scope, mayAct);
   };
   return {
     rollouts: {
