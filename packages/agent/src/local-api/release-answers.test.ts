@@ -40,6 +40,7 @@ async function scene(t: Test, balancer: Balancer, network: string, count: number
       if (!['any', 'shop'].includes(headers.host ?? '')) response.writeHead(400);
       else if (method === 'HEAD' && url.startsWith('/get/')) response.writeHead(405);
       else if (!has) response.writeHead(url.startsWith('/spa/') ? 200 : 404, { 'content-type': 'text/html' });
+      if (number === 1 && url.startsWith('/slow/')) await pause(120);
       response.end(body);
     };
     const [plain, secure] = [createServer(answer), createSecureServer({ key: pem, cert: pem }, answer)];
@@ -168,6 +169,7 @@ for (const [index, balancer] of balancers.entries()) {
     await gossip([instance(1), instance(2, 'draining', 'shop')]);
     t.same(await answers('/old.js', 5), ['200 old /old.js'], 'the last old instance serves its own assets');
     t.same(await answers('/both.js', 5), ['200 new /both.js'], 'and no others');
+    t.match(await edge.ask('http://shop/slow/both.js'), { body: /^new/ }, 'even if it answers first');
     await gossip([instance(1), instance(2, undefined, 'shop')], true);
     seen.length = 0;
     t.same(await answers('/old.js'), ['404 new /old.js']);

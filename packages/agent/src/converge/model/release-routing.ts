@@ -15,6 +15,8 @@ export type AskLevels = Readonly<Record<string, number>>;
 export interface VersionGroup {
   readonly id: string;
   readonly instances: readonly Instance[];
+  /** It is being drained, so it only gets the assets that no other has. */
+  readonly isLeaving: boolean;
 }
 
 /** An agent that is offline can't end its phase. */
@@ -56,7 +58,11 @@ export function assetSources(members: readonly Instance[], service: string, port
     group.push(one);
     groups.set(id, group);
   }
-  return [...groups].map(([id, instances]) => ({ id, instances }));
+  return [...groups].map(([id, instances]) => ({
+    id,
+    instances,
+    isLeaving: instances.every((one) => leaving.includes(one)),
+  }));
 }
 
 function versionId({ tags }: Instance, service: string): string {

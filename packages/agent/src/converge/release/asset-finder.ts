@@ -25,7 +25,7 @@ interface Finding {
 
 /** Load balancers wait two seconds, which must be enough for two instances. */
 const answerMs = 700;
-/** Once the asset is found, how long the other versions have to answer, in milliseconds. */
+/** Once the asset is found in the pool, how long the other versions have to answer, in milliseconds. */
 const stragglerMs = 50;
 /** How long a finding is used, in milliseconds. Its instance may fail meanwhile. */
 const cacheMs = 1000;
@@ -40,7 +40,7 @@ export class AssetFinder {
   /** Undefined if the load balancer should choose as usual: all versions have the asset, or none. */
   async find(asset: AssetRequest, groups: readonly VersionGroup[]): Promise<Address | undefined> {
     if (groups.length < 2) return undefined;
-    const findings = await collect(groups.slice(0, mostVersions).map((group) => this.#cached(asset, group)));
+    const findings = await collect(groups.slice(0, mostVersions), (group) => this.#cached(asset, group));
     if (new Set(findings.map((one) => one?.outcome)).size === 1) return undefined;
     const first = (outcome: Outcome) => findings.find((one) => one?.outcome === outcome)?.address;
     return first('found') ?? first('slow');
@@ -57,13 +57,17 @@ export class AssetFinder {
 }
 
 /** The findings in their order, with gaps for stragglers. */
-function collect(pending: readonly Promise<Finding | undefined>[]): Promise<(Finding | undefined)[]> {
+function collect(
+  groups: readonly VersionGroup[],
+  search: (group: VersionGroup) => Promise<Finding | undefined>,
+): Promise<(Finding | undefined)[]> {
   return new Promise((resolve) => {
-    const findings: (Finding | undefined)[] = pending.map(() => undefined);
+    const findings: (Finding | undefined)[] = groups.map(() => undefined);
     let timer: NodeJS.Timeout | undefined;
-    const noted = pending.map(async (finding, index) => {
-      findings[index] = await finding;
-      if (findings[index]?.outcome === 'found') timer ??= setTimeout(resolve, stragglerMs, findings);
+    const noted = groups.map(async (group, index) => {
+      findings[index] = await search(group);
+      if (findings[index]?.outcome === 'found' && !group.isLeaving)
+        timer ??= setTimeout(resolve, stragglerMs, findings);
     });
     void Promise.all(noted).then(() => {
       clearTimeout(timer);
