@@ -139,7 +139,9 @@ async function rollBack(failure: Failure, failed: AttemptContext, deps: Conclude
   if (failure.superseded === true) progress.event('', supersededStep, 'output', failure.message);
   if (isRelease) await keepMigrated(failure, attempt, deps.rendering);
   await keepOutAgain(attempt);
-  if (trigger === 'stop') await host.state.remember(setStopped(journal.begin.service ?? '', false));
+  const { service = '', wasStopped = false } = journal.begin;
+  if (trigger === 'stop' || (wasStopped && !journal.hasBegun(service)))
+    await host.state.remember(setStopped(service, wasStopped));
   const replaced = isUpdate
     ? undefined
     : unlessFor(host.state.current.running?.hash, failed.signals.superseded);

@@ -2,4 +2,4 @@ import { testFaults } from '../testing/simulation/test-faults.test.support.js';
 
 // The moments between those of engine-faults.test.ts, above all each write to a journal or to the state.
 
-await testFaults({ 'newer manifest': ['record', 'file'], crash: ['record', 'command'] });
+await testFaults({ failure: ['record'], 'newer manifest': ['record', 'file'], crash: ['record', 'command'] });

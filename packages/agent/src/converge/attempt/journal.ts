@@ -33,6 +33,8 @@ export interface AttemptBegin {
   readonly purpose: Purpose;
   /** Absent: it follows from the other fields. */
   readonly trigger?: Trigger;
+  /** For a start or a stop: an operator had stopped the service before. */
+  readonly wasStopped?: boolean;
   /** The service whose worker runs the attempt. Absent for revisions, and in files before version 0.4. */
   readonly service?: string;
   /** The steps to repair, by service; only for repairs. */

@@ -62,7 +62,7 @@ export class ServiceCommands {
     const asked =
       command === 'restart' || command === 'reload'
         ? { asked: { service, command, ...(helpers && { helpers }) } }
-        : { trigger: command };
+        : { trigger: command, wasStopped: isStopped(service, host.state.current) };
     const drifted = { [service]: [] };
     return attempts.begin(
       { purpose: 'repair', service, ...running, manifest, drifted, ...asked },
