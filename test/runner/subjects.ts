@@ -436,6 +436,10 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('requests/requests-open. requests/requests-drain. containers/containers-drain.')],
   ),
+  subject(
+    [agent('converge/attempt/ converge/loop/ converge/workers/ converge/model/'), lab('engine/')],
+    [lab('engine/')],
+  ),
   subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(

@@ -124,7 +124,8 @@ async function interrupt(t: Test, moment: Moment, replaceAgent: () => Promise<vo
   t.equal(found.stdout, inForce.repeat(4), 'files and processes agree');
   await hasPool(2);
   await succeeds(`! ls -A /srv | grep -E 'shoal-|bad${fails ? `|${word}` : ''}'`);
-  await waitFor('both nodes', async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === 2);
+  if (fails) t.match(stdout + stderr, /judge.*false exited with 1/, 'for its own reason');
+  else await waitFor('both nodes', async () => (await cluster.ask<StatusView>('status')).nodes['ok'] === 2);
 }
 
 t.test('0.3.0 sets it up', { bail: true }, async (t) => {
