@@ -45,9 +45,11 @@ export function requestWords({ what, by, at }: RolloutRequestView): string {
 }
 
 /** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
-export function restoreCommand({ isPartial, policy, services = [] }: RolloutState, revision: number): string {
+export function restoreCommand({ isPartial, policy, from, migrated = [], services = [] }: RolloutState, revision: number): string {
   const names = policy.only ?? (isPartial ? services : []);
-  return `shoal revision restore ${revision}${names.map((name) => ` --service ${name}`).join('')}`;
+  const flags = names.map((name) => ` --service ${name}`).join('');
+  const passes = flags !== '' && revision === from && migrated.length > 0;
+  return `shoal revision restore ${revision}${flags}${passes ? ' --past-migrations' : ''}`;
 }
 
 function refuse(state: RolloutState, cause: ErrorReason, why: string, hint: string): ShoalError {
