@@ -64,10 +64,13 @@ t.test('the timeline reports the end of a rollout that a later one has passed', 
   await until('the end of revision 2', () => hasEnded(2));
 });
 
-t.test('a purge only waits for the rollout that removes its service', async (t) => {
-  const { controller, servicePurge } = await scene(t);
+t.test('a purge waits for the rollouts that could bring its service back', async (t) => {
+  const { controller, servicePurge, driver } = await scene(t);
   await apply(controller, specOf('w2', 'rollout: { strategy: canary }'));
   await awaitsPromotion(controller, 3);
+  await t.rejects(servicePurge.list({ name: 'old', nodes: [] }), /Revision 2 is being rolled out/);
+  await driver.request({ what: 'promote', revision: 2 }, admin);
+  await ended(controller, 2);
   await t.rejects(servicePurge.list({ name: 'api', nodes: [] }), /Revision 3 is being rolled out/);
   await t.resolves(servicePurge.list({ name: 'old', nodes: [] }));
 });

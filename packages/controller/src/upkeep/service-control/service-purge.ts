@@ -63,8 +63,8 @@ export class ServicePurge {
       throw new ShoalError('service-purge-blocked', `The spec still has ${name} on ${listed(users, 5)}`, {
         hint: 'Remove it from the spec first, or name the nodes that no longer run it.',
       });
-    // A rollback would start the service again, without its data.
-    const busy = rollouts.running.find((one) => one.services?.includes(name));
+    // A rollback would start the service again, without its data. That of a whole spec can bring back any service.
+    const busy = rollouts.running.find((one) => !one.isPartial || one.services?.includes(name));
     if (busy !== undefined)
       throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
         hint: 'Wait for it: shoal rollout watch',
