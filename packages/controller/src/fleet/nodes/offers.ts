@@ -96,13 +96,19 @@ export class Offers {
       measured,
       isOutstanding(entry),
     );
-    if (!decision.offer) return;
-    const what = { hash, revision, attempt, retryFailed: decision.retryFailed };
-    const isSent = session.offer(what, () => ({
-      secrets: this.sealed(session, manifest),
-      ...(target && this.#gates(manifest, target, usesParts)),
-      ...this.#documentFor(entry, session, desired, next),
-    }));
+    // Until it has an offer without parts, the agent gossips that its revision doesn't describe all of its services.
+    const endsParts = session.wasOfferedParts && !usesParts;
+    if (!decision.offer && !endsParts) return;
+    const what = { hash, revision, attempt, retryFailed: decision.offer && decision.retryFailed };
+    const isSent = session.offer(
+      what,
+      () => ({
+        secrets: this.sealed(session, manifest),
+        ...(target && this.#gates(manifest, target, usesParts)),
+        ...this.#documentFor(entry, session, desired, next),
+      }),
+      usesParts,
+    );
     if (isSent) this.#deps.logger.info({ node: record.name, ...what }, 'manifest offered');
   }
 

@@ -40,6 +40,7 @@ export class Session {
   #awaitsFull = false;
   #offered = '';
   #offeredAttempt = 0;
+  #wasOfferedParts = false;
   #lastEvent: StepEvent__Output | undefined;
 
   /**
@@ -139,6 +140,11 @@ export class Session {
     return this.#offeredAttempt;
   }
 
+  /** Whether that offer had parts. */
+  get wasOfferedParts(): boolean {
+    return this.#wasOfferedParts;
+  }
+
   /**
    * Offers a manifest unless the last offer on this connection was the same. `make` is only called if it is
    * sent. Returns whether it was.
@@ -146,12 +152,14 @@ export class Session {
   offer(
     what: { hash: string; revision: number; attempt: number; retryFailed: boolean },
     make: () => Offer,
+    hasParts = false,
   ): boolean {
     // If an earlier attempt fails after this offer, the manifest is offered again with `retryFailed`.
-    const key = `${what.revision}/${what.hash}/${what.attempt}/${what.retryFailed}`;
+    const key = `${what.revision}/${what.hash}/${what.attempt}/${what.retryFailed}/${hasParts}`;
     if (key === this.#offered) return false;
     const offer = Object.assign(make(), what);
     this.#offered = key;
+    this.#wasOfferedParts = hasParts;
     this.#offeredAttempt = what.attempt;
     this.outbox.put({ offer });
     return true;
