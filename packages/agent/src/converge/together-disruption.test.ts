@@ -136,7 +136,7 @@ t.test(
     const brief = { settle: '50ms', quiet: '20ms', timeout: '100ms' };
     t.equal((await change(s, 3, [s.service('three', {}, brief)])).runningRevision, 3);
     t.match(
-      s.host.events.find(({ kind }) => kind === 'warning'),
+      s.host.events.findLast(({ kind }) => kind === 'warning'),
       { text: 'the drain is not verified: lb on edge still uses it' },
     );
   },
