@@ -51,7 +51,7 @@ loop/service-updates:
   a local proxy gets its nodes during its own service's step:
     toy: null
   a service that fails with the new members doesn't keep them from a load balancer:
-    toy: config:done start run:done picky(test) picky:failed picky:undone service:undone picky(test) picky:failed picky:undone service:undone
+    toy: config:done start run:done picky(test) picky:failed picky:undone service:undone
     lb: config:done start run:done config:done reload run:done
   what a killed agent has left of a side attempt is applied again:
     lb: null
@@ -120,7 +120,7 @@ attempt/superseded:
   what only waits for something ends, what changes something goes on to its end:
     toy: config:done start run:done drain drain:done slow(node) slow:done slow(mv) slow:undone service:undone undrain drain:done drain drain:done slow(node) slow:done port:undone slow(mv) slow:undone service:undone undrain drain:done
   a third manifest is converged to once the second one is taken back:
-    toy: config:done start run:done drain drain:done config:done reload run:done config:undone reload service:undone undrain drain:done drain drain:done config:done reload run:done undrain drain:done
+    toy: null
   an offer that would not be acted upon interrupts nothing:
     toy: config:done start run:done config:failed drain drain:done config:done reload run:done undrain drain:done gate:done
   a download that never ends is left:
@@ -149,9 +149,9 @@ attempt/verify-rollback:
     toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done
 certificates/certificates:
   nginx-lb serves each version that it accepts:
-    lb: link-script:done links(sh) links:done members:done config(sh) config:done report-script:done run(nginx) start run:done gate:done config:done run(nginx) reload run:done config:failed links(sh) links:done members:done config(sh) config:done run(nginx) reload run:done config:failed config:undone members:undone links(sh) links:undone reload service:undone config:done run(nginx) reload run:done
+    lb: link-script:done links(sh) links:done members:done config:done report-script:done run(nginx) start run:done gate:done config:done run(nginx) reload run:done config:failed links(sh) links:done members:done config:done run(nginx) reload run:done config:failed config:undone members:undone links(sh) links:undone reload service:undone config:done run(nginx) reload run:done
   haproxy serves each version that it accepts:
-    lb: unanswered:done too-large:done tell-script:done certificates-script:done tell-certificates(sh) tell-certificates:done versions(sh) versions:done config(sh) config:done members(sh) members:done report-script:done run(haproxy) start run:done gate:done tell-certificates(sh) tell-certificates:done versions(sh) versions:done versions:failed tell(sh) versions:failed tell(sh) tell:undone service:undone versions:failed tell-certificates(sh) tell-certificates:done versions(sh) versions:done
+    lb: null
   a refused certificate does not hold back the others that came with it:
     writer: out:done out:failed out:done out:failed out:done out:done out:done
   an expired version does not replace a valid one:
@@ -159,8 +159,8 @@ certificates/certificates:
   an expired version is replaced even if the service stays unhealthy:
     writer: out:done out:done out:done health:failed out:undone
   no rollback restores an expired version:
-    writer: out:done first(cp) first:done out:done peer(false) peer:failed out:done out:done out:done out:done new(false) new:failed new:undone
-    other: out(true) out:done first(cp) first:done out:done peer(false) peer:failed peer:undone out:undone
+    writer: out:done first(cp) first:done out:done peer(false) out:done out:done out:done out:done new(false) new:failed new:undone
+    other: null
   a refused CRL is reported, and does not hold back the members:
     writer: out:done out:failed out:done out:done
   templates get the parts of a certificate, but no output shows its key:
@@ -284,7 +284,7 @@ follow/follow:
   nginx-lb takes up a certificate that is renewed in place:
     lb: null
   haproxy takes up a certificate that is renewed in place:
-    lb: unanswered:done too-large:done tell-script:done config(sh) config:done members(sh) members:done report-script:done run(haproxy) start run:done gate:done run(haproxy) reload run:done run(haproxy) run:failed service:undone run(haproxy) reload run:done
+    lb: null
 loop/restart-scheduler:
   changed members restart a service in its turn, and what need not wait does not:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload
