@@ -121,6 +121,25 @@ t.test("a drain doesn't wait for a service that is behind with another pool", (t
   }),
 );
 
+t.test('a restart for members waits for the release of a service that uses it', (t) => {
+  const user = (version: string): ManifestService => ({
+    ...app(version),
+    params: { version, db: { host: 'db' } },
+    addresses: [{ path: ['db'], service: 'db', nodes: ['one'] }],
+  });
+  return simulate(t, [db('1'), user('1')], async (host, expect) => {
+    const hasRestarted = () => host.machine.units.get('db')?.conf === 'two';
+    host.hanging.add('drain app');
+    host.revise(db('1'), user('2'));
+    await host.pass(3000);
+    host.changePeers({ two: 'db:h,app:h,witness:h' });
+    await host.pass(30_000);
+    await expect('a database that still waits', () => !hasRestarted());
+    host.hanging.clear();
+    await expect('its restart', hasRestarted);
+  });
+});
+
 t.test('services that wait for their drain take no slot', (t) => {
   const names = ['a', 'b', 'c', 'd', 'e'];
   return simulate(t, [...names.map((name) => plain(name, '1')), app('1')], async (host, expect) => {

@@ -7,6 +7,7 @@ import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { neverSuperseded } from '../context/signals.js';
+import { guardsOf } from '../drain/guards.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -174,11 +175,26 @@ export class ServiceUpdates {
     const isUrgent = hasNewPrimary(service, host.state.current);
     if (restarts && !isUrgent && !this.#hasTurn(service)) return undefined;
     const isRescue = supply.services.replacesExpired(service.name, service.supplied);
-    if (restarts && !isUrgent && !isRescue && this.#restarting.size >= mostRestarts) return undefined;
+    if (restarts && !isUrgent && !isRescue && this.#mustWait(service)) return undefined;
     this.#scheduler.forget(service.name);
     if (isRescue) return 'certificate';
     if (isUrgent && service.drain?.handOver === undefined) return 'primary';
     return restarts ? 'members' : 'pool';
+  }
+
+  /** A restart for members can wait. It would fail the migration of a service that uses it, or reverse a hand-over. */
+  #mustWait({ name, drain }: RenderedService): boolean {
+    const { host, workers, attempts } = this.#options;
+    const { manifest, services } = host.state.current;
+    const users = manifest?.services.filter(({ addresses }) =>
+      addresses?.some(({ service }) => service === name),
+    );
+    const partners = [drain?.guards ?? [], guardsOf(name, services).map((guard) => guard.name)].flat();
+    return (
+      this.#restarting.size >= mostRestarts ||
+      partners.some((partner) => workers.of(partner).isReserved) ||
+      (users ?? []).some((user) => attempts.isInRevision(user.name))
+    );
   }
 
   #hasTurn({ name, drain, supplied }: RenderedService): boolean {

@@ -107,10 +107,11 @@ export async function checkDrain(
   backend: string,
   { service = '', hasSurge, port, isHeld }: DrainQuestion,
 ): Promise<DrainAnswer__Output> {
-  // A node that applies a revision, or drains this service itself, only reports its pools afterwards.
-  const canReport = ({ node }: PoolMembership): boolean => {
-    const { convergingHash, runningHash } = nodes.measured(node) ?? {};
-    return node !== backend && (!convergingHash || convergingHash === runningHash);
+  // A load balancer that a revision is changing, or whose node drains this service, only reports its pools afterwards.
+  const canReport = ({ node, balancer }: PoolMembership): boolean => {
+    const { convergingHash, runningHash, changes } = nodes.measured(node) ?? {};
+    const own = changes?.find(({ service }) => service === balancer);
+    return node !== backend && (own ? isSettled(own) : !convergingHash || convergingHash === runningHash);
   };
   const pooled = topologies.flatMap((topology) => topology.httpPools(service)).map((pool) => pool.port);
   const ports = port ? [port] : [...new Set(pooled)];
