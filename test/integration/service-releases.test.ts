@@ -5,6 +5,9 @@ import { ownNetwork } from '@shoal/common/testing/own-network';
 import t from 'tap';
 import { shoal, startDemo, temporaryDirectory } from '../demo.js';
 
+// With it, references aren't shortened.
+delete process.env['SHOAL_VERBOSE'];
+
 const spec = `cluster: demo
 rollout: { gate: { observe: 0s } }
 services:
@@ -40,7 +43,7 @@ t.test('one service is deployed and rolled back without the other', { skip: need
 
   const [short] = /\S+@sha256:\w{12}\b/.exec(await run('upload ls shop')) ?? [];
   await run(`service set shop upload=${short}`);
-  await run('rollout abort --service blog');
+  await run('rollout abort --service blog --follow');
   t.equal(await served(), 's2 s2 b1 b1');
   await run('undo --yes');
   t.equal(await served(), 's1 s1 b1 b1', "the last change is undone, and the aborted one doesn't return");

@@ -131,11 +131,9 @@ export class Commits {
     });
     const { decisions, places } = await this.#decide(input, content, actor);
     const decided = withDecisions({ ...content, secrets: versions }, decisions);
-    const { owned, only } = await this.#deps.resolver.ownership(
-      decided,
-      actor.scope,
-      input.only ?? input.subset?.services,
-    );
+    const { owned, only } = input.isCorrection
+      ? { owned: [], only: [] }
+      : await this.#deps.resolver.ownership(decided, actor.scope, input.only ?? input.subset?.services);
     await this.#deps.scopes.checkOwned(asWritten(decided), owned, actor);
     const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
     const { sent = input.spec } = input;

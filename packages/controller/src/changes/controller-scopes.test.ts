@@ -193,13 +193,28 @@ t.test("a load balancer can't make another team's service trust it", async (t) =
 });
 
 t.test("another team's rollout can't be completed, reverted or steered", async (t) => {
-  await world.rollOut(specChanging(dbB1), 'hold');
-  for (const spec of [specChanging(webB1), specChanging(webB1, dbB1)])
-    await t.rejects(applyAs(web, spec), { ...outside(/service db/), hint: /wait for its rollout/ });
+  const theirs = await world.rollOut(specChanging(dbB1), 'hold');
+  await t.rejects(applyAs(web, specChanging(webB1)), {
+    ...outside(/service db/),
+    hint: `revision show ${theirs}`,
+  });
   await t.rejects(call(web, 'rollout.abort', {}), outside(/rollout of revision \d+ affects service db/));
   t.same((await call(web, 'rollout.get', {})).possible, []);
   t.ok((await call(berlin, 'rollout.get', {})).possible.includes('pause'));
   t.equal((await call(berlin, 'rollout.pause', {})).status, 'paused');
+  const { revision } = await applyAs(web, specChanging(webB1, dbB1));
+  t.same((await call(web, 'rollout.get', { revision })).services, ['web']);
+  t.equal((await parts.rollouts.get(theirs)).status, 'paused');
+});
+
+t.test("a change at one location can't replace the service's rollout at another", async (t) => {
+  const { revision } = await applyAs(berlin, specChanging(webB1));
+  t.same((await parts.rollouts.get(revision)).services, ['web'], 'alone, it is rolled out');
+  await world.rollOut(specChanging(webP1), 'hold');
+  await t.rejects(applyAs(berlin, specChanging(webP1, webB1)), {
+    ...outside(/web on node p1/),
+    hint: /wait for its rollout/,
+  });
 });
 
 t.test("another team's failed change is neither shown nor applied again", async (t) => {

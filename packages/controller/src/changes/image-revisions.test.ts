@@ -121,7 +121,7 @@ t.test('an edit and an undo of one service move no tag of another', { skip }, as
       (agent('a').offers.at(-1)?.services ?? []).map(({ name, images }) => [name, images?.[image]?.digest]),
     );
   const service = `count: 1, ${params(image)}`;
-  const services = { shop: service, jobs: 'extends: shop', blog: service };
+  const services = { shop: service, jobs: 'blueprint: container, extends: shop', blog: service };
   await apply(controller, specWith(services));
   await settled(1);
   const second = await registry.push('web:stable', { content: 'second' });

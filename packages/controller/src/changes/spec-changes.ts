@@ -223,7 +223,7 @@ export class SpecChanges {
     const { spec, blueprints, secrets, images } = content;
     const audited = { operation: 'spec.restore', input: { services } };
     const change = { spec: text, file, reason, secrets, images, placement, audited, policy: { watch: '0s' } };
-    const flags = { only: [], isCorrection: true, confirmed: true, createsNothing: true } as const;
+    const flags = { isCorrection: true, confirmed: true, createsNothing: true } as const;
     return this.#deps.commits.commit({ ...change, ...flags }, spec, blueprints, byController);
   }
 

@@ -153,12 +153,15 @@ export class SpecResolver {
     only: readonly string[] | undefined,
   ): Promise<{ owned: readonly string[]; only: readonly string[] | undefined }> {
     const { rollouts } = this.#deps;
-    const all = await rollouts.ownership(content, only);
-    if (only !== undefined || scope === undefined) return { owned: all, only };
+    // An empty list would own nothing, not even what the content edits.
+    const withEdited = (names: readonly string[]) => rollouts.ownership(content, [...names, '']);
+    const all = await (only ? withEdited(only) : rollouts.ownership(content));
+    if (only !== undefined) return { owned: all, only: only.length > 0 ? only : all };
+    if (scope === undefined) return { owned: all, only };
     const foreign = this.foreign(asWritten(content), scope);
     const own = all.filter((name) => scopeListHas(scope.services, name) && !foreign.has(name));
-    const owned = own.length === all.length ? all : await rollouts.ownership(content, own);
-    return { owned, only: owned.length === all.length ? undefined : own };
+    const owned = own.length === all.length ? all : await withEdited(own);
+    return { owned, only: owned.length === all.length ? undefined : owned };
   }
 
   /** `images`, but with the current pins for services that reach beyond the author's scope. */
