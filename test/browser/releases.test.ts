@@ -117,10 +117,7 @@ test("an owner releases her services while another team's canary waits", {
     await confirm('Deploy', 6);
     await page.goto(`${url}/services/shop`);
     await page.getByRole('row', { name: /^6 current shop.tar.gz@.* wim / }).waitFor();
-    t.match(
-      await region(page, 'About').textContent(),
-      new RegExp(`revision 6 by wim.*address${shopUrl}`),
-    );
+    t.match(await region(page, 'About').textContent(), new RegExp(`revision 6 by wim.*address${shopUrl}`));
     t.equal(await textAt(shopUrl), 'two');
     await checkLooks(t, page, 'release-history');
   });
