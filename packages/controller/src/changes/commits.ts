@@ -205,6 +205,7 @@ export class Commits {
       ...(isUndo && { isUndo, watchMs: 0 }),
       ...(isUrgent && { isUrgent }),
       ...(only && { only }),
+      ...(input.isCorrection && { isCorrection: input.isCorrection }),
     };
     const rollout = beginRollout({ revision, from: active, at, policy });
     const summary = summarizeRevision(await this.#withSpec(wanted), { ...record, spec });

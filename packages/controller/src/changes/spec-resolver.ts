@@ -153,14 +153,11 @@ export class SpecResolver {
     only: readonly string[] | undefined,
   ): Promise<{ owned: readonly string[]; only: readonly string[] | undefined }> {
     const { rollouts } = this.#deps;
-    // An empty list would own nothing, not even what the content edits.
-    const withEdited = (names: readonly string[]) => rollouts.ownership(content, [...names, '']);
-    const all = await (only ? withEdited(only) : rollouts.ownership(content));
-    if (only !== undefined) return { owned: all, only: only.length > 0 ? only : all };
-    if (scope === undefined) return { owned: all, only };
+    const all = await rollouts.ownership(content, only);
+    if (only !== undefined || scope === undefined) return { owned: all, only };
     const foreign = this.foreign(asWritten(content), scope);
     const own = all.filter((name) => scopeListHas(scope.services, name) && !foreign.has(name));
-    const owned = own.length === all.length ? all : await withEdited(own);
+    const owned = own.length === all.length ? all : await rollouts.ownership(content, own);
     return { owned, only: owned.length === all.length ? undefined : owned };
   }
 

@@ -20,11 +20,7 @@ t.test('a short spec that expands beyond the limit is refused, but opens if it i
     'own overrides': `${app(large)}  b: { extends: a, ${layers} }`,
     'inherited overrides': `${app(layers)}  b: { extends: a, ${large} }`,
   })) {
-    await t.rejects(
-      planner.plan({ spec, file: 'f', onNodes: false }, admin),
-      /"extends" filled in/,
-      name,
-    );
+    await t.rejects(planner.plan({ spec, file: 'f', onNodes: false }, admin), /"extends" filled in/, name);
     t.doesNotThrow(() => parseSpec(spec, 'f'));
   }
 });

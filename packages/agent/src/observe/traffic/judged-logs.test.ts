@@ -46,7 +46,10 @@ function windows(before: Lines, after: Lines, seconds = 16): [TrafficWindow, Tra
 
 function verdict([before, after]: [TrafficWindow, TrafficWindow], policy: GatePolicy = {}): string {
   const rules = gateRules({ changedAnswers: 'stop', brokenAnswers: 'stop', ...policy }, true);
-  return Object.values(judge(before, after, rules)).join(': ');
+  const judgment = judge(before, after, rules);
+  return judgment.verdict === 'fail'
+    ? `fail: ${judgment.failure.message}`
+    : Object.values(judgment).join(': ');
 }
 
 const gaveUp = { status: 499, duration: 1, contentType: '', completed: '' };

@@ -109,7 +109,15 @@ test('a deploy that fails prints the diff and output of that step only', async (
 test('a deploy ends with its evidence, its addresses and how to undo it alone', async (t) => {
   const evidence = [{ service: 'web', verified: true, text: 'GET / 200' }];
   const nodes = ['a', 'b'].map((node) => ({ node, failure: null, evidence }));
-  const rollout = { revision: 2, from: 1, message: '', startedAt: 0, endedAt: 1500, nodes };
+  const rollout = {
+    revision: 2,
+    from: 1,
+    message: '',
+    startedAt: 0,
+    endedAt: 1500,
+    nodes,
+    services: ['web'],
+  };
   const web = { name: 'web', addresses: ['http://a:81'], publicAddresses: ['https://web.example'] };
   const deploy = { service: 'web', withSpec: false };
   t.strictSame(briefRolloutText(rollout as unknown as RolloutView, [web], palette({}), deploy).split('\n'), [

@@ -116,11 +116,13 @@ export function briefRolloutText(
   ];
   const at = (words: string, addresses: readonly string[] = []) =>
     addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}\n`;
+  // A controller before version 0.4 names no services, and can't undo one alone.
+  const isAlone = deploy?.withSpec === false && rollout.services !== undefined;
   const deployed = services.find(({ name }) => name === deploy?.service);
   return [
     ...(nodes.some(({ failure }) => failure !== null) ? [rolloutText(rollout, paint)] : summary),
     at(`Visitors reach ${deployed?.name}`, deployed?.publicAddresses),
     ...services.map(({ name, addresses }) => at(`${name} is`, addresses)),
-    from === 0 ? '' : `To undo it: shoal undo${deploy?.withSpec === false ? ` ${deploy.service}` : ''}\n`,
+    from === 0 ? '' : `To undo it: shoal undo${isAlone ? ` ${deploy.service}` : ''}\n`,
   ].join('');
 }

@@ -170,7 +170,7 @@ export class InstanceMover {
     const { active } = rollouts.head;
     const isForeign = active !== this.#active && !this.#awaited.has(active);
     // An operator may have fixed the cause, but a correction of the spec changes no node.
-    if (isForeign && (await rollouts.read(active))?.policy.only?.length !== 0) this.#retries.reset();
+    if (isForeign && !(await rollouts.read(active))?.policy.isCorrection) this.#retries.reset();
     this.#active = active;
     for (const [revision, moves] of this.#awaited) {
       const state = await rollouts.read(revision);

@@ -22,6 +22,7 @@ export async function placeRollout(
   { head, current, changes }: RolloutSet & { readonly changes: ServiceChanges },
   { targets, manifests, limit = 1 }: ServiceChangesDeps & { readonly limit?: number },
 ): Promise<{ readonly state: RolloutState; readonly replaces: readonly RolloutState[] }> {
+  if (begun.policy.isCorrection) return { state: { ...begun, services: [], isPartial: true }, replaces: [] };
   const running = current.filter(({ status }) => !isRolloutEnded(status));
   const { services, isWhole } = await changes.ownership(content, begun.policy.only);
   const contents = head.active === 0 ? [content] : [content, await manifests.content(head.active)];
@@ -40,7 +41,7 @@ export async function placeRollout(
     (bad ?? head.active) === head.active &&
     !targets.hasExceptions &&
     running.every((one) => covers(owning, one));
-  if (isAlone && begun.policy.only?.length !== 0) return { state: owning, replaces: running };
+  if (isAlone) return { state: owning, replaces: running };
 
   const state = {
     ...owning,

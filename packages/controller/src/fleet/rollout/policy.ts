@@ -34,6 +34,8 @@ export interface Policy {
   readonly only?: readonly string[];
   /** It waits neither for the limit of rollouts, nor for services that it needs or that need it. */
   readonly isUrgent?: true;
+  /** It only takes a failed change out of the spec's text, and owns no service. */
+  readonly isCorrection?: true;
 }
 
 /** Fills in the defaults of a spec's `rollout` section. */

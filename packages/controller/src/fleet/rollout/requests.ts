@@ -45,8 +45,11 @@ export function requestWords({ what, by, at }: RolloutRequestView): string {
 }
 
 /** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
-export function restoreCommand({ isPartial, policy, from, migrated = [], services = [] }: RolloutState, revision: number): string {
-  const names = policy.only ?? (isPartial ? services : []);
+export function restoreCommand(
+  { isPartial, policy, from, migrated = [], services = [] }: RolloutState,
+  revision: number,
+): string {
+  const names = isPartial || policy.only ? services : [];
   const flags = names.map((name) => ` --service ${name}`).join('');
   const passes = flags !== '' && revision === from && migrated.length > 0;
   return `shoal revision restore ${revision}${flags}${passes ? ' --past-migrations' : ''}`;

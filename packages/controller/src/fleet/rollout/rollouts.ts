@@ -120,7 +120,7 @@ export class Rollouts {
 
   /** For fields and commands that know only one rollout. A correction of the spec doesn't hide the failure before it. */
   get shown(): RolloutState | undefined {
-    const all = this.current.filter(({ policy }) => policy.only?.length !== 0);
+    const all = this.current.filter(({ policy }) => !policy.isCorrection);
     const running = all.filter(({ status }) => !isRolloutEnded(status));
     return running.findLast(({ queued }) => !queued) ?? running.at(-1) ?? all.at(-1) ?? this.newest;
   }
@@ -208,7 +208,7 @@ export class Rollouts {
     together: Pick<Transition, 'writes' | 'compare' | 'committed'>,
   ): Promise<void> {
     const { state, replaces } = await placeRollout(begun, content, this, this.#deps);
-    if (state.policy.only?.length !== 0) this.#deps.checkStart?.(state);
+    if (!state.policy.isCorrection) this.#deps.checkStart?.(state);
     const compare = [...(together.compare ?? []), { key: keys.head, modRevision: head.modRevision }];
     if (
       !(await this.#store({ ...together, compare, ...withRollout(this, state, replaces, begun.startedAt) }))

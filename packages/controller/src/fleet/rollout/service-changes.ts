@@ -58,7 +58,7 @@ export class ServiceChanges {
     const all = [...new Set([...(await this.#changed(next)), ...(await this.leftovers())])].sort();
     let services = all;
     if (only !== undefined) {
-      const edited = only.length === 0 ? new Set() : await this.#differing(wantedAmong(this.#rollouts), next);
+      const edited = await this.#differing(wantedAmong(this.#rollouts), next);
       services = all.filter((name) => only.includes(name) || edited.has(name));
     } else if (all.length === 0) {
       // It asks for what the rollbacks lead to, so it ends when they have.

@@ -13,8 +13,8 @@ t.test("a worker that must not run its application's migration waits until that 
       of: (service: string) => (service === 'shop' ? runs : []),
     },
     nodes: { place: () => ({}) },
-    targets: { get: () => ({ revision: 2 }) },
-    manifests: { at: () => ({ manifest: { services: [{ name: 'worker', tasks }] } }) },
+    targets: { get: () => ({ revision: 2 }), exceptionsOf: () => undefined },
+    manifests: { mixed: () => ({ manifest: { services: [{ name: 'worker', tasks }] } }) },
     turnSince: () => 0,
     now: () => 0,
   } as unknown as TaskReportsDeps);

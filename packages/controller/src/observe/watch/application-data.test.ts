@@ -54,6 +54,8 @@ function obstacle(shop: (revision: number) => object, { others, onB, isOld, unco
       measured: () => null,
     },
     manifests: { at },
+    rollouts: {},
+    changed: new Set(Object.keys(content(2).spec.services)),
     old: new Topology(content(1)),
     topology: new Topology(content(2)),
     restoresApplications: !isOld,

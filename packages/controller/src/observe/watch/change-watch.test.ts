@@ -24,6 +24,7 @@ async function wasServingWell(
     },
     topology: { content: { spec: {} }, httpPools: () => [], needs: () => [] },
     ...{ rehearsals: [], intended: [], strictness: {} },
+    rollouts: { newest: { revision: 2 } },
     goodUntil: new Map([['a', goodUntil]]),
     now: () => startedAt + 20_000,
   };

@@ -129,7 +129,9 @@ function rolloutParts(
   };
   return {
     rollouts: {
-      current: rollouts.current,
+      get current() {
+        return rollouts.current;
+      },
       list: async (limit) => Promise.all((await rollouts.list(limit)).map(show)),
       async get(revision) {
         const { events: steps, ...rollout } = await rollouts.get(revision);

@@ -72,7 +72,8 @@ export class History implements ModelWorld {
     this.#random = seededRandom(seed);
     this.blueprints = blueprints;
     this.limit = this.#pick([1, 2, 20]);
-    this.logger.error = (fields: unknown) => void this.problems.push(`logged: ${(fields as { err?: Error }).err?.stack}`);
+    this.logger.error = (fields: unknown) =>
+      void this.problems.push(`logged: ${(fields as { err?: Error }).err?.stack}`);
     for (let index = 0; index < 3; index += 1) this.#join(seed % 3 > 0 || index === 0);
     this.#controller = new ModelController(this);
   }
@@ -207,7 +208,7 @@ export class History implements ModelWorld {
     if (before?.status === status && !before.queued === !queued) return;
     this.#note(`${revision} [${services}] ${status}${queued ? ', queued' : ''} ${state.waits || cause}`);
     this.seen.add(
-      `${state.policy.only?.length === 0 ? 'correction' : queued ? 'queued' : state.isPartial ? 'partial' : 'whole'} ${status}`,
+      `${state.policy.isCorrection ? 'correction' : queued ? 'queued' : state.isPartial ? 'partial' : 'whole'} ${status}`,
     );
     if (!before?.queued || queued) return;
     for (const name of services) {

@@ -159,7 +159,7 @@ export class ModelController {
       if (old) services[name] = old;
       else delete services[name];
     }
-    await this.commit(services, { ...policyOf(), only: [] });
+    await this.commit(services, { ...policyOf(), only: [], isCorrection: true });
   }
 
   #entry(name: string): Entry {
