@@ -19,6 +19,8 @@ export interface Pipeline {
   deploy(service: string, version: string, strategy?: 'canary'): Promise<RolloutView>;
   promote(service: string, revision: number): Promise<unknown>;
   rollBack(service: string): Promise<RolloutView>;
+  /** Takes a release that was undone out of its own copy of the spec. */
+  revert?(service: string): Promise<void>;
 }
 
 type Case = (t: Test, scene: Scene, pipeline: Pipeline) => Promise<void>;
@@ -105,13 +107,14 @@ const lateFault: Case = async (t, scene, pipeline) => {
   t.match(await scene.settled(), succeeded);
   t.same(await scene.answers('shop'), good);
   t.same(await scene.starts('blog'), before);
+  await pipeline.revert?.('shop');
   await deployBlogBeside('shop', 'blog-7', t, scene, pipeline);
 };
 
 /** Applies the first releases. */
 export async function setUp(scene: Scene): Promise<void> {
   await scene.cluster.shoal(['secret', 'set', 'shop-key'], { input: 'the-first-key' });
-  await scene.cluster.apply(scene.spec(services, settings), 'Begin');
+  await scene.begin(scene.spec(services, settings));
 }
 
 /** Runs all cases under traffic. Each builds on the one before. */

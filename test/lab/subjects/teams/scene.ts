@@ -1,4 +1,5 @@
 import assert from 'node:assert';
+import { dirname } from 'node:path';
 import { isRolloutEnded, type RolloutView } from '@shoal/common';
 import type { Test } from 'tap';
 import { stringify } from 'yaml';
@@ -51,7 +52,9 @@ export class Scene {
 
   /** Nothing is applied yet, but each application's version `NAME-1` is uploaded. */
   static async create(t: Test, names: readonly string[], options: ClusterOptions = {}): Promise<Scene> {
-    const cluster = await createCluster({ nodes: ['lb', 'web1', 'web2'], ...options });
+    // An upgrade replaces Shoal's own Node.js, and would therefore restart the applications.
+    const binds = { '/opt/node': dirname(process.execPath), ...options.binds };
+    const cluster = await createCluster({ nodes: ['lb', 'web1', 'web2'], ...options, binds });
     t.teardown(async () => {
       if (!t.passing()) {
         for (const command of ['status', 'rollout ls', 'rollout show'])
@@ -73,7 +76,7 @@ export class Scene {
       nodes: this.webs.map((web) => web.name),
       ...extras[name],
       params: {
-        command: ['/usr/lib/shoal/node', `${name}.js`],
+        command: ['/opt/node/node', `${name}.js`],
         port: this.#port(name),
         healthPath: '/healthz',
         startTimeout: '3m',
@@ -87,12 +90,18 @@ export class Scene {
     return stringify(spec, { aliasDuplicateObjects: false });
   }
 
+  /** Applies the first spec, on all nodes at once. */
+  async begin(spec: string): Promise<void> {
+    const args = ['apply', '-', '--yes', '--strategy', 'all-at-once'];
+    await this.cluster.shoal(args, { input: spec, timeoutMs: 600_000 });
+  }
+
   /** Runs `shoal ARGS`, and returns `EXIT CODE: OUTPUT`. `variables` are `NAME=VALUE`. */
   async run(args: readonly string[], variables: readonly string[] = []): Promise<string> {
     const command = ['env', '-u', 'SHOAL_VERBOSE', ...variables, 'shoal', ...args];
     const { code, stdout, stderr } = await this.cluster.controller.exec(command, {
       check: false,
-      timeoutMs: 400_000,
+      timeoutMs: 600_000,
     });
     return `${code}: ${stdout}${stderr}`;
   }

@@ -28,10 +28,14 @@ t.test('teams release by commits to one branch', async (t) => {
     await forge.run('git push -q origin main');
     return id;
   };
+  const pushAndSync = async (subject: string): Promise<string> => {
+    const id = await push(subject);
+    await api.post('git/sync');
+    return id;
+  };
   const deploy = async (service: string, version: string, strategy?: string): Promise<RolloutView> => {
     await edit(service, version, strategy);
-    const id = await push(`Release ${version}`);
-    await api.post('git/sync');
+    const id = await pushAndSync(`Release ${version}`);
     const { number } = await scene.until(`a revision for ${version}`, async () => {
       const { revisions } = await api.get<{ revisions: RevisionView[] }>('revisions');
       const found = revisions.findLast(({ commit }) => commit?.id === id);
@@ -49,6 +53,12 @@ t.test('teams release by commits to one branch', async (t) => {
     deploy,
     promote: (_service, revision) => api.post('rollout/promote', { revision }),
     rollBack: (service) => deploy(service, versions[service]?.[1] ?? ''),
+    async revert(service) {
+      await edit('blog', 'blog-early');
+      const { waiting } = await settled(cluster.controller, await pushAndSync('Release blog-early'));
+      assert.equal(waiting?.reason, 'failed', 'a commit that still has the undone release must wait');
+      await edit(service, versions[service]?.[1] ?? '');
+    },
   });
   t.match(await api.get<StatusView>('status'), { git: { paused: null } });
 });

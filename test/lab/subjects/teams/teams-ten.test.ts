@@ -10,7 +10,7 @@ const names = Array.from({ length: 10 }, (_, at) => `app${at}`);
 const broken = ['app3', 'app7'];
 const good = names.filter((name) => !broken.includes(name));
 const scene = await Scene.create(t, names, { nodes: ['lb', 'web1', 'web2', 'web3'] });
-await scene.cluster.apply(scene.spec(), 'Begin');
+await scene.begin(scene.spec());
 const [goodLoad, brokenLoad] = [await scene.startLoad(t, good), await scene.startLoad(t, broken)];
 const thrice = (text: string): string[] => [text, text, text];
 

@@ -15,7 +15,7 @@ const files = (...names: ShoalPackage[]): string[] =>
 
 async function oldCluster(t: Test, shop: Extras): Promise<Scene> {
   const scene = await Scene.create(t, ['shop', 'blog'], { binds: { '/opt/new': newPackages } });
-  await scene.cluster.apply(scene.spec({ shop }, { gate: { observe: '1s' } }), 'Begin');
+  await scene.begin(scene.spec({ shop }, { gate: { observe: '1s' } }));
   return scene;
 }
 
