@@ -1,4 +1,4 @@
-import { type NodeView, version } from '@shoal/common';
+import { type NodeView, type StatusView, version } from '@shoal/common';
 import t, { type Test } from 'tap';
 import { describeLoad } from '../../cluster/load.js';
 import { releasedPackages } from '../../cluster/released-packages.js';
@@ -19,9 +19,14 @@ async function oldCluster(t: Test, shop: Extras): Promise<Scene> {
   return scene;
 }
 
+async function deployBlog(t: Test, scene: Scene, release: string): Promise<void> {
+  t.match(await scene.deploy('blog', release), /^0:/);
+  t.same(await scene.answers('blog'), [release, release]);
+}
+
 /** Upgrades the controller, and then the agents. The blog is deployed after each, and nothing else may change. */
-async function upgrade(t: Test, scene: Scene): Promise<void> {
-  const { cluster } = scene;
+async function upgrade(t: Test, scene: Scene, deployWithOldAgents: () => Promise<void>): Promise<void> {
+  const { cluster, api } = scene;
   const load = await scene.startLoad(t, ['shop', 'blog']);
   const others = async () => ({
     starts: await scene.starts('shop'),
@@ -29,25 +34,21 @@ async function upgrade(t: Test, scene: Scene): Promise<void> {
     balancer: await cluster.lab.host('lb').read('/etc/haproxy/haproxy.cfg'),
   });
   const before = await others();
-  const deployBlog = async (release: string, agents: string): Promise<void> => {
-    await scene.until(`agents of ${agents}`, async () =>
-      (await cluster.ask<NodeView[]>('node', 'ls')).every(
-        (node) => node.connected && node.agentVersion === agents,
-      ),
-    );
-    t.match(await scene.deploy('blog', release), /^0:/);
-    t.same(await scene.answers('blog'), [release, release]);
-    t.same(await others(), before, `nothing else changes with agents of ${agents}`);
-  };
   await cluster.controller.install(...files('shoal-controller'));
   await scene.until(
-    'the new controller',
-    async () => (await scene.api.get<{ version: string }>('status')).version === version,
+    'the new controller with its old agents',
+    async () =>
+      (await api.get<StatusView>('status')).version === version &&
+      (await cluster.ask<NodeView[]>('node', 'ls')).every(
+        (node) => node.connected && node.agentVersion === '0.3.0',
+      ),
   );
-  await deployBlog('blog-2', '0.3.0');
+  await deployWithOldAgents();
+  t.same(await others(), before, 'nothing else changes with old agents');
   const text = await scene.run(['upgrade', ...files('shoal-agent', 'shoal-controller'), '--yes']);
   t.match(text, new RegExp(`^0:.*3 on ${version}`, 's'));
-  await deployBlog('blog-3', version);
+  await deployBlog(t, scene, 'blog-3');
+  t.same(await others(), before, 'nothing else changes with new agents');
   const report = await load.stop();
   t.comment(describeLoad(report));
   t.equal(report.standardFailures, 0);
@@ -56,7 +57,6 @@ async function upgrade(t: Test, scene: Scene): Promise<void> {
 async function finish(t: Test, scene: Scene, command: string, release: string): Promise<void> {
   t.match(await scene.run(['rollout', command, '--revision', '2', '--follow']), /^0:/);
   t.same(await scene.starts('shop'), [`shop-1 ${release}`, `shop-1 ${release}`]);
-  t.same(await scene.starts('blog'), ['blog-1 blog-2 blog-3', 'blog-1 blog-2 blog-3']);
   await scene.until('all nodes to serve', async () =>
     (await scene.cluster.ask<NodeView[]>('node', 'ls')).every(
       ({ status, draining }) => status === 'ok' && draining.length === 0,
@@ -72,14 +72,24 @@ t.test('a waiting canary is promoted after the upgrade', async (t) => {
   t.match(await scene.deploy('shop', 'shop-2', '--strategy', 'canary', '--no-wait'), /^0:/);
   t.match(await scene.settled(2), { status: 'awaiting-promotion' });
   t.same(await scene.answers('shop'), ['shop-2', 'shop-1']);
-  await upgrade(t, scene);
+  await upgrade(t, scene, () => deployBlog(t, scene, 'blog-2'));
   await finish(t, scene, 'promote', 'shop-2');
+  t.same(await scene.starts('blog'), ['blog-1 blog-2 blog-3', 'blog-1 blog-2 blog-3']);
 });
 
 t.test('a version that was refused after its migration is accepted after the upgrade', async (t) => {
   const scene = await oldCluster(t, withMigration);
   t.match(await scene.deploy('shop', 'shop-moved'), /^7:/);
   t.same(await scene.answers('shop'), ['shop-moved', 'shop-1']);
-  await upgrade(t, scene);
+  await upgrade(t, scene, async () => {
+    // An old agent can't change anything beside a refused version.
+    t.match(await scene.deploy('blog', 'blog-2', '--no-wait'), /^0:/);
+    await scene.until('the reason for the wait', async () =>
+      (await scene.rollout(3)).message.includes('web1 keeps a refused version of shop'),
+    );
+    await scene.cluster.shoal(['rollout', 'abort', '--revision', '3']);
+    t.match(await scene.settled(3), { status: 'aborted' });
+  });
   await finish(t, scene, 'accept', 'shop-moved');
+  t.same(await scene.starts('blog'), ['blog-1 blog-3', 'blog-1 blog-3']);
 });

@@ -180,7 +180,7 @@ function choose(
 function waitsForAgent(node: string, seen: ObservedNode | undefined): string | undefined {
   if (!seen?.takesTurns || seen.presence !== 'connected') return undefined;
   if (seen.keeps)
-    return `${node} keeps a refused version of ${seen.keeps}, and its agent is too old to change other services beside it (shoal upgrade)`;
+    return `${node} keeps a refused version of ${seen.keeps}, and its agent is too old to change other services beside it. Fix or accept that version, or abort this rollout and upgrade the agent`;
   return seen.other && `Waiting for another rollout on ${node}, whose agent is too old to apply two at once`;
 }
 
