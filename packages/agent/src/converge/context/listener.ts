@@ -8,7 +8,7 @@ export interface ConvergeListener {
   reportChanged(): void;
   stepEvent(event: StepEvent): void;
   observedChanged(services: readonly ObservedService[]): void;
-  /** The ports that load balancers on this host send requests to, after each rendering. */
+  /** The ports that load balancers on this host send requests to, and those of refused versions, after each rendering. */
   backendPorts(ports: BackendPorts): void;
   /** A line of a child process's output (process supervisor). */
   processOutput(service: string, line: string): void;

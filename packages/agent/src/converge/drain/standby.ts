@@ -1,6 +1,8 @@
 import { servicesOfTags } from '@shoal/common';
+import type { BackendPorts } from '../../membership/offline-backends.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import type { TemplateFacts } from '../model/facts.js';
+import type { ConvergeState } from '../model/state.js';
 import { peerAvailability } from './peer-availability.js';
 
 /**
@@ -17,4 +19,14 @@ export function isStandby(
     servicesOfTags(tags)[service] === 'unhealthy' ||
     peerAvailability(trusted, node.name, service) === 'serves'
   );
+}
+
+/**
+ * Adds the ports of refused services to those that are checked on nodes whose agent is offline. Otherwise a refused
+ * version would step in whenever the other instance's agent restarts.
+ */
+export function withStandbyPorts(ports: BackendPorts, { services, kept }: ConvergeState): BackendPorts {
+  const refused = services.filter(({ name }) => kept?.refused.includes(name));
+  const own = refused.map((service) => [service.name, (service.origins ?? []).map(({ port }) => port)]);
+  return { ...Object.fromEntries(own), ...ports };
 }

@@ -8,6 +8,7 @@ import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { neverSuperseded } from '../context/signals.js';
 import { guardsOf } from '../drain/guards.js';
+import { withStandbyPorts } from '../drain/standby.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -113,7 +114,7 @@ export class ServiceUpdates {
     try {
       const { changesInMs, ports } = await renderings.get(manifest);
       if (manifest !== host.state.current.manifest) return;
-      listener.backendPorts(ports);
+      listener.backendPorts(withStandbyPorts(ports, host.state.current));
       this.schedule.lookAgainIn(changesInMs);
     } catch (err) {
       logger.warn(
