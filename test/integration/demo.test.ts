@@ -204,6 +204,7 @@ test('a demo with the service on this machine: start, stop and start again', asy
     for (const path of ['status', 'verify']) await api.request('GET', `${base}/audit/${path}`);
     await api.watch(`${base}/audit/watch?after=0`, 1);
     await api.request('GET', `${base}/packages`);
+    t.equal((await api.request('GET', `${base}/services/web/releases`)).status, 200);
     await api.watch(`${base}/backups/download`, 1);
     await api.request('POST', `${base}/certificates/inner/issue`, { hosts: ['api.internal'] });
     for (const path of ['certificates', 'certificates/inner', 'certificate-authority', 'signing-keys'])
