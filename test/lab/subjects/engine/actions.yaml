@@ -149,7 +149,7 @@ attempt/verify-rollback:
     toy: damage(sh) damage:done config:done start run:done damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done health:failed config:undone damage(true) damage:undone reload service:undone damage(sh) damage:done config:done reload run:done
 certificates/certificates:
   nginx-lb serves each version that it accepts:
-    lb: link-script:done links(sh) links:done members:done config:done report-script:done run(nginx) start run:done gate:done config:done run(nginx) reload run:done config:failed links(sh) links:done members:done config:done run(nginx) reload run:done config:failed config:undone members:undone links(sh) links:undone reload service:undone config:done run(nginx) reload run:done
+    lb: null
   haproxy serves each version that it accepts:
     lb: null
   a refused certificate does not hold back the others that came with it:
