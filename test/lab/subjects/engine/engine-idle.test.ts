@@ -69,13 +69,15 @@ const costs = await Promise.all(
     return `${((100 * (cpuMs - before.cpuMs)) / watchedMs).toFixed(2)} % of a core, ${mebibytes.toFixed(0)} MiB`;
   }),
 );
-t.match(await views(), [
-  { agentVersion: '0.3.0', services: { length: services } },
-  { agentVersion: version, services: { length: services } },
-]);
-t.equal((await cluster.ask<StatusView>('status')).nodes['ok'], 2);
-t.comment(`idle with ${services} services: ${costs[0]} in 0.3.0; ${costs[1]} now`);
-for (const folder of ['converge', 'converge/attempt'])
-  t.comment(
-    `${folder} without tests: ${linesOf(lastRelease, folder)} lines in 0.3.0, ${linesOf('HEAD', folder)} now`,
-  );
+t.test('both agents stay healthy with all services', async (t) => {
+  t.match(await views(), [
+    { agentVersion: '0.3.0', services: { length: services } },
+    { agentVersion: version, services: { length: services } },
+  ]);
+  t.equal((await cluster.ask<StatusView>('status')).nodes['ok'], 2);
+  t.comment(`idle with ${services} services: ${costs[0]} in 0.3.0; ${costs[1]} now`);
+  for (const folder of ['converge', 'converge/attempt'])
+    t.comment(
+      `${folder} without tests: ${linesOf(lastRelease, folder)} lines in 0.3.0, ${linesOf('HEAD', folder)} now`,
+    );
+});
