@@ -70,7 +70,9 @@ class Shop(BaseHTTPRequestHandler):
             status, body = respond(self.path)
         except (psycopg2.Error, redis.RedisError) as error:
             status, body = 500, {"error": f"{type(error).__module__}: {error}"}
-        text = json.dumps({**body, "node": socket.gethostname(), "release": RELEASE, "pid": os.getpid()}).encode()
+        text = json.dumps(
+            {**body, "node": socket.gethostname(), "release": RELEASE, "pid": os.getpid()}
+        ).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
