@@ -296,6 +296,16 @@ export function mergeReport(known: MeasuredState | null, report: NodeReport__Out
   };
 }
 
+/** What a node is doing to these services. It is the node's own state, unless the agent names the services that it changes. */
+export function progressOf(
+  measured: MeasuredState | null,
+  services: readonly string[],
+): Pick<MeasuredState, 'state' | 'retry'> {
+  const changing = measured?.changes?.filter((one) => !isSettled(one)) ?? [];
+  const own = changing.length === 0 ? measured : changing.find(({ service }) => services.includes(service));
+  return own ?? { state: 'idle' };
+}
+
 /** Whether the agent isn't applying a manifest. */
 export function isSettled(state: Pick<MeasuredState, 'state'>): boolean {
   return state.state !== 'converging' && state.state !== 'gating' && state.state !== 'undoing';

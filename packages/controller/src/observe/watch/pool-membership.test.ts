@@ -10,6 +10,8 @@ interface Balancer {
   readonly stopped?: boolean;
   /** It isn't running this yet. */
   readonly convergingHash?: string;
+  /** The states of its services in revisions. Default: its agent is too old to report them. */
+  readonly changes?: Record<string, string>;
 }
 
 const hosts = ['10.0.0.1'];
@@ -22,11 +24,12 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
     places: () => [...places, { name: 'web1' }],
     reportedAddress: () => '10.0.0.1:9896',
     measured(name: string) {
-      const { state = 'idle', stopped, convergingHash } = balancers[name] ?? {};
+      const { state = 'idle', stopped, convergingHash, changes } = balancers[name] ?? {};
       return {
         state,
         draining,
         convergingHash,
+        changes: changes && Object.entries(changes).map(([service, state]) => ({ service, state })),
         services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }],
       };
     },
@@ -142,3 +145,29 @@ t.test(
     t.notOk((await cluster({ a: done }, [], true).drain()).confirmed, 'other clients');
   },
 );
+
+t.test("a load balancer is judged by its own change, not by another service's on its node", async (t) => {
+  const busy = (state: string, lb: string) => ({
+    state,
+    convergingHash: 'next',
+    changes: { lb, blog: state },
+  });
+  const table: [Balancer, string][] = [
+    [{ ...busy('converging', 'idle'), hosts }, 'used'],
+    [{ ...busy('converging', 'idle'), hosts: [] }, 'unused'],
+    [{ ...busy('gating', 'idle'), hosts, stopped: true }, ''],
+    [busy('gating', 'idle'), ''],
+    [busy('converging', 'gating'), 'changing'],
+    [{ state: 'converging', changes: { lb: 'idle' }, hosts: [] }, 'changing'],
+  ];
+  for (const [edge, expected] of table)
+    t.equal(
+      (await cluster({ edge }).usage()).map(({ state }) => state).join(),
+      expected,
+      JSON.stringify(edge),
+    );
+  const drain = (edge: Balancer) => cluster({ edge }).drain();
+  t.same((await drain({ ...busy('gating', 'idle'), hosts })).pending, ['lb on edge still uses it']);
+  t.same((await drain({ ...busy('gating', 'converging'), hosts })).pending, []);
+  t.ok((await drain({ ...busy('gating', 'idle'), hosts: [] })).confirmed);
+});

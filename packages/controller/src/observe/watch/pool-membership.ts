@@ -10,7 +10,7 @@ import {
   parseAddress,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
-import { isSettled } from '../../fleet/nodes/report.js';
+import { isSettled, progressOf } from '../../fleet/nodes/report.js';
 import type { Topology } from './topology.js';
 
 export type PoolNodes = Pick<Nodes, 'places' | 'measured' | 'connection' | 'reportedAddress'>;
@@ -19,7 +19,7 @@ export type PoolNodes = Pick<Nodes, 'places' | 'measured' | 'connection' | 'repo
 export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' | 'reason'> {
   /** Those of the backends in question that it contains. */
   readonly members: readonly string[];
-  /** The node is applying a change, so `members` may be outdated. */
+  /** The load balancer is being changed, so `members` may be outdated. */
   readonly isChanging: boolean;
   /** To the servers in question. Undefined: unknown. */
   readonly idleConnections?: number | undefined;
@@ -50,7 +50,8 @@ export async function askPools(
           balancers.set(name, [balancer, ...(balancers.get(name) ?? [])]);
   const hosts = backends.map((name) => backendId({ host: hostOf(nodes, name), port }));
   const answers = [...balancers].map(async ([node, names], index): Promise<PoolMembership[]> => {
-    const [balancer = ''] = names;
+    const isIdle = (name: string): boolean => isSettled(progressOf(nodes.measured(node), [name]));
+    const balancer = names.find((name) => !isIdle(name)) ?? names[0] ?? '';
     const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
     const session = nodes.connection(node);
     if (session === null) return unknown('is offline');
@@ -59,8 +60,9 @@ export async function askPools(
     const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
     const measured = nodes.measured(node);
     if (pool === undefined || measured === null) return unknown("didn't answer");
+    const progress = progressOf(measured, [balancer]);
     // A new pool only exists after its gate.
-    if (!pool.exists && measured.state !== 'gating') return [];
+    if (!pool.exists && progress.state !== 'gating') return [];
     const members = backends.filter((_, at) => pool.hosts.includes(hosts[at] ?? ''));
     return [
       {
@@ -68,7 +70,7 @@ export async function askPools(
         node,
         reason: '',
         members,
-        isChanging: !isSettled(measured) && !measured.retry,
+        isChanging: !isSettled(progress) && !progress.retry,
         idleConnections: pool.idleConnections,
       },
     ];
@@ -82,8 +84,12 @@ function hostOf(nodes: PoolNodes, node: string): string {
 }
 
 function isBalancing(nodes: PoolNodes, node: string, balancer: string): boolean {
-  const { state, services = [] } = nodes.measured(node) ?? {};
-  return state === 'gating' || services.some(({ service, stopped }) => service === balancer && !stopped);
+  const measured = nodes.measured(node);
+  const { services = [] } = measured ?? {};
+  return (
+    progressOf(measured, [balancer]).state === 'gating' ||
+    services.some(({ service, stopped }) => service === balancer && !stopped)
+  );
 }
 
 /** Whether load balancers should prefer a service on a node. */
