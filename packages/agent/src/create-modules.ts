@@ -123,7 +123,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
         source.connection?.link.stepEvent(event);
       },
       observedChanged: (services) => telemetry.observe(services),
-      backendPorts: (ports) => membership.pool.useBackendPorts(ports),
+      backendPorts: (ports, closed) => membership.pool.useBackendPorts(ports, closed),
       processOutput: (service, line) => telemetry.processOutput(service, line),
     },
     logger,

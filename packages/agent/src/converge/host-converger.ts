@@ -26,7 +26,7 @@ import type { ConvergeListener } from './context/listener.js';
 import type { Converger, OfferOptions } from './converger.js';
 import type { OpenState } from './drain/open-requests.js';
 import type { OperatorDrains } from './drain/operator-drains.js';
-import { withStandbyPorts } from './drain/standby.js';
+import { checkedPorts } from './drain/standby.js';
 import type { DriftRepair } from './drift/drift-repair.js';
 import type { DriftWatch } from './drift/drift-watch.js';
 import type { ManifestCheck } from './dry-run/manifest-check.js';
@@ -102,7 +102,7 @@ export class HostConverger implements Converger {
     }
     await watcher.watch(state.current.services);
     listener.observedChanged(this.observed());
-    listener.backendPorts(withStandbyPorts(state.current.ports, state.current));
+    listener.backendPorts(...checkedPorts(state.current.ports, state.current));
     listener.reportChanged();
     loop.start();
     driftWatch.start();

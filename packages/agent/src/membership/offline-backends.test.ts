@@ -11,20 +11,22 @@ function member(name: string, svc = 'web:h'): MemberView {
 /** `listening`: addresses that accept connections; `asked`: those that were checked. */
 function backends(t: Test) {
   const listening = new Set<string>();
+  const silent = new Set<string>();
   const asked: string[] = [];
   let changes = 0;
   const offline = new OfflineBackends({
     changed: () => {
       changes += 1;
     },
-    accepts: async (address) => {
+    connect: async (address) => {
       asked.push(address);
-      return listening.has(address);
+      if (silent.has(address)) return 'no answer within 1000 ms';
+      return listening.has(address) ? undefined : 'ECONNREFUSED';
     },
     intervalMs: 5,
   });
   t.teardown(() => offline.stop());
-  return { offline, listening, asked, changes: () => changes };
+  return { offline, listening, silent, asked, changes: () => changes };
 }
 
 t.test('a member serves while one of the ports in use accepts connections', async (t) => {
@@ -45,6 +47,16 @@ t.test('a member serves while one of the ports in use accepts connections', asyn
   t.ok(offline.serves(b));
   listening.add('a:80');
   await until('the return of a', () => offline.serves(a));
+});
+
+t.test("a port that the service's firewall closes serves as long as its host answers", async (t) => {
+  const { offline, silent, asked } = backends(t);
+  offline.usePorts({ web: [80] }, ['web']);
+  offline.watch([member('a')]);
+  await until('some checks', () => asked.length > 3);
+  t.ok(offline.serves(member('a')));
+  silent.add('a:80');
+  await until('the end of the host', () => !offline.serves(member('a')));
 });
 
 t.test('one failed check changes nothing', async (t) => {

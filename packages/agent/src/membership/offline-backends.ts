@@ -8,8 +8,8 @@ export type BackendPorts = Readonly<Record<string, readonly number[]>>;
 export interface OfflineBackendsOptions {
   /** `serves` has another answer for a member. */
   readonly changed: () => void;
-  /** Whether something accepts connections at this address (host:port). Never rejects. Default: tries it. */
-  readonly accepts?: (address: string) => Promise<boolean>;
+  /** Like `connectionProblem`, for host:port. Never rejects. Default: tries it. */
+  readonly connect?: (address: string) => Promise<string | undefined>;
   /** Wait between two checks of an address, in milliseconds. Default 1000; ten times that once it is down. */
   readonly intervalMs?: number;
 }
@@ -33,6 +33,7 @@ interface Backend {
 export class OfflineBackends {
   readonly #options: OfflineBackendsOptions;
   #ports: BackendPorts = {};
+  #closedPorts: BackendPorts = {};
   #members: readonly MemberView[] = [];
   readonly #backends = new Map<string, Backend>();
   readonly #stopped = new AbortController();
@@ -46,9 +47,10 @@ export class OfflineBackends {
     return this.#ports;
   }
 
-  /** The ports in use may have changed. */
-  usePorts(ports: BackendPorts): void {
+  /** The ports in use may have changed. `closed`: services whose firewall refuses this node. */
+  usePorts(ports: BackendPorts, closed: readonly string[] = []): void {
     this.#ports = ports;
+    this.#closedPorts = Object.fromEntries(closed.map((service) => [service, ports[service] ?? []]));
     this.#check();
   }
 
@@ -90,8 +92,12 @@ export class OfflineBackends {
   }
 
   async #ask(address: string): Promise<void> {
-    const { accepts = acceptsConnections, changed, intervalMs = 1000 } = this.#options;
-    const isUp = await accepts(address);
+    const { connect = tryConnection, changed, intervalMs = 1000 } = this.#options;
+    const problem = await connect(address);
+    // A firewall's refusal only shows that the host is up. Load balancers can tell more, and use a drained instance if they must.
+    const isUp =
+      problem === undefined ||
+      (problem === 'ECONNREFUSED' && this.#addresses(this.#closedPorts).has(address));
     const before = this.#backends.get(address);
     const failures = isUp ? 0 : (before?.failures ?? 0) + 1;
     const waitMs = failures < failuresUntilDown ? intervalMs : 10 * intervalMs;
@@ -100,8 +106,8 @@ export class OfflineBackends {
     if (isDown(before) !== isDown(backend) && !this.#stopped.signal.aborted) changed();
   }
 
-  #addresses(): Set<string> {
-    return new Set(this.#members.flatMap((member) => addressesOf(member, this.#ports)));
+  #addresses(ports = this.#ports): Set<string> {
+    return new Set(this.#members.flatMap((member) => addressesOf(member, ports)));
   }
 }
 
@@ -117,6 +123,6 @@ function addressesOf({ address, tags }: MemberView, ports: BackendPorts): string
   );
 }
 
-async function acceptsConnections(address: string): Promise<boolean> {
-  return (await connectionProblem(parseAddress(address, 0), connectMs)) === undefined;
+function tryConnection(address: string): Promise<string | undefined> {
+  return connectionProblem(parseAddress(address, 0), connectMs);
 }

@@ -132,9 +132,9 @@ export class PoolKeeper {
     this.notifyIfChanged();
   }
 
-  /** The ports that load balancers on this node use now. */
-  useBackendPorts(ports: BackendPorts): void {
-    this.#offline.usePorts(ports);
+  /** The ports that load balancers on this node use now: see `OfflineBackends.usePorts`. */
+  useBackendPorts(ports: BackendPorts, closed?: readonly string[]): void {
+    this.#offline.usePorts(ports, closed);
     this.#poolChanged();
   }
 

@@ -8,8 +8,8 @@ export interface ConvergeListener {
   reportChanged(): void;
   stepEvent(event: StepEvent): void;
   observedChanged(services: readonly ObservedService[]): void;
-  /** The ports that load balancers on this host send requests to, and those of refused versions, after each rendering. */
-  backendPorts(ports: BackendPorts): void;
+  /** The result of `checkedPorts`, after each rendering. */
+  backendPorts(ports: BackendPorts, closed?: readonly string[]): void;
   /** A line of a child process's output (process supervisor). */
   processOutput(service: string, line: string): void;
 }

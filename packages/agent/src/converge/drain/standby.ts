@@ -2,6 +2,7 @@ import { servicesOfTags } from '@shoal/common';
 import type { BackendPorts } from '../../membership/offline-backends.js';
 import { runsRefused } from '../../membership/refused-tag.js';
 import type { TemplateFacts } from '../model/facts.js';
+import { entryIn } from '../model/part.js';
 import type { ConvergeState } from '../model/state.js';
 import { peerAvailability } from './peer-availability.js';
 
@@ -22,11 +23,17 @@ export function isStandby(
 }
 
 /**
- * Adds the ports of refused services to those that are checked on nodes whose agent is offline. Otherwise a refused
- * version would step in whenever the other instance's agent restarts.
+ * The ports to check on nodes whose agent is offline: those that load balancers here use, and those of refused services.
+ * Otherwise a refused version would step in whenever the other instance's agent restarts. `closed`: the services whose
+ * firewall doesn't admit this node.
  */
-export function withStandbyPorts(ports: BackendPorts, { services, kept }: ConvergeState): BackendPorts {
-  const refused = services.filter(({ name }) => kept?.refused.includes(name));
+export function checkedPorts(
+  used: BackendPorts,
+  { manifest, services, kept }: ConvergeState,
+): [ports: BackendPorts, closed: string[]] {
+  const refused = services.filter(({ name }) => kept?.refused.includes(name) && !Object.hasOwn(used, name));
   const own = refused.map((service) => [service.name, (service.origins ?? []).map(({ port }) => port)]);
-  return { ...Object.fromEntries(own), ...ports };
+  const isClosed = (name: string): boolean =>
+    entryIn(manifest, name)?.firewall?.services.includes(name) === false;
+  return [{ ...Object.fromEntries(own), ...used }, refused.map(({ name }) => name).filter(isClosed)];
 }

@@ -8,7 +8,7 @@ import type { HostAccess } from '../context/host-access.js';
 import type { ConvergeListener } from '../context/listener.js';
 import { neverSuperseded } from '../context/signals.js';
 import { guardsOf } from '../drain/guards.js';
-import { withStandbyPorts } from '../drain/standby.js';
+import { checkedPorts } from '../drain/standby.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -114,7 +114,7 @@ export class ServiceUpdates {
     try {
       const { changesInMs, ports } = await renderings.get(manifest);
       if (manifest !== host.state.current.manifest) return;
-      listener.backendPorts(withStandbyPorts(ports, host.state.current));
+      listener.backendPorts(...checkedPorts(ports, host.state.current));
       this.schedule.lookAgainIn(changesInMs);
     } catch (err) {
       logger.warn(

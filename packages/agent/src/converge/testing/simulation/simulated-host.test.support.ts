@@ -12,6 +12,7 @@ import { systemClock } from '../../../host/clock.js';
 import type { CommandOptions, CommandResult } from '../../../host/command.js';
 import type { KeyPair } from '../../../trust/certificates/supply.js';
 import { testPair } from '../../certificates/test-supply.test.support.js';
+import type { ConvergeListener } from '../../context/listener.js';
 import type { TaskController } from '../../context/task-controller.js';
 import type { Converger } from '../../converger.js';
 import { createConverger } from '../../create-converger.js';
@@ -59,6 +60,8 @@ export class SimulatedHost {
   /** Returns whether the action fails. */
   onAction: (action: Action) => boolean = () => false;
   lastActionAt = 0;
+  /** What the agent checks on nodes whose agent is offline. */
+  checked: Parameters<ConvergeListener['backendPorts']> = [{}];
   /** What the controller knows of migrations, by the run's id. */
   readonly #runs = new Map<string, { version: string; result?: string }>();
   #announced: readonly string[] = [];
@@ -187,7 +190,9 @@ export class SimulatedHost {
           if (kind !== 'unchanged') this.note(`  ${service} ${step} ${kind}: ${text.split('\n')[0]}`);
         },
         observedChanged: () => {},
-        backendPorts: () => {},
+        backendPorts: (...given) => {
+          this.checked = given;
+        },
         processOutput: () => {},
       },
     });
