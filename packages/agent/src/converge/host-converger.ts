@@ -17,6 +17,7 @@ import type { CredentialBundle } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
 import type { FetchAhead } from './ahead/fetch-ahead.js';
 import { observedServices } from './attempt/observed-changes.js';
+import { stopOrphanedCopies } from './attempt/surge.js';
 import type { ServiceActions } from './commands/service-actions.js';
 import type { ServiceCommands } from './commands/service-commands.js';
 import { serviceFiles } from './commands/service-files.js';
@@ -38,6 +39,7 @@ import { buildReport, type ReportDeps } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
 import { restoreHostsLines } from './steps/hosts-lines.js';
 import type { NodeTasks } from './tasks/node-tasks.js';
+import type { Workers } from './workers/workers.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
 const healthyWithinMs = 5000;
@@ -46,6 +48,7 @@ export interface ConvergerDeps extends ReportDeps {
   readonly rendering: HostRendering;
   readonly secrets: SecretStore;
   readonly updates: ServiceUpdates;
+  readonly workers: Workers;
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
   readonly check: ManifestCheck;
@@ -105,6 +108,7 @@ export class HostConverger implements Converger {
     listener.backendPorts(...checkedPorts(state.current.ports, state.current));
     listener.reportChanged();
     loop.start();
+    void stopOrphanedCopies(left, this.#deps);
     driftWatch.start();
     follow.start();
     this.#deps.tasks.watch();

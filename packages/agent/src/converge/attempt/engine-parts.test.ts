@@ -273,6 +273,43 @@ for (const [how, refuse] of Object.entries(refusals))
   );
 
 t.test(
+  "a refused version checks its port on other nodes, also after the agent's restart",
+  scene(
+    async (host) => {
+      const isChecked = () => host.checked[0]['app']?.includes(80);
+      host.release(refused);
+      await host.fails(refused);
+      // In a cluster, the node's own tag `ref` changes.
+      host.changePeers({});
+      await host.expect('the port', isChecked);
+      host.checked = [{}];
+      host.kill();
+      await host.expect('the port again', isChecked);
+      host.release(app('3', '2'));
+      await host.expect('the end of the checks', () => !isChecked());
+    },
+    [app('1')],
+  ),
+);
+
+t.test(
+  'a second copy is stopped if version 0.3 has deleted its journal',
+  scene(async (host) => {
+    const isRunning = () => host.machine.units.get('app-copy')?.state === 'active';
+    host.changePeers({ two: 'a:h,b:h' });
+    host.hanging.add('health app-copy');
+    host.release(app('2'));
+    await host.expect('the copy', isRunning);
+    host.kill();
+    host.machine.disk.rm(convergePaths(dataDir).workers, { recursive: true, force: true });
+    // It has also applied the service's steps again.
+    host.machine.disk.writeFile('/srv/app.version', '1');
+    host.release(app('1'));
+    await host.expect('the end of the copy', () => !isRunning());
+  }),
+);
+
+t.test(
   'with onlyChanged, the drift of another service is neither repaired nor forgotten',
   scene(async (host) => {
     const hasDrift = () => host.converger.report().drifts?.found?.some(({ service }) => service === 'b');

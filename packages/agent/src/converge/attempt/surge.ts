@@ -1,9 +1,12 @@
-import { coded, type SurgePorts } from '@shoal/common';
+import { coded, type Logger, type SurgePorts } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
+import type { HostAccess } from '../context/host-access.js';
 import type { RenderedDrain, RenderedService, RenderedSurge } from '../model/rendered.js';
+import type { Workers } from '../workers/workers.js';
 import type { AttemptContext } from './attempt-context.js';
 import { isServedElsewhere } from './drain.js';
 import { passGate } from './gate.js';
+import type { Journal } from './journal.js';
 import { rehearse } from './rehearse.js';
 import { validateService } from './step-context.js';
 
@@ -65,6 +68,39 @@ async function startCopy(
     const failure = coded('copy-failed', { port: surge.port }, thrown);
     throw new StepError(failure, thrown.output.split('\n').filter(Boolean));
   }
+}
+
+/**
+ * Stops the copies that none of the `left` journals knows. Version 0.3 deletes the workers' journals if an upgrade returns
+ * to it. Never rejects.
+ */
+export async function stopOrphanedCopies(
+  left: readonly Journal[],
+  {
+    host,
+    workers,
+    logger,
+  }: { readonly host: HostAccess; readonly workers: Workers; readonly logger: Logger },
+): Promise<void> {
+  const { state, supervisor } = host;
+  // Only systemd tells a copy from the service's own process.
+  if (supervisor.kind !== 'systemd') return;
+  const known = left.flatMap((journal) => journal.surges()).map(({ service }) => service);
+  const stops = state.current.services.map(async ({ name, process, drain }) => {
+    if (drain?.surge === undefined || known.includes(name)) return;
+    const copy = { ...process, unit: drain.surge.unit };
+    // In the worker, so that no change starts a new copy meanwhile.
+    await workers
+      .of(name)
+      .run(async () => {
+        if ((await supervisor.status(copy)).state !== 'stopped') await supervisor.stop(copy);
+        return undefined;
+      })
+      .catch((err: unknown) =>
+        logger.warn({ err, service: name }, 'a leftover second copy could not be stopped'),
+      );
+  });
+  await Promise.all(stops);
 }
 
 /** The same URL at the copy; undefined if the copy doesn't stand in for its port. */
