@@ -133,7 +133,11 @@ export class Attempts {
       begin.hash,
       isRevision ? parts.scope.changes : undefined,
     );
-    if (isRevision) this.#revisions.add(parts);
+    const supersede = (): void => this.#supersede(union(parts.scope.changes, parts.workers.names));
+    if (isRevision) {
+      this.#revisions.add(parts);
+      parts.signals.superseded.addEventListener('abort', supersede);
+    }
     try {
       if (isRevision && !(await this.#reserve(begin, left, parts))) return { kind: 'interrupted' };
       // Even after an unexpected error, drained services must be released.
@@ -145,6 +149,7 @@ export class Attempts {
     } finally {
       if (isRevision) {
         this.#revisions.delete(parts);
+        parts.signals.superseded.removeEventListener('abort', supersede);
         for (const name of parts.workers.names) parts.workers.release(name);
       } else progress.end(parts.progress);
     }
@@ -159,11 +164,7 @@ export class Attempts {
       .filter((name) => left?.hasTouched(name) || left?.draining().includes(name));
     const names = union(scope.changes, begun, Object.keys(begin.drifted ?? {}));
     const isFree = names.every((name) => !this.#options.workers.of(name).isReserved);
-    const supersede = (): void => {
-      for (const name of union(names, workers.names)) this.#options.workers.of(name).supersede();
-    };
-    supersede();
-    signals.superseded.addEventListener('abort', () => this.#revisions.has(parts) && supersede());
+    this.#supersede(names);
     await Promise.all(
       names.map(async (name) => {
         await workers.reserve(name);
@@ -171,6 +172,10 @@ export class Attempts {
       }),
     );
     return isFree || left !== undefined || !signals.stopping.aborted;
+  }
+
+  #supersede(services: readonly string[]): void {
+    for (const name of services) this.#options.workers.of(name).supersede();
   }
 
   async #createJournal(begin: AttemptBegin): Promise<Journal> {

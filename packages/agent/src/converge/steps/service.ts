@@ -102,7 +102,7 @@ async function unlessSuperseded(
   const giveUp = async (): Promise<true> => {
     // systemd continues a stop without the agent, and the next agent waits for it.
     const isLong = context.service.process.stopTimeoutMs > usualStopMs;
-    await aborted(isLong ? AbortSignal.any([superseded, context.signal]) : superseded);
+    await aborted(AbortSignal.any([superseded, ended.signal, ...(isLong ? [context.signal] : [])]));
     if (action === 'reload') await context.clock.sleep(reloadGraceMs, ended.signal);
     return true;
   };
