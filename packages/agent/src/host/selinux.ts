@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { coded } from '@shoal/common';
 import { failureOf, type RunCommand } from './command.js';
 import { StepError } from './step-error.js';
 
@@ -22,5 +23,8 @@ export async function restoreLabels(
   const result = await run(['restorecon', recursive ? '-iR' : '-i', ...paths], { timeoutMs });
   const failure = failureOf('restorecon', result, timeoutMs);
   if (failure === undefined || result.missing) return;
-  throw new StepError(`can't set the SELinux label of ${paths.at(-1)}: ${failure}`, result.lines);
+  throw new StepError(
+    coded('selinux-label-failed', { path: paths.at(-1) ?? '', detail: failure }),
+    result.lines,
+  );
 }

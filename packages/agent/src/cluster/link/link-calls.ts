@@ -1,5 +1,5 @@
 import type { CallOptions, requestCallback } from '@grpc/grpc-js';
-import { fromServiceError, type LinkClient } from '@shoal/common';
+import { coded, fromServiceError, type LinkClient } from '@shoal/common';
 import type { TaskController } from '../../converge/context/task-controller.js';
 import type { CheckDrain } from '../../converge/drain/progress.js';
 import { TransientError } from '../../host/step-error.js';
@@ -21,7 +21,7 @@ export function linkCalls(client: () => LinkClient | undefined): {
   ) =>
     new Promise<T>((resolve, reject) => {
       const link = client();
-      if (link === undefined) throw new TransientError("the controller can't be reached");
+      if (link === undefined) throw new TransientError(coded('controller-unreachable', {}));
       send(link, { deadline: Date.now() + ms }, (failure, answer) =>
         answer === undefined ? reject(fromServiceError(failure)) : resolve(answer),
       );

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { status } from '@grpc/grpc-js';
-import { fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
+import { coded, fromServiceError, type LinkClient, ownPlatform, ShoalError } from '@shoal/common';
 import type { ControllerPackages } from '../../converge/context/controller-packages.js';
 import { StepError, TransientError } from '../../host/step-error.js';
 import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/download.js';
@@ -8,7 +8,7 @@ import { downloadFile, type FetchPart, overLink } from '../../upkeep/upgrade/dow
 const findTimeoutMs = 15_000;
 /** A download waits this long for the link, which is enough for a restart or a new leader. */
 const longestOutageMs = 30_000;
-const unreachable = "the controller can't be reached";
+const unreachable = coded('controller-unreachable', {});
 
 /** The controller's repository, over the link that is open at that moment. */
 export function linkPackages(client: () => LinkClient | undefined): ControllerPackages {
@@ -23,7 +23,9 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
           else
             reject(
               new TransientError(
-                `the controller didn't list its packages: ${fromServiceError(failure).message}`,
+                coded('package-lookup-failed', {
+                  detail: `the controller didn't list its packages: ${fromServiceError(failure).message}`,
+                }),
               ),
             );
         });
@@ -31,9 +33,7 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
     },
     async download(one, path, signal) {
       if (await downloadFile(one, path, withOutageLimit(overLink(client, true)), signal)) return;
-      throw new StepError(
-        `the controller's copy of package "${one.name}" doesn't match its checksum. Replace it with "shoal package fetch" or "shoal package add"`,
-      );
+      throw new StepError(coded('controller-package-checksum', { name: one.name }));
     },
     async readUpload({ name, ...request }, signal) {
       for (
@@ -48,7 +48,10 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
           (resolve, reject) => {
             link.FetchUpload(request, { deadline }, (failure, found) => {
               if (failure?.code !== status.NOT_FOUND) resolve(found);
-              else reject(new StepError(`can't get ${name}: ${fromServiceError(failure).message}`));
+              else
+                reject(
+                  new StepError(coded('upload-missing', { name, detail: fromServiceError(failure).message })),
+                );
             });
           },
         );
@@ -58,18 +61,14 @@ export function linkPackages(client: () => LinkClient | undefined): ControllerPa
       throw new TransientError(unreachable);
     },
     async downloadImage(name, archive, path, signal) {
-      const remedy = "Add it again on the controller's host: shoal image add FILE";
       const fetchPart = withOutageLimit(overLink(client, true));
       const matches = await downloadFile(archive, path, fetchPart, signal, { resume: true }).catch(
         (error: unknown) => {
           if (!(error instanceof ShoalError && error.code === 'not_found')) throw error;
-          throw new StepError(
-            `the controller's archive of image ${name} is missing or unreadable. ${remedy}`,
-          );
+          throw new StepError(coded('controller-image-missing', { image: name }));
         },
       );
-      if (!matches)
-        throw new StepError(`the controller's archive of image ${name} is cut short or damaged. ${remedy}`);
+      if (!matches) throw new StepError(coded('controller-image-damaged', { image: name }));
     },
   };
 }

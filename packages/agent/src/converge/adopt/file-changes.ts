@@ -1,4 +1,4 @@
-import { listed } from '@shoal/common';
+import { coded, listed } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { diff } from '../files/file-difference.js';
 import { octal } from '../files/ownership.js';
@@ -42,9 +42,7 @@ export async function fileChanges(
     changes.map(({ path }) => path),
     5,
   );
-  throw new StepError(
-    `this host differs from the spec in ${paths}, and an adoption changes no files. To keep the host's files, run shoal host adopt again. To replace them, set the parameter overwrite: true`,
-  );
+  throw new StepError(coded('adopted-files-differ', { paths }));
 }
 
 /** Describes a change. Passwords are masked, also those that were changed on the host. */

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { uptime } from 'node:os';
+import { coded } from '@shoal/common';
 import { readStat } from '../../host/proc-stat.js';
 import { StepError } from '../../host/step-error.js';
 import type { StepContext } from '../context/step-handler.js';
@@ -43,7 +44,7 @@ export async function expectNewWorkers({
     while ((await measure()) <= before) {
       if (clock.elapsed() > deadline || signal.aborted) {
         throw new StepError(
-          `${service.process.unit} started no new workers, so it didn't load the new configuration. A port may be in use: check its log`,
+          coded('adopted-not-reloaded', { unit: service.process.unit ?? service.name }),
           await supervisor.lastOutput(service.process),
         );
       }

@@ -1,3 +1,4 @@
+import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { throwIfStopped } from '../context/signals.js';
 import { keepCopies, replacedFiles, replacedWords, replacesStep } from '../existing/replaced-files.js';
@@ -56,7 +57,13 @@ async function claim(
   }));
   for (const service of services) {
     const { problem, warnings } = conflictReport(service.name, conflicts);
-    if (problem !== undefined) throw reportFailure(service, conflictsStep, new StepError(problem), attempt);
+    if (problem !== undefined)
+      throw reportFailure(
+        service,
+        conflictsStep,
+        new StepError(coded('services-conflict', { detail: problem })),
+        attempt,
+      );
     for (const warning of warnings) progress.event(service.name, conflictsStep, 'output', warning);
   }
   attempt.rendering.claimed = services.filter(({ name }) => scope.changes.includes(name));
@@ -86,7 +93,9 @@ async function findUnmet(
 }
 
 function refuse(finding: PackageFinding | undefined, attempt: AttemptContext): void {
-  if (finding) throw reportFailure(finding.service, finding.step.id, new StepError(finding.message), attempt);
+  if (finding === undefined) return;
+  const error = new StepError(coded('package-refused', { detail: finding.message }));
+  throw reportFailure(finding.service, finding.step.id, error, attempt);
 }
 
 /** Reports the configuration that the service replaces, and backs up files that would be overwritten. */

@@ -2,6 +2,7 @@ import {
   answersChallenges,
   caExpiry,
   challengesDigest,
+  coded,
   contentHash,
   keySetNeeds,
   type ManifestService,
@@ -172,9 +173,7 @@ export class ServiceSupply {
       if (look() === undefined) await issuer.first(name);
       const held = look();
       if (held === undefined) {
-        throw new StepError(
-          `the controller didn't send certificate "${name}". Check that it exists (shoal certificate ls), and look for errors in the controller's log`,
-        );
+        throw new StepError(coded('certificate-not-sent', { name }));
       }
       found.push(held);
     }
@@ -190,9 +189,7 @@ export class ServiceSupply {
         this.#used(service.name, name),
       ].find((one) => one !== undefined && isEnoughFor(service, one));
       if (held !== undefined) return held;
-      throw new StepError(
-        `the controller didn't send signing key "${set}". Check that it exists (shoal key ls), and look for errors in the controller's log`,
-      );
+      throw new StepError(coded('signing-key-not-sent', { name: set }));
     });
   }
 

@@ -1,6 +1,7 @@
-import type { Manifest, MemberView } from '@shoal/common';
+import type { Manifest, ManifestService, MemberView } from '@shoal/common';
 import t from 'tap';
 import { freeGrant } from '../../trust/lease/lease-machine.js';
+import type { StepFailed } from '../model/step-failed.js';
 import { oneService } from '../testing/one-service.test.support.js';
 import { renderManifest } from './render-manifest.js';
 import { RenderedPools } from './rendered-pools.js';
@@ -33,3 +34,13 @@ t.test(
     t.same(await poolWith([web, lb], 'web:h'), ['two']);
   },
 );
+
+t.test("a service that can't be rendered fails with the code of its cause", async (t) => {
+  const codeWith = (fields: Partial<ManifestService>) =>
+    poolWith([{ ...web, services: web.services.map((one) => ({ ...one, ...fields })) }]).catch(
+      ({ failure }: StepFailed) => failure.parts?.[0]?.code,
+    );
+  t.equal(await codeWith({ variables: { a: '{{ missing }}' } }), 'render-failed');
+  const firewall = { ports: [8080], services: [], nodes: [] };
+  t.equal(await codeWith({ firewall }), 'firewall-unavailable');
+});

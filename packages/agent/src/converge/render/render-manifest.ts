@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import type { Manifest, ManifestService, PoolMemory } from '@shoal/common';
+import { coded, type Manifest, type ManifestService, type PoolMemory } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
 import type { SuppliedCredentials } from '../certificates/supplied.js';
@@ -60,8 +60,7 @@ function withProxies(
   supervisor: SupervisorKind,
 ): ManifestService {
   return withProxySteps(service, ({ service: name, nodes }) => {
-    if (supervisor !== 'systemd')
-      throw new StepError('"via: proxy" needs systemd, but this agent has "supervisor: process"');
+    if (supervisor !== 'systemd') throw new StepError(coded('proxy-needs-systemd', {}));
     return admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
   });
 }
@@ -73,8 +72,7 @@ function withFirewall(
 ): ManifestService {
   const { name, firewall, steps } = service;
   if (firewall === undefined) return service;
-  if (facts['firewall'] === undefined)
-    throw new StepError('reachableFrom needs systemd, and the right to change the firewall (CAP_NET_ADMIN)');
+  if (facts['firewall'] === undefined) throw new StepError(coded('firewall-unavailable', {}));
   const addresses = admittedAddresses(firewall, members.map(templateMember), enrolled);
   return { ...service, steps: [...firewallSteps(name, firewall.ports, addresses), ...steps] };
 }

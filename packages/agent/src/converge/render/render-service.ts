@@ -1,20 +1,20 @@
 import { isIP } from 'node:net';
-import type {
-  ActionDefinition,
-  ContainerSettings,
-  HealthCheck,
-  ListeningPort,
-  LogSource,
-  ManifestService,
-  MetricSource,
-  ProcessDefinition,
-  ReportDefinition,
-} from '@shoal/common';
 import {
+  type ActionDefinition,
+  type ContainerSettings,
   canonicalJson,
+  coded,
   containerName,
+  type HealthCheck,
+  hasCode,
+  type ListeningPort,
+  type LogSource,
+  type ManifestService,
+  type MetricSource,
   orderVariables,
+  type ProcessDefinition,
   parseDuration,
+  type ReportDefinition,
   renderPortEntry,
   reportTimeoutMs,
   ShoalError,
@@ -51,7 +51,8 @@ export class RenderError extends StepError {
 
   constructor(step: string, cause: unknown) {
     const error = StepError.of(cause);
-    super(error.message, error.output === '' ? [] : error.output.split('\n'), cause);
+    const failure = hasCode(error, 'other') ? coded('render-failed', { detail: error.message }) : error;
+    super(failure, error.output === '' ? [] : error.output.split('\n'), cause);
     this.step = step;
   }
 }

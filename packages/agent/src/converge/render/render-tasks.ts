@@ -1,5 +1,12 @@
 import { join } from 'node:path';
-import { type ManifestService, type ManifestTask, parseSchedule, sha256, weekdayNames } from '@shoal/common';
+import {
+  coded,
+  type ManifestService,
+  type ManifestTask,
+  parseSchedule,
+  sha256,
+  weekdayNames,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { execLine } from '../container/exec-line.js';
 import type { RenderedFile, RenderedStep, RenderedTask, RenderedTaskRunner } from '../model/rendered.js';
@@ -22,7 +29,7 @@ export async function renderTaskRunner(
   { supervisor }: TemplateContext,
 ): Promise<RenderedTaskRunner> {
   if (taskRunner === undefined || supervisor !== 'systemd')
-    throw new StepError('tasks need the supervisor systemd');
+    throw new StepError(coded('tasks-need-systemd', {}));
   const lines = (await renderer.text(taskRunner.settings, 'tasks.settings')).trimEnd();
   return {
     before: taskRunner.before,

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { coded } from '@shoal/common';
 import { isReal, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, mustRun, type StepHandler } from '../context/step-handler.js';
@@ -7,13 +8,17 @@ import { type SelinuxChanges, type SelinuxSettings, selinuxChanges, typesOf } fr
 
 /** Each change compiles the whole policy. */
 const options = { timeoutMs: 15 * 60_000, environment: { LC_ALL: 'C.UTF-8' } };
-const noSemanage = "semanage isn't installed: it is in the package policycoreutils-python-utils";
+const noSemanage = coded(
+  'detail',
+  { detail: 'it is in the package policycoreutils-python-utils' },
+  coded('program-missing', { program: 'semanage' }),
+);
 
 /** SELinux booleans are on, also after a reboot, and TCP ports have a type that the service may listen on. */
 export const selinuxHandler: StepHandler<RenderedSelinux, SelinuxChanges> = {
   async check(step, { ask }) {
     const settings = await readSettings(ask);
-    if (settings === undefined) return { holds: false, difference: noSemanage };
+    if (settings === undefined) return { holds: false, difference: noSemanage.message };
     const difference = describe(step, selinuxChanges(step, settings));
     return difference === '' ? holds : { holds: false, difference };
   },

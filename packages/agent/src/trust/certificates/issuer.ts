@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { Backoff, contentHash, createKeyAndCsr, type Logger, messageOf } from '@shoal/common';
+import { Backoff, coded, contentHash, createKeyAndCsr, type Logger, messageOf } from '@shoal/common';
 import type { Clock } from '../../host/clock.js';
 import { TransientError } from '../../host/step-error.js';
 import type { CertificateKeeper } from './certificate-keeper.js';
@@ -88,7 +88,8 @@ export class Issuer {
     const renewal = this.#renewals.get(name);
     if (order === undefined || renewal === undefined) return;
     await this.#renew(order, renewal);
-    if (renewal.problem !== '') throw new TransientError(renewal.problem);
+    if (renewal.problem !== '')
+      throw new TransientError(coded('certificate-not-issued', { detail: renewal.problem }));
   }
 
   /** Gets a certificate for a new key, without keeping it. Throws TransientError. */

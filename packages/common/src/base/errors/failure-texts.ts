@@ -57,6 +57,28 @@ export const failureTexts = {
     '{cause}. {services} keeps the new version on this node, because the old one may not work after its task',
   'kept-drained': '{cause}. {service} is drained while other instances serve',
 
+  // Before the first step
+  'render-failed': '{detail}',
+  'services-conflict': '{detail}',
+  'proxy-needs-systemd': '"via: proxy" needs systemd, but this agent has "supervisor: process"',
+  'firewall-unavailable': 'reachableFrom needs systemd, and the right to change the firewall (CAP_NET_ADMIN)',
+  'tasks-need-systemd': 'tasks need the supervisor systemd',
+  'certificate-not-sent':
+    'the controller didn\'t send certificate "{name}". Check that it exists (shoal certificate ls), and look for errors in the controller\'s log',
+  'certificate-not-issued': '{detail}',
+  'signing-key-not-sent':
+    'the controller didn\'t send signing key "{name}". Check that it exists (shoal key ls), and look for errors in the controller\'s log',
+
+  // What the controller provides
+  'controller-unreachable': "the controller can't be reached",
+  'controller-package-checksum':
+    'the controller\'s copy of package "{name}" doesn\'t match its checksum. Replace it with "shoal package fetch" or "shoal package add"',
+  'controller-image-missing':
+    "the controller's archive of image {image} is missing or unreadable. Add it again on the controller's host: shoal image add FILE",
+  'controller-image-damaged':
+    "the controller's archive of image {image} is cut short or damaged. Add it again on the controller's host: shoal image add FILE",
+  'upload-missing': "can't get {name}: {detail}",
+
   // Steps
   'still-differs': 'the step was applied, but its check still finds a difference: {detail}',
   'config-invalid': 'the new {path} is invalid: {detail}',
@@ -78,6 +100,10 @@ export const failureTexts = {
   'adopted-needs-systemd': 'adopted services need the supervisor systemd',
   'adopted-not-running': "{unit} doesn't run {program} on this host. Install and start it first",
   'adopted-file-outside': '{path} is outside the configuration directories of {program}',
+  'adopted-files-differ':
+    "this host differs from the spec in {paths}, and an adoption changes no files. To keep the host's files, run shoal host adopt again. To replace them, set the parameter overwrite: true",
+  'adopted-not-reloaded':
+    "{unit} started no new workers, so it didn't load the new configuration. A port may be in use: check its log",
   'package-manager-busy': '{manager} is in use by {holder}',
   'apt-missing': "package steps need apt, which this host doesn't have",
   'archive-rejected': '{source} was rejected: {detail}',
@@ -118,6 +144,7 @@ export const failureTexts = {
   'not-a-link': '{path} exists and is not a link or file',
   'program-missing': "{program} isn't installed",
   'selinux-boolean-unknown': 'this host\'s SELinux policy has no boolean "{name}"',
+  'selinux-label-failed': "can't set the SELinux label of {path}: {detail}",
   'selinux-port-taken':
     'port {port} has the SELinux type {found} on this host, expected {expected}. Choose another port, or run: semanage port -d -p tcp {port}',
   'unit-masked': '{unit} is masked. To unmask it: systemctl unmask {unit}',
