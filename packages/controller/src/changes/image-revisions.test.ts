@@ -137,4 +137,8 @@ t.test('an edit and an undo of one service move no tag of another', { skip }, as
   await serviceReleases.restore({ service: 'shop' }, admin);
   await settled(4);
   t.same(digests(), { shop: first, jobs: first, blog: first });
+  t.match(await serviceReleases.deploy({ service: 'blog' }, admin), { revision: 5, changed: true });
+  await settled(5);
+  t.same(digests(), { shop: first, jobs: first, blog: second }, 'a deploy without an upload follows the tag');
+  t.match(await serviceReleases.deploy({ service: 'blog' }, admin), { changed: false });
 });

@@ -27,8 +27,8 @@ export interface ReleaseOperations {
   'release.deploy': {
     input: OfService &
       CommitOptions & {
-        /** The reference from `upload.add`. @maxLength 200 */
-        upload: string;
+        /** The reference from `upload.add`. Without it, the service gets the image that its tag names now. @maxLength 200 */
+        upload?: string;
       };
     output: ApplyResult;
   };

@@ -60,17 +60,17 @@ function UploadDialog({ service, onClose }: DialogProps): JSX.Element {
 }
 
 function ImageDialog({ service, settings, onClose }: DialogProps): JSX.Element {
-  const [image, setImage] = useState(String(settings.written.params?.['image'] ?? ''));
+  const written = String(settings.written.params?.['image'] ?? '');
+  const [image, setImage] = useState(written);
   const commit = async (reason: string): Promise<ApplyResult> => {
     const value = image.trim();
+    const why = reason || `deploys ${value}`.slice(0, 200);
+    // Its tag may have moved, but an edit that changes no text is about no service.
+    if (value === written) return call('release.deploy', { service, reason: why });
     const edited = await call('spec.edit', {
       edits: [{ op: 'set', path: ['services', service, 'params', 'image'], value }],
     });
-    return call('spec.apply', {
-      spec: edited.spec,
-      ...editBase(edited),
-      reason: reason || `deploys ${value}`.slice(0, 200),
-    });
+    return call('spec.apply', { spec: edited.spec, ...editBase(edited), reason: why });
   };
   return (
     <ReleaseDialog title={`Deploy ${service}`} action="Deploy" commit={commit} onClose={onClose}>
@@ -79,7 +79,7 @@ function ImageDialog({ service, settings, onClose }: DialogProps): JSX.Element {
         required
         value={image}
         onInput={setImage}
-        hint="With the tag or digest of the new version. Change it in your cluster.yaml too."
+        hint="Keep the name if its tag has moved. If you enter another tag or digest, change it in your cluster.yaml too."
       />
     </ReleaseDialog>
   );

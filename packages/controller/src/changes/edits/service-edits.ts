@@ -26,6 +26,8 @@ export interface EditRequest {
   readonly file: string;
   readonly editOf?: number;
   readonly uploads?: Readonly<Record<string, string>>;
+  /** Services that count as edited, so that their tags are resolved again. */
+  readonly renews?: readonly string[];
 }
 
 /** Builds specs that change some services, from the revision that runs or is being rolled out. It stores nothing. */
@@ -65,8 +67,9 @@ export class ServiceEdits {
    * The text to commit for a request. Without `subset`, it means the whole spec.
    * @throws ShoalError like `mergeEdit`
    */
-  async merge({ spec, file, editOf, uploads = {} }: EditRequest): Promise<{ spec: string; subset?: Subset }> {
-    const deployed = Object.keys(uploads);
+  async merge(request: EditRequest): Promise<{ spec: string; subset?: Subset }> {
+    const { spec, file, editOf, uploads = {}, renews = [] } = request;
+    const deployed = [...Object.keys(uploads), ...renews];
     if (editOf === undefined && deployed.length === 0) return { spec };
     const { revision, text: current, content: base } = await this.snapshot();
     // Version 0.3 deploys by sending the unchanged text.

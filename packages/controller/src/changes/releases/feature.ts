@@ -19,7 +19,7 @@ const operations: Rows<ReleaseOperations, OperationDeps> = {
     run: (input, { parts, actor }) => parts.serviceReleases.list(input, actor),
   },
   'release.deploy': {
-    summary: 'Roll out an upload as the new release of a service',
+    summary: 'Roll out an upload, or a moved image tag, as the new release of a service',
     role: 'operator',
     scope: 'checked',
     http: { method: 'POST', path: '/services/:service/deploy' },

@@ -90,12 +90,11 @@ export class ServiceReleases {
     scopes.reach(actor).check({ service });
     await this.#checkExists(service);
     const { revision: editOf, text: spec, file } = await serviceEdits.snapshot();
-    const reason = options.reason || `deploys ${shortUpload(upload)}`;
+    const reason =
+      options.reason || `deploys ${upload === undefined ? `${service} again` : shortUpload(upload)}`;
+    const named = upload === undefined ? { renews: [service] } : { uploads: { [service]: upload } };
     const audited = { operation: 'release.deploy', input: { service, upload } };
-    return specChanges.apply(
-      { ...options, spec, file, editOf, reason, audited, uploads: { [service]: upload } },
-      actor,
-    );
+    return specChanges.apply({ ...options, spec, file, editOf, reason, audited, ...named }, actor);
   }
 
   /** @throws ShoalError `undo-impossible`, `not_found`; like `SpecChanges.checkRestore` */

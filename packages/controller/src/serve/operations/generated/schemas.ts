@@ -9644,9 +9644,14 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
-        upload: { type: 'string', description: 'The reference from `upload.add`.', maxLength: 200 },
+        upload: {
+          type: 'string',
+          description:
+            'The reference from `upload.add`. Without it, the service gets the image that its tag names now.',
+          maxLength: 200,
+        },
       },
-      required: ['service', 'upload'],
+      required: ['service'],
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ApplyResult' },
