@@ -84,7 +84,7 @@ async function remove(t: Test, { page, cluster }: Story): Promise<void> {
   await page.getByRole('row', { name: /^5 active Removed web/ }).waitFor();
   await checkLooks(t, page, 'changes');
   await button(page, 'Undo revision 3').click();
-  await dialog.getByText('This also undoes all changes after revision 3').waitFor();
+  await dialog.getByText('This also undoes all changes of web after revision 3').waitFor();
   await page.keyboard.press('Escape');
   await button(page, 'Undo revision 5').click();
   await dialog.getByRole('button', { name: 'Undo' }).click();

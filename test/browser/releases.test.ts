@@ -104,6 +104,13 @@ test("an owner releases her services while another team's canary waits", {
     await dialog.getByLabel('Image').fill(image('b'));
     await confirm('Deploy', 5);
     t.equal((await boxParams()).image, image('b'));
+    await page.goto(`${url}/services/box`);
+    await button(page, 'Deploy…').click();
+    const lookedUp = page.waitForResponse(/\/services\/box\/deploy$/);
+    await dialog.getByRole('button', { name: 'Deploy', exact: true }).click();
+    t.equal((await lookedUp).status(), 200, 'the same name is looked up again');
+    await dialog.getByText('The service already has this release').waitFor();
+    await checkLooks(t, page, 'release-image');
   });
 
   await t.test('an archive is deployed, and the page shows it with the public address', async (t) => {
@@ -138,12 +145,30 @@ test("an owner releases her services while another team's canary waits", {
     await page.goto(`${url}/services/shop`);
     await region(page, 'About').getByText('awaiting promotion').waitFor();
     t.equal(await section(page, 'Show rollout').count(), 2);
+    await checkLooks(t, page, 'release-two-rollouts');
+    await page.goto(`${url}/revisions`);
+    await button(page, 'Undo revision 7').waitFor();
+    await checkLooks(t, page, 'release-changes');
+    await page.goto(url);
+    await page.getByText('The rollout of revision 8 is waiting for promotion').waitFor();
+    await checkLooks(t, page, 'release-overview');
     await section(page, 'Show rollout').first().click();
     await heading(page, 'Rollout of revision 3').waitFor();
     t.equal(await button(page, 'Promote').count(), 0);
     await section(page, 'Show rollout').click();
     await button(page, 'Promote').click();
     await heading(page, 'Rollout of revision 8 succeeded').waitFor();
+  });
+
+  await t.test('the undo of a revision leaves the later changes of other services', async (t) => {
+    await page.goto(`${url}/revisions`);
+    await button(page, 'Undo revision 8').click();
+    await dialog.getByText('services.shop.params.workerProcesses').waitFor();
+    t.notMatch(await dialog.textContent(), /box|blog|also undoes/);
+    await checkLooks(t, page, 'release-undo');
+    await confirm('Undo', 10);
+    const { shop, box, blog } = parse(await run('revision show')).services;
+    t.same([shop.params.workerProcesses, box.params.port, blog.params.body], ['1', 8106, 'new']);
   });
   t.same(problems, []);
 });

@@ -34,6 +34,7 @@ export * from './released-sentences.js';
 export * from './report-words.js';
 export * from './rights-text.js';
 export * from './rollout-words.js';
+export * from './service-changes.js';
 export * from './service-metrics.js';
 export * from './status-classes.js';
 export * from './task-words.js';

@@ -63,7 +63,7 @@ function Status({ revision: { number, status } }: { revision: RevisionView }): J
   return (
     <>
       <RolloutBadge status={rollout.status} rollout={rollout} />{' '}
-      <span class="hint">{progressWords(rollout)}</span>
+      <div class="hint">{progressWords(rollout)}</div>
     </>
   );
 }

@@ -26,7 +26,10 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
   const changes = useStore(cluster, (state) => state.revisionEvents);
   const newest = useStore(cluster, (state) => state.newest?.number);
   const [asked] = useParameter('do');
-  const [restoring, setRestoring] = useState(asked === 'restore');
+  const [named] = useParameter('services');
+  const [restoring, setRestoring] = useState<{ readonly services?: readonly string[] } | undefined>(
+    asked !== 'restore' ? undefined : named === '' ? {} : { services: named.split(',') },
+  );
   const { data, error } = useQuery((signal) => call('revision.get', { number }, signal), [number, changes]);
   if (data === undefined) {
     return (
@@ -39,7 +42,7 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
   const actions = may(user.role, 'operator') && (
     <>
       {isOlder && (
-        <button type="button" class="button primary" onClick={() => setRestoring(true)}>
+        <button type="button" class="button primary" onClick={() => setRestoring({})}>
           Restore…
         </button>
       )}
@@ -67,7 +70,12 @@ export function RevisionPage({ user, params }: PageProps): JSX.Element {
         </Scrollable>
       </Section>
       {restoring && actions !== false && newest !== undefined && (
-        <RestoreRevision revision={number} newest={newest} onClose={() => setRestoring(false)} />
+        <RestoreRevision
+          revision={number}
+          newest={newest}
+          {...restoring}
+          onClose={() => setRestoring(undefined)}
+        />
       )}
     </Page>
   );

@@ -7,7 +7,6 @@ import { useQuery } from '../data/lib/use-query.js';
 import { clock } from '../data/state/clock.js';
 import { cluster } from '../data/state/cluster.js';
 import { may } from '../data/state/roles.js';
-import { servicePath } from '../data/state/router.js';
 import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { CanaryTraffic } from '../observe/traffic/canary-traffic.js';
@@ -109,7 +108,6 @@ function Progress({ rollout }: { rollout: RolloutView }): JSX.Element {
 function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null {
   const words = watchWords(rollout, useStore(clock), duration);
   const status = rollout.watch?.status;
-  const [service, ...more] = rollout.services ?? [];
   if (words === undefined) return null;
   if (status !== 'restored' && status !== 'alerted') return <p class="muted">{words}.</p>;
   return (
@@ -117,17 +115,7 @@ function WatchNotice({ rollout }: { rollout: RolloutView }): JSX.Element | null 
       <p>{words}.</p>
       {status === 'alerted' && !rollout.watch?.isCauseUnclear && (
         <p>
-          To undo it,{' '}
-          {service !== undefined && more.length === 0 ? (
-            <>
-              roll back <Link to={servicePath(service)}>{service}</Link>
-            </>
-          ) : (
-            <>
-              restore <Link to={`/revisions/${rollout.from}`}>revision {rollout.from}</Link>
-            </>
-          )}
-          .
+          <Link to={`/revisions/${rollout.revision}?do=undo`}>Undo revision {rollout.revision}</Link>
         </p>
       )}
     </Notice>

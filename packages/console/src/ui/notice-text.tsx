@@ -29,9 +29,11 @@ export function NoticeText({ notice, plain = false }: NoticeTextProps): JSX.Elem
   );
 }
 
-/** One click opens the dialog that restores a revision. */
+/** One click opens the dialog that restores a revision, for the same services as the command. */
 function withDialog(action: NoticeAction): NoticeAction {
-  return action.code === 'revision-restore' ? { ...action, link: `${action.link}?do=restore` } : action;
+  if (action.code !== 'revision-restore') return action;
+  const services = [...action.command.matchAll(/ --service (\S+)/g)].map(([, name]) => name).join();
+  return { ...action, link: `${action.link}?do=restore${services && `&services=${services}`}` };
 }
 
 /** A link to the page for an action. If there is none, or the user's role doesn't allow it: the command. */

@@ -1,5 +1,5 @@
 import type { RolloutStrategy } from '@shoal/common';
-import { lostRuleWords } from '@shoal/common/words';
+import { differencesOf, listed, lostRuleWords } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ApiError } from '../data/api/api-error.js';
@@ -8,6 +8,7 @@ import { useQuery } from '../data/lib/use-query.js';
 import { useRequest } from '../data/lib/use-request.js';
 import { readNewestRevision } from '../data/state/cluster.js';
 import { navigate } from '../data/state/router.js';
+import { Checkbox } from './checkbox.js';
 import { Dialog, DialogActions } from './dialog.js';
 import { DrainedNodes } from './drained-nodes.js';
 import { LostRules } from './lost-rules.js';
@@ -23,23 +24,30 @@ interface RestoreRevisionProps {
   readonly newest: number;
   /** The later revision that the user wants to undo by this. */
   readonly undoes?: number;
+  /** Default: the whole spec. */
+  readonly services?: readonly string[] | undefined;
   readonly onClose: () => void;
 }
 
 /** Shows what restoring a revision changes, commits it, and opens its rollout. */
-export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRevisionProps): JSX.Element {
+export function RestoreRevision(props: RestoreRevisionProps): JSX.Element {
+  const { revision, newest, undoes, onClose } = props;
+  const [services] = useState(props.services);
   // If another revision is committed meanwhile, the changes shown are outdated: the controller reports a
   // conflict.
   const [basedOn] = useState(newest);
   const [reason, setReason] = useState('');
   const [strategy, setStrategy] = useState<RolloutStrategy>();
   const [unchanged, setUnchanged] = useState(false);
+  // Undefined until the controller has refused to pass a migration.
+  const [pastMigrations, setPastMigrations] = useState<boolean>();
   const { busy, error, run } = useRequest();
   // An undo must be quick, so it doesn't wait for this, and works without it.
   const lostRules = useQuery(
     async (signal) => {
       const { spec } = await call('revision.get', { number: revision }, signal);
-      return lostRuleWords((await call('spec.preview', { spec }, signal)).rollout.intended);
+      const { intended } = (await call('spec.preview', { spec }, signal)).rollout;
+      return lostRuleWords(intended?.filter(({ service }) => services?.includes(service) ?? true));
     },
     [revision],
   );
@@ -49,7 +57,8 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
       try {
         const input = {
           revision,
-          basedOn,
+          // Other services may change meanwhile.
+          ...(services ? { services, pastMigrations: pastMigrations === true } : { basedOn }),
           ...(reason === '' ? {} : { reason }),
           ...(strategy === undefined ? {} : { strategy }),
         };
@@ -57,7 +66,9 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
         if (!result.changed) return setUnchanged(true);
         navigate(`/rollouts/${result.revision}`);
       } catch (thrown) {
-        if (ApiError.from(thrown).code === 'conflict') readNewestRevision().catch(() => undefined);
+        const error = ApiError.from(thrown);
+        if (error.reason === 'release-migrated') setPastMigrations(false);
+        if (error.code === 'conflict') readNewestRevision().catch(() => undefined);
         throw thrown;
       }
     });
@@ -70,19 +81,35 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
     >
       <form class="form" onSubmit={submit}>
         {undoes !== undefined && undoes < basedOn && (
-          <Notice tone="warn" title={`This also undoes all changes after revision ${undoes}.`} />
+          <LaterChanges from={undoes} to={basedOn} services={services} />
         )}
-        <p>
-          The spec of revision {revision} is committed as a new revision and rolled out, with the same
-          blueprints, images and secret values as before. Changes from revision {basedOn}:
-        </p>
+        {services ? (
+          <p>
+            This restores {listed(services, 5)} from revision {revision}. Other services and settings stay as
+            they are.
+          </p>
+        ) : (
+          <p>
+            The spec of revision {revision} is committed as a new revision and rolled out, with the same
+            blueprints, images and secret values as before. Changes from revision {basedOn}:
+          </p>
+        )}
         <LostRules texts={lostRules.data ?? []} />
-        <RevisionDifference from={basedOn} to={revision} />
+        <RevisionDifference from={basedOn} to={revision} services={services} />
         <PausesGit />
         <DrainedNodes />
         {error !== undefined && <ErrorNotice error={error} />}
+        {pastMigrations !== undefined && (
+          <Checkbox checked={pastMigrations} onChange={setPastMigrations}>
+            Roll back anyway
+          </Checkbox>
+        )}
         {unchanged && <p role="status">The cluster already runs this. Nothing was committed.</p>}
-        <StrategyField value={strategy} onChange={setStrategy} specDefault={`As in revision ${revision}`} />
+        <StrategyField
+          value={strategy}
+          onChange={setStrategy}
+          specDefault={services ? 'As in the spec' : `As in revision ${revision}`}
+        />
         <ReasonField value={reason} onInput={setReason} />
         <DialogActions busy={busy} onCancel={onClose}>
           {busy ? 'Restoring…' : undoes === undefined ? 'Restore' : 'Undo'}
@@ -90,4 +117,19 @@ export function RestoreRevision({ revision, newest, undoes, onClose }: RestoreRe
       </form>
     </Dialog>
   );
+}
+
+/** Warns if an undo of `from` also takes back changes that came after it. */
+function LaterChanges({
+  from,
+  to,
+  services,
+}: { from: number; to: number } & Pick<RestoreRevisionProps, 'services'>): JSX.Element | null {
+  const { data } = useQuery(
+    async (signal) => services && differencesOf(await call('revision.diff', { from, to }, signal), services),
+    [from, to],
+  );
+  if (services && !data?.changes.length && !data?.secrets.length) return null;
+  const whose = services ? ` of ${listed(services, 5)}` : '';
+  return <Notice tone="warn" title={`This also undoes all changes${whose} after revision ${from}.`} />;
 }

@@ -1,3 +1,4 @@
+import { differencesOf } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { call } from '../data/api/operations.js';
 import { useQuery } from '../data/lib/use-query.js';
@@ -5,17 +6,25 @@ import { Changes, Diff } from './diff.js';
 import { ErrorNotice } from './notice.js';
 import { Loading } from './page.js';
 
+interface RevisionDifferenceProps {
+  readonly from: number;
+  readonly to: number;
+  /** Only their values, without the text. */
+  readonly services?: readonly string[] | undefined;
+}
+
 /** The changes between two revisions: values first, then the text. */
-export function RevisionDifference({ from, to }: { from: number; to: number }): JSX.Element {
+export function RevisionDifference({ from, to, services: only }: RevisionDifferenceProps): JSX.Element {
   const { data, error } = useQuery((signal) => call('revision.diff', { from, to }, signal), [from, to]);
   if (error !== undefined) return <ErrorNotice error={error} />;
   if (data === undefined) return <Loading what="the changes" />;
+  const { changes, secrets } = differencesOf(data, only);
   return (
     <>
-      <Changes changes={data.changes} />
-      {data.secrets.length > 0 && (
+      <Changes changes={changes} />
+      {secrets.length > 0 && (
         <ul class="changes">
-          {data.secrets.map(({ name, services, before, after }) => (
+          {secrets.map(({ name, services, before, after }) => (
             <li key={name} class="change-changed">
               <span class="change-kind">changed</span>
               <code>secret {name}</code>
@@ -26,7 +35,7 @@ export function RevisionDifference({ from, to }: { from: number; to: number }): 
           ))}
         </ul>
       )}
-      <Diff text={data.text} label={`Changes from revision ${from} to ${to}`} />
+      {!only && <Diff text={data.text} label={`Changes from revision ${from} to ${to}`} />}
     </>
   );
 }

@@ -98,6 +98,7 @@ function RunningBanner({ rollout }: { rollout: RolloutView }): JSX.Element {
       <Link to={`/rollouts/${revision}`}>{status === 'undoing' ? 'Rollback' : 'Rollout'} running</Link>
       {/* Steps change too often to be read aloud. */}
       <span class="banner-step" aria-live="off">
+        {step && rollout.isPartial && `${rolloutName(rollout)}, `}
         {step ? `${step.node}: ${step.activity}` : rolloutName(rollout)}
         {others.length > 0 && `, and ${count(others.length, 'more node')}`}
       </span>

@@ -1,4 +1,5 @@
 import type { RevisionView } from '@shoal/common';
+import { serviceOfChange } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../data/api/operations.js';
@@ -18,7 +19,7 @@ interface UndoButtonProps {
   readonly isAsked?: boolean;
 }
 
-/** Restores what ran before a revision. Failed and running rollouts have their own buttons. */
+/** Returns the services of a revision to what ran before it. Failed and running rollouts have their own buttons. */
 export function UndoButton({
   revision,
   small = false,
@@ -45,8 +46,15 @@ export function UndoButton({
 
 function UndoDialog({ number, onClose }: { number: number; onClose: () => void }): JSX.Element | null {
   const newest = useStore(cluster, (state) => state.newest?.number);
-  // The previous number may be a revision that failed. The rollout knows which one ran.
-  const { data, error } = useQuery((signal) => call('rollout.get', { revision: number }, signal), [number]);
+  const { data, error } = useQuery(
+    async (signal) => {
+      // The previous number may be a revision that failed. The rollout knows which one ran.
+      const { from, isPartial, services = [] } = await call('rollout.get', { revision: number }, signal);
+      const diff = isPartial ? undefined : await call('revision.diff', { from, to: number }, signal);
+      return { from, services, hasSettings: diff?.changes.some((change) => !serviceOfChange(change)) };
+    },
+    [number],
+  );
   if (error !== undefined || data?.from === 0) {
     return (
       <Dialog title={`Revision ${number} can’t be undone`} onClose={onClose}>
@@ -62,5 +70,8 @@ function UndoDialog({ number, onClose }: { number: number; onClose: () => void }
     );
   }
   if (data === undefined || newest === undefined) return null;
-  return <RestoreRevision revision={data.from} newest={newest} undoes={number} onClose={onClose} />;
+  // Only the whole spec brings back settings outside of services. It takes nothing else along if nothing has followed.
+  const isWhole = data.services.length === 0 || (data.hasSettings && number === newest);
+  const services = isWhole ? undefined : data.services;
+  return <RestoreRevision revision={data.from} undoes={number} {...{ newest, services, onClose }} />;
 }

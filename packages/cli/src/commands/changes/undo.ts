@@ -1,4 +1,4 @@
-import { type RevisionView, ShoalError } from '@shoal/common';
+import { differencesOf, type RevisionView, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -39,9 +39,7 @@ async function undoLast(context: CommandContext, client: ControllerClient, flags
       hint: 'Name the service to undo (shoal undo SERVICE), or edit the spec and apply it.',
     });
   const diff = await client.call('revision.diff', { from: number, to: from });
-  const isShown = (name = ''): boolean => only?.includes(name) ?? true;
-  const changes = diff.changes.filter(({ path }) => isShown(/(?:^services\.| of )([^.]+)/.exec(path)?.[1]));
-  const secrets = diff.secrets.filter((secret) => secret.services.every((name) => isShown(name)));
+  const { changes, secrets } = differencesOf(diff, only);
   const what = `${only ? `${only.join(', ')} from ` : ''}revision ${from}`;
   context.progress(
     (paint) =>

@@ -128,4 +128,6 @@ test('a deploy ends with its evidence, its addresses and how to undo it alone', 
     'To undo it: shoal undo web',
     '',
   ]);
+  const beside = { ...rollout, isPartial: true } as unknown as RolloutView;
+  t.match(briefRolloutText(beside, [], palette({})), 'To undo it: shoal revision restore 1 --service web\n');
 });

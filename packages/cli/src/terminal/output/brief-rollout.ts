@@ -7,7 +7,15 @@ import {
   type ServiceView,
   type StepEventView,
 } from '@shoal/common';
-import { createProgress, rolloutText, seconds, stepLine, stepParts, watchText } from './rollout.js';
+import {
+  createProgress,
+  rolloutText,
+  seconds,
+  stepLine,
+  stepParts,
+  undoCommand,
+  watchText,
+} from './rollout.js';
 import { diffFilter, phaseFilter } from './step-filters.js';
 import { type Palette, printable } from './text.js';
 
@@ -118,11 +126,17 @@ export function briefRolloutText(
     addresses.length === 0 ? '' : `${words} at ${printable(listed(addresses, 3))}\n`;
   // A controller before version 0.4 names no services, and can't undo one alone.
   const isAlone = deploy?.withSpec === false && rollout.services !== undefined;
+  // Beside other rollouts, the last change in the cluster may be somebody else's.
+  const undo = isAlone
+    ? `shoal undo ${deploy.service}`
+    : rollout.isPartial && rollout.services?.length
+      ? undoCommand(rollout)
+      : 'shoal undo';
   const deployed = services.find(({ name }) => name === deploy?.service);
   return [
     ...(nodes.some(({ failure }) => failure !== null) ? [rolloutText(rollout, paint)] : summary),
     at(`Visitors reach ${deployed?.name}`, deployed?.publicAddresses),
     ...services.map(({ name, addresses }) => at(`${name} is`, addresses)),
-    from === 0 ? '' : `To undo it: shoal undo${isAlone ? ` ${deploy.service}` : ''}\n`,
+    from === 0 ? '' : `To undo it: ${undo}\n`,
   ].join('');
 }
