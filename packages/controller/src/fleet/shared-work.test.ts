@@ -1,6 +1,15 @@
 import { parseSpec } from '@shoal/common';
 import t from 'tap';
-import { agents, apply, ended, fixture, specOf, start } from '../controller.test.support.js';
+import {
+  agents,
+  apply,
+  awaitsPromotion,
+  ended,
+  fixture,
+  specOf,
+  start,
+  twoServices,
+} from '../controller.test.support.js';
 import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 
 /** The nodes that the head of an agent's last offer is signed for. */
@@ -64,4 +73,21 @@ t.test('a spec that was parsed for a commit is used for that text only', async (
   t.strictSame(await preparedAgain(1), { body: 'one' });
   manifests.parsed(specOf('refused'), parseSpec(specOf('refused'), 'cluster.yaml'));
   t.strictSame(await preparedAgain(2), { body: 'two' }, 'after a commit that failed');
+});
+
+t.test('a node whose services come from several revisions gets deltas too', async (t) => {
+  const controller = await start(t, fixture(t, ['web', 'api']));
+  const [, b] = (await agents(t, controller, ['a', 'b'])) as [FakeAgent, FakeAgent];
+  b.disconnect();
+  b.deltas = 'taken';
+  await b.connect();
+  const change = (web: string, api: string, strategy?: string) =>
+    apply(controller, twoServices(web, `${'x'.repeat(2000)}${api}`, strategy));
+  await ended(controller, (await change('w1', 'a1')).revision);
+  await awaitsPromotion(controller, (await change('w2', 'a1', 'canary')).revision);
+  for (const api of ['a2', 'a3']) await ended(controller, (await change('w2', api)).revision);
+  t.same(
+    b.received.flatMap(({ offer }) => (offer ? [offer.delta !== null] : [])),
+    [false, true, true],
+  );
 });

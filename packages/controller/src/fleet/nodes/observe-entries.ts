@@ -1,7 +1,6 @@
 import { ShoalError } from '@shoal/common';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
-import { baseRevision } from '../../records/manifests/revisions.js';
 import type { Vault } from '../../records/vault/vault.js';
 import { agentTooOld } from './agent-too-old.js';
 import type { DrainRequests } from './drain-requests.js';
@@ -13,7 +12,7 @@ import { withOwnServices } from './own-services.js';
 import { isOutstanding } from './presence.js';
 import { keptOut, revisionBefore } from './service-targets.js';
 import type { Target, Targets } from './targets.js';
-import { desiredManifest } from './targets.js';
+import { desiredManifest, manifestWith } from './targets.js';
 
 interface Sources {
   readonly manifests: Pick<Manifests, 'mixed'>;
@@ -96,10 +95,7 @@ function versionsOf(
   const target = targets.get(place.name);
   const before = (name: string): number => revisionBefore(target, name, revision, targets.head);
   const at = (revisionOf: (name: string) => number) =>
-    manifests.mixed(place, target?.revision ?? baseRevision(targets.head), {
-      ...exceptions,
-      ...Object.fromEntries(services.map((name) => [name, revisionOf(name)])),
-    });
+    manifestWith(place, services, revisionOf, { manifests, targets });
   return { next: at(() => revision), back: at(before), good: Math.max(0, ...services.map(before)) };
 }
 

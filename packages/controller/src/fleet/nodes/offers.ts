@@ -11,6 +11,7 @@ import {
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import {
+  type DeltaBase,
   type OfferCount,
   type OfferedDocument,
   OfferedDocuments,
@@ -46,6 +47,8 @@ export class Offers {
   readonly #documents: OfferedDocuments;
   /** Connections whose agents are too old for their manifest, which is logged once. */
   readonly #tooOld = new WeakSet<Session>();
+  /** The last manifest offered on each connection. One with services from several revisions can't be compiled again. */
+  readonly #offered = new WeakMap<Session, DeltaBase>();
   #supply: (session: Session) => boolean = () => true;
   #gate: (target: Target, manifest: Manifest) => GatePolicy | undefined = () => undefined;
   /**
@@ -176,8 +179,12 @@ export class Offers {
   ): OfferedDocument['form'] {
     const { manifests } = this.#deps;
     const runs = session.can('manifestDeltas') && measured !== null ? measured : undefined;
-    const base =
-      runs === undefined ? undefined : manifests.held(record, runs.runningRevision, runs.runningHash);
+    const last = this.#offered.get(session);
+    // An offer that the agent hasn't confirmed may have been replaced before it was sent.
+    const confirmed =
+      runs && [runs.runningHash, runs.convergingHash].includes(last?.hash ?? '') ? last : undefined;
+    const base = (runs && manifests.held(record, runs.runningRevision, runs.runningHash)) ?? confirmed;
+    this.#offered.set(session, { hash: desired.hash, content: desired.content });
     const sharing = session.can('sharedHeads') ? () => this.#sharing(next()) : undefined;
     const { form, bytes } = this.#documents.choose(
       desired,

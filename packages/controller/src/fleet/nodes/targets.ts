@@ -68,13 +68,7 @@ export class Targets {
     return { ...this.head.services, ...Object.fromEntries(own) };
   }
 
-  /** The revisions from which the node gets its services. */
-  revisionsOf(node: string): number[] {
-    const target = this.get(node);
-    return target ? [...new Set([target.revision, ...Object.values(this.exceptionsOf(node) ?? {})])] : [];
-  }
-
-  /** Those of all nodes, also of one that joins now. */
+  /** The revisions from which nodes get their services, also one that joins now. */
   revisions(): ReadonlySet<number> {
     const all = new Set([baseRevision(this.head) || [], Object.values(this.head.services ?? {})].flat());
     for (const { revision, services = {} } of this.#byNode.values()) {
@@ -116,6 +110,25 @@ export function desiredManifest(
   },
 ): CompiledManifest | ShoalError | undefined {
   return manifests.mixed(place, targets.get(place.name)?.revision ?? 0, targets.exceptionsOf(place.name));
+}
+
+/** The manifest that a node would have with these services from other revisions. */
+export function manifestWith(
+  place: NodePlace,
+  services: readonly string[],
+  revisionOf: (service: string) => number,
+  {
+    targets,
+    manifests,
+  }: {
+    readonly targets: Pick<Targets, 'get' | 'exceptionsOf' | 'head'>;
+    readonly manifests: Pick<Manifests, 'mixed'>;
+  },
+): CompiledManifest | ShoalError | undefined {
+  return manifests.mixed(place, targets.get(place.name)?.revision ?? baseRevision(targets.head), {
+    ...targets.exceptionsOf(place.name),
+    ...Object.fromEntries(services.map((name) => [name, revisionOf(name)])),
+  });
 }
 
 /** A change of a node's target. */

@@ -1,8 +1,17 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Manifest } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
 import t, { type Test } from 'tap';
-import { agents, apply, blueprint, ended, fixture, start } from '../../controller.test.support.js';
+import {
+  agents,
+  apply,
+  awaitsPromotion,
+  blueprint,
+  ended,
+  fixture,
+  start,
+} from '../../controller.test.support.js';
 import type { FakeAgent } from '../../serve/link/fake-agent.test.support.js';
 
 const download = `  - {id: get, type: download, url: "http://127.20.0.1/{{ params.body }}", sha256: ${'a'.repeat(64)}, path: /tmp/app}\n`;
@@ -96,4 +105,20 @@ t.test('nothing gets past a canary before it is promoted', async (t) => {
   await gate(a);
   await settle();
   t.strictSame(asked(), []);
+});
+
+t.test("beside a canary, a node fetches only the rollout's own services", async (t) => {
+  const { controller, a, b, change, asked, gate, pass } = await cluster(t);
+  await change({ web: 'two', app: 'one' }, '{strategy: canary}');
+  await pass(a);
+  await awaitsPromotion(controller, 2);
+  await change({ web: 'two', app: 'two' });
+  await gate(a);
+  await until('the request', () => asked().length > 0);
+  const payload = String(b.received.find(({ check }) => check)?.check?.manifest?.payload);
+  const { revision, services } = JSON.parse(payload) as Manifest;
+  t.same(
+    [revision, Object.fromEntries(services.map(({ name, params }) => [name, params['body']]))],
+    [3, { web: 'one', app: 'two' }],
+  );
 });

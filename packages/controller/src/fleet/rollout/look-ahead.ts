@@ -1,16 +1,21 @@
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { type Logger, type ManifestService, ShoalError } from '@shoal/common';
+import { getOrAdd, type Logger, type ManifestService, ShoalError } from '@shoal/common';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { CertificateDelivery } from '../certificate-delivery/certificate-delivery.js';
 import type { Nodes } from '../nodes/nodes.js';
+import { progressOf } from '../nodes/report.js';
+import { desiredManifest, manifestWith, type Targets } from '../nodes/targets.js';
 import type { RolloutDriver } from './driver.js';
 import { nextNodes } from './next-nodes.js';
+import type { Rollouts } from './rollouts.js';
 import type { Observation, RolloutNode, RolloutState } from './state.js';
 
 export interface LookAheadDeps {
   readonly driver: Pick<RolloutDriver, 'onWaiting'>;
-  readonly manifests: Pick<Manifests, 'at' | 'sign' | 'spec'>;
+  readonly manifests: Pick<Manifests, 'at' | 'mixed' | 'sign' | 'spec'>;
+  readonly rollouts: Pick<Rollouts, 'find'>;
+  readonly targets: Pick<Targets, 'get' | 'exceptionsOf' | 'head'>;
   readonly nodes: Pick<Nodes, 'place' | 'measured' | 'connection' | 'offers'>;
   readonly certificateDelivery: Pick<CertificateDelivery, 'dryRun'>;
   readonly logger: Logger;
@@ -18,43 +23,50 @@ export interface LookAheadDeps {
 
 /** While nodes are judged, asks the next ones to fetch their downloads and images. Nothing depends on their answers. */
 export function lookAhead(deps: LookAheadDeps): void {
-  const { driver, nodes, logger } = deps;
-  let asked = { revision: 0, names: new Set<string>() };
-  const askAll = async (next: readonly RolloutNode[], revision: number): Promise<void> => {
+  const { driver, rollouts, nodes, logger } = deps;
+  /** By revision. */
+  const askedNodes = new Map<number, Set<string>>();
+  const askAll = async (next: readonly RolloutNode[], state: RolloutState): Promise<void> => {
     for (const one of next) {
-      ask(one, revision, deps).catch((err: unknown) =>
+      ask(one, state, deps).catch((err: unknown) =>
         logger.info({ node: one.node, err }, 'not asked to fetch ahead'),
       );
       await setImmediate();
     }
   };
   driver.onWaiting((state: RolloutState, observation: Observation) => {
-    const { revision, isPartial } = state;
-    // An agent fetches ahead for one whole revision at a time.
-    if (isPartial) return;
-    if (asked.revision !== revision) asked = { revision, names: new Set() };
+    for (const revision of askedNodes.keys()) if (!rollouts.find(revision)) askedNodes.delete(revision);
+    const asked = getOrAdd(askedNodes, state.revision, () => new Set<string>());
     const isJudged = (node: string): boolean => {
       const seen = observation.nodes.get(node);
-      return nodes.measured(node)?.state === 'gating' || seen?.running === seen?.hash;
+      return (
+        progressOf(nodes.measured(node), state.services ?? []).state === 'gating' ||
+        seen?.running === seen?.hash
+      );
     };
-    const next = nextNodes(state, isJudged).filter(({ node }) => !asked.names.has(node));
-    for (const { node } of next) asked.names.add(node);
-    void askAll(next, revision);
+    const next = nextNodes(state, isJudged).filter(({ node }) => !asked.has(node));
+    for (const { node } of next) asked.add(node);
+    void askAll(next, state);
   });
 }
 
 async function ask(
   { node, previous }: RolloutNode,
-  revision: number,
-  { manifests, nodes, certificateDelivery }: LookAheadDeps,
+  { revision, isPartial, services = [] }: RolloutState,
+  deps: LookAheadDeps,
 ): Promise<void> {
+  const { manifests, nodes, certificateDelivery } = deps;
   const session = nodes.connection(node);
   const place = nodes.place(node);
   const spec = manifests.spec(revision);
   if (!session?.can('fetchesAhead') || place === undefined || spec === undefined) return;
-  const [before, next] = [manifests.at(place, previous), manifests.at(place, revision)];
+  const [before, next] = isPartial
+    ? [desiredManifest(place, deps), manifestWith(place, services, () => revision, deps)]
+    : [manifests.at(place, previous), manifests.at(place, revision)];
   if (next === undefined || ShoalError.is(next)) return;
   const { manifest } = next;
+  // An agent doesn't fetch ahead for a revision below one that it has been offered.
+  if (manifest.revision !== revision) return;
   const kept = before === undefined || ShoalError.is(before) ? [] : before.manifest.services;
   if (manifest.services.filter(fetches).every((one) => kept.some((old) => isDeepStrictEqual(one, old))))
     return;

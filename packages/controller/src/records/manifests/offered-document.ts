@@ -53,8 +53,8 @@ export class OfferedDocuments {
   readonly #deltas = new Map<string, SharedDelta>();
   /** By content. */
   readonly #compressed = new WeakMap<Buffer, Buffer>();
-  /** Heads that were signed for an earlier node's offer, and are valid for this manifest too. */
-  readonly #heads = new WeakMap<CompiledManifest, SignedDocument>();
+  /** By content: the head that was signed for an earlier node's offer, and the other nodes for which it is valid. */
+  readonly #heads = new WeakMap<Buffer, { head: SignedDocument; revision: number; nodes: Set<string> }>();
 
   constructor(signer: Pick<Manifests, 'sign' | 'signHead'>) {
     this.#signer = signer;
@@ -94,17 +94,16 @@ export class OfferedDocuments {
 
   #head(compiled: CompiledManifest, next: NextManifests | undefined): SignedDocument {
     if (next === undefined) return this.#signer.signHead(compiled);
-    const known = this.#heads.get(compiled);
-    this.#heads.delete(compiled);
-    if (known !== undefined) return known;
+    const { node, revision } = compiled.manifest;
+    const known = this.#heads.get(compiled.content);
+    if (known?.revision === revision && known.nodes.delete(node)) return known.head;
     const alike = next().filter(
-      ({ hash, manifest }) => hash === compiled.hash && manifest.revision === compiled.manifest.revision,
+      ({ hash, manifest }) => hash === compiled.hash && manifest.revision === revision,
     );
-    const head = this.#signer.signHead(
-      compiled,
-      alike.map(({ manifest }) => manifest.node),
-    );
-    for (const other of alike) this.#heads.set(other, head);
+    const others = alike.map(({ manifest }) => manifest.node);
+    const head = this.#signer.signHead(compiled, others);
+    const shared = { head, revision, nodes: new Set(others) };
+    for (const { content } of alike) this.#heads.set(content, shared);
     return head;
   }
 
