@@ -251,6 +251,8 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     logger,
     clocks: () => readClocks(now),
   });
+  // Rollouts may be waiting for the end of a run.
+  maintenance.onEvent(() => driver.wake());
   const scopes = new Scopes({ manifests, nodes, targets, rollouts, vault, certificateStore });
   const library = new BlueprintLibrary({
     store,

@@ -7,7 +7,7 @@ import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import { loggedIn, password } from '../callers.test.support.js';
 import type { RunningController } from '../controller.js';
-import { admin, agents, apply, ended, fixture, specOf } from '../controller.test.support.js';
+import { admin, agents, apply, awaitsPromotion, ended, fixture, specOf } from '../controller.test.support.js';
 import { startControllers } from '../controllers.test.support.js';
 import type { CoreModules } from '../leader-core.js';
 import { startWebServer } from '../observe/alerts/delivery/servers.test.support.js';
@@ -145,3 +145,48 @@ t.test(
     t.ok(Math.max(...times) < Date.now() + 2000, 'leases, sessions and events have the right time');
   },
 );
+
+t.test('the next leader continues running, waiting and queued rollouts', { skip }, async (t) => {
+  const names = ['web', 'api', 'blog'];
+  const [directory, config] = [fixture(t, names), { apply: { parallelRollouts: 1 } }];
+  const cluster = await startControllers(t, { etcd, count: 2, directory, config });
+  const first = await cluster.leader();
+  const [a, b] = (await agents(t, first, ['a', 'b'])) as [FakeAgent, FakeAgent];
+  const change = (bodies: readonly string[], strategy = 'one-by-one') => {
+    const services = names.map((name, at) => [
+      name,
+      { blueprint: name, nodes: 'all', params: { body: bodies[at] } },
+    ]);
+    return apply(
+      first,
+      JSON.stringify({ cluster: 'shoal', services: Object.fromEntries(services), rollout: { strategy } }),
+    );
+  };
+  const running = ({ parts }: RunningController) =>
+    parts.rollouts.running.map(({ revision, services, waits }) => `${revision} ${services} ${waits}`.trim());
+  await ended(first, (await change(['w1', 'a1', 'b1'])).revision);
+  await awaitsPromotion(first, (await change(['w2', 'a1', 'b1'], 'canary')).revision);
+  a.behavior = 'hold';
+  await change(['w2', 'a2', 'b1']);
+  await until('its first offer', () => a.report.convergingHash);
+  await change(['w2', 'a2', 'b2']);
+  await first.parts.driver.request({ what: 'promote', revision: 2 }, admin);
+  const queued = 'Queued behind revision 3, because apply.parallelRollouts is 1';
+  const expected = [`2 web ${queued}`, '3 api', `4 blog ${queued}`];
+  await until('the queue', () => running(first).join() === expected.join());
+
+  const next = await cluster.changeLeader();
+  t.same(running(next), expected);
+  const [again, other] = [await moved(t, a, next), await moved(t, b, next)];
+  again.finish(`${a.report.convergingHash}`, 3);
+  await ended(next, 4);
+  t.same(
+    (await next.parts.rollouts.statuses(9)).map(({ status }) => status),
+    Array(4).fill('succeeded'),
+  );
+  const versions = other.offers.map(({ services }) =>
+    names.map((name) => services.find((one) => one.name === name)?.params['body']).join(),
+  );
+  t.same([...new Set(versions)], ['w1,a2,b1', 'w2,a2,b1', 'w2,a2,b2'], 'one at a time, the oldest first');
+  await until('one target for each node', () => !next.parts.targets.hasExceptions);
+});

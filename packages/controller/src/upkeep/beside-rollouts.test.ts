@@ -13,10 +13,19 @@ import {
   start,
   twoServices,
 } from '../controller.test.support.js';
+import type { RolloutDriver } from '../fleet/rollout/driver.js';
+import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
+
+/** Resolves when the rollouts have advanced as far as they can. */
+function turn(driver: RolloutDriver): Promise<unknown> {
+  const done = new Promise((resolve) => driver.onWaiting(resolve));
+  driver.wake();
+  return done;
+}
 
 /** Revision 2 is a waiting canary of `web`. */
-async function scene(t: Test) {
-  const controller = await start(t, fixture(t, ['web', 'api']));
+async function scene(t: Test, config: Parameters<typeof start>[2] = {}) {
+  const controller = await start(t, fixture(t, ['web', 'api']), config);
   const { parts } = controller;
   const all = await agents(t, controller, ['a', 'b']);
   await ended(controller, (await apply(controller, twoServices('w1', 'a1'))).revision);
@@ -25,14 +34,17 @@ async function scene(t: Test) {
   for (const agent of all) agent.sendReport({ tasks: { kinds: ['service', 'upgrade'] } });
   await until('the reports', () => ['a', 'b'].every((name) => parts.nodes.measured(name)?.tasks));
   const restart = (name: string) => parts.serviceControl.control({ name, command: 'restart' }, admin);
-  return { ...parts, controller, restart };
+  return { ...parts, controller, all, restart };
 }
 
 t.test('a waiting canary only holds up its own restart, and reboots', async (t) => {
   const { controller, maintenance, systemUpdates, restart } = await scene(t);
   await ended(controller, (await apply(controller, twoServices('w2', 'a2'))).revision);
   await t.rejects(restart('web'), /while revision 2 is being rolled out/);
-  await t.rejects(systemUpdates.start({}, admin), /while revision 2 is being rolled out/);
+  await t.rejects(systemUpdates.start({}, admin), {
+    message: /while revision 2 is being rolled out/,
+    hint: /waiting for promotion. Finish or abort it/,
+  });
   t.doesNotThrow(() => maintenance.checkIdle({ kind: 'upgrade', params: {} }));
   t.has(await restart('api'), { status: 'running' });
   await t.rejects(apply(controller, twoServices('w2', 'a3')), /Restart of api/);
@@ -40,15 +52,49 @@ t.test('a waiting canary only holds up its own restart, and reboots', async (t) 
   t.has(maintenance.view(), { status: 'running' }, 'web was released beside it');
 });
 
-t.test("a canary isn't promoted during work on whole hosts", async (t) => {
-  const { controller, maintenance, driver } = await scene(t);
+t.test('a promoted canary waits for work on whole hosts, and then continues by itself', async (t) => {
+  const { controller, maintenance, driver, targets } = await scene(t);
   maintenance.register({ name: 'upgrade', drains: false });
   await maintenance.start({ kind: 'upgrade', title: 'Upgrade', params: {}, timeoutMs: 60_000 }, admin);
-  await t.rejects(driver.request({ what: 'promote' }, admin), /Maintenance is in progress/);
+  await t.rejects(driver.request({ what: 'abort' }, admin), /Maintenance is in progress/);
+  t.match(await driver.request({ what: 'promote' }, admin), {
+    message: /^Queued. Maintenance is in progress/,
+  });
+  await turn(driver);
+  t.equal(targets.get('b')?.revision, 1);
+  t.equal(maintenance.blockingRollout({ kind: 'upgrade', params: {} }), undefined, 'the run can finish');
   await maintenance.abort({ now: true });
-  await driver.request({ what: 'promote' }, admin);
   await ended(controller, 2);
+  t.equal(targets.get('b')?.revision, 2);
 });
+
+t.test('the canary of a whole spec can be promoted or undone while another service restarts', async (t) => {
+  const { controller, driver, rollouts, restart } = await scene(t);
+  await restart('api');
+  t.match(await driver.request({ what: 'promote' }, admin), { message: /Restart of api/ });
+  await driver.request({ what: 'abort' }, admin);
+  await ended(controller, 2);
+  t.has(rollouts.find(2), { status: 'aborted', undone: true });
+});
+
+for (const requests of [['promote'], ['promote', 'pause', 'resume']] as const)
+  t.test(`after "${requests.at(-1)}", a rollout waits for apply.parallelRollouts`, async (t) => {
+    const { controller, driver, rollouts, all } = await scene(t, { apply: { parallelRollouts: 1 } });
+    const [a, b] = all as [FakeAgent, FakeAgent];
+    a.behavior = 'hold';
+    await apply(controller, twoServices('w2', 'a2'));
+    await until('its first offer', () => a.report.convergingHash);
+    for (const what of requests) await driver.request({ what, revision: 2 }, admin);
+    await turn(driver);
+    t.equal(
+      (await rollouts.get(2)).message,
+      'Queued behind revision 3, because apply.parallelRollouts is 1.',
+    );
+    t.equal(b.offers.length, 1);
+    a.finish(a.report.convergingHash ?? '', 3);
+    await ended(controller, 2);
+    t.match([rollouts.find(2)?.status, (await rollouts.get(3)).status], ['succeeded', 'succeeded']);
+  });
 
 t.test('the timeline reports the end of a rollout that a later one has passed', async (t) => {
   const { controller, driver, operations } = await scene(t);

@@ -28,7 +28,14 @@ import { retryNode } from './retry-node.js';
 import type { RolloutQueueDeps } from './rollout-queue.js';
 import { RolloutQueue } from './rollout-queue.js';
 import { noRollout } from './rollouts.js';
-import { type Observation, type RolloutState, type Verdicts, withMigrated } from './state.js';
+import {
+  type Advance,
+  isAwaitingTurn,
+  type Observation,
+  type RolloutState,
+  type Verdicts,
+  withMigrated,
+} from './state.js';
 import { type Stragglers, stragglersOf } from './stragglers.js';
 import { rolloutView } from './view.js';
 import { WorkScheduler } from './work-scheduler.js';
@@ -148,7 +155,12 @@ export class RolloutDriver {
       await check?.(present);
       const { state, observation } = await this.#observe(present);
       const { at } = observation;
-      const next = applyRequest(state, { what, by: actor.name, at, keep, accept }, observation);
+      const asked = applyRequest(state, { what, by: actor.name, at, keep, accept }, observation);
+      const { status, queued } = asked.state;
+      // Maintenance can have started on the assumption that an ended rollout stays ended, and a rollback can't wait.
+      if (!queued && (status === 'undoing' || (status === 'running' && what === 'retry')))
+        rollouts.checkStart(asked.state);
+      const next = this.#inTurn(present, asked, at);
       const input = { revision: present.revision, ...(keep ? { keep } : {}), ...(accept && { accept }) };
       const audit = auditWrite({ at, actor, operation: `rollout.${what}`, input, outcome: 'ok' });
       await rollouts.put(next, [audit]);
@@ -279,10 +291,18 @@ export class RolloutDriver {
         for (const listener of this.#waitingListeners) listener(present, observation);
         return;
       }
-      await rollouts.put(next);
+      await rollouts.put(this.#inTurn(present, next, observation.at));
       // Changes that arrived in the meantime get their own turn, together with those that follow until then.
       if (this.#dirty.size > 0) return;
     }
+  }
+
+  /** A rollout that continues after a stop has to wait for its turn again. */
+  #inTurn(before: RolloutState, next: Advance, at: number): Advance {
+    const { status, queued } = next.state;
+    const hasStopped = before.status !== 'running' || isAwaitingTurn(before);
+    if (!hasStopped || status !== 'running' || queued) return next;
+    return { ...next, state: this.#deps.rollouts.inTurn(next.state, at) };
   }
 
   /** `handledAt`: everything that was due until then has been handled. */

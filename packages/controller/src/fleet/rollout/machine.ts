@@ -9,7 +9,15 @@ import { offerNext } from './offer-next.js';
 import { lostReplacement } from './replacements.js';
 import { keepRetrying } from './retrying.js';
 import type { Advance, NodeVerdict, Observation, RolloutNode, RolloutState } from './state.js';
-import { deadlineFailure, failureAt, isInProgress, isWaiting, runs, withoutTurn } from './state.js';
+import {
+  deadlineFailure,
+  failureAt,
+  isAwaitingTurn,
+  isInProgress,
+  isWaiting,
+  runs,
+  withoutTurn,
+} from './state.js';
 import { advanceUndo, beginUndo, judgeUndoing, previousTarget } from './undo.js';
 
 /**
@@ -121,7 +129,8 @@ function causeOf(state: RolloutState, at: number): string | undefined {
   const failed = state.nodes.filter(({ status }) => status === 'failed').map(({ node }) => node);
   if (failed.length > 0) return `${failed.slice(0, 3).join(', ')}${failed.length > 3 ? ', …' : ''} failed`;
   const { deadlineAt, policy, status } = state;
-  if (deadlineAt === null || at < deadlineAt || status === 'paused') return undefined;
+  if (deadlineAt === null || at < deadlineAt || status === 'paused' || isAwaitingTurn(state))
+    return undefined;
   const late = `It took longer than ${Math.round((policy.deadlineMs ?? 0) / 1000)} s (rollout.deadline)`;
   return [late, waitsOf(state)].filter((text) => text !== '').join('. ');
 }

@@ -5,6 +5,7 @@ import { PeerLocks } from './peer-locks.js';
 import { replacementAmong } from './replacements.js';
 import { waitsForSharedState } from './shared-state.js';
 import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
+import { withTurn } from './state.js';
 
 /** The target that gives a node the rollout's revision. */
 export function nextTarget(node: RolloutNode, revision: number, attempt: number): TargetChange {
@@ -35,6 +36,7 @@ export function offerNext(state: RolloutState, observation: Observation): Advanc
   const current = batchOf([...pending, ...offered]);
   const canary = current === undefined ? { state, isHeld: false } : promote(state, current, observation);
   if (canary.isHeld) return { state: canary.state, targets: [] };
+  if (state.awaitsTurn !== undefined) return { state: waiting(canary.state, state.awaitsTurn), targets: [] };
   const inBatch = pending.filter(({ batch }) => batch === current);
   const { chosen, waits } = choose(state, inBatch, offered, observation);
   if (chosen.length === 0) {
@@ -88,11 +90,12 @@ function promote(
   const canaryAt = unhealthy.length > 0 || isGone ? null : (state.canaryAt ?? at);
   const { promoteAfterMs } = state.policy.canary;
   if (promoteAfterMs !== null && canaryAt !== null && at >= canaryAt + promoteAfterMs) {
-    return { state: { ...state, status: 'running', promoted: true, canaryAt, waits: '' }, isHeld: false };
+    // The next batch starts in a step of its own, because it may have to wait for its turn.
+    return { state: { ...state, status: 'running', promoted: true, canaryAt, waits: '' }, isHeld: true };
   }
   const isSame =
     state.status === 'awaiting-promotion' && state.canaryAt === canaryAt && state.waits === waits;
-  const held = { ...state, status: 'awaiting-promotion' as const, canaryAt, waits };
+  const held = { ...withTurn(state, '', at), status: 'awaiting-promotion' as const, canaryAt, waits };
   return { state: isSame ? state : held, isHeld: true };
 }
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isRolloutEnded, listed } from '@shoal/common';
 import type { OtherRollout } from '../nodes/observed-node.js';
 import type { RolloutState } from './state.js';
-import { isInProgress, isWaiting } from './state.js';
+import { hasFailed, isAwaitingTurn, isInProgress, isWaiting } from './state.js';
 
 /** How many changes can wait for their turn. */
 export const longestQueue: number = 100;
@@ -31,11 +31,43 @@ export function isRelated(one: RolloutState, other: RolloutState): boolean {
   return needs(one, other) || needs(other, one);
 }
 
-/** Whether it counts toward the limit. It doesn't while it waits for a person, or only for offline nodes. */
-function isWorking({ status, queued, nodes, services }: RolloutState): boolean {
-  if (queued || services?.length === 0 || (status !== 'running' && status !== 'undoing')) return false;
+/** Whether it counts toward the limit. It doesn't while it waits for a person or its turn, or only for offline nodes. */
+function isWorking(state: RolloutState): boolean {
+  const { status, queued, nodes, services } = state;
+  if (
+    queued ||
+    isAwaitingTurn(state) ||
+    services?.length === 0 ||
+    (status !== 'running' && status !== 'undoing')
+  )
+    return false;
   const open = nodes.filter((node) => isWaiting(node) || isInProgress(node));
   return open.length === 0 || open.some((node) => node.status !== 'offline');
+}
+
+/** The rollouts that use up `apply.parallelRollouts`. Empty: `next` needn't wait for that. */
+function usingUp(limit: number, next: RolloutState, others: readonly RolloutState[]): RolloutState[] {
+  // On nodes with older agents, the others wait until a refused version is fixed.
+  const isFix = others.some(
+    (one) => hasFailed(one) && one.migrated?.length && sharedServices(next, one).length > 0,
+  );
+  const working = others.filter(isWorking);
+  return next.policy.isUrgent || isFix || working.length < limit ? [] : working;
+}
+
+function queuedBehind(found: readonly RolloutState[], why: string): string {
+  const numbers = found.map(({ revision }) => String(revision));
+  return `Queued behind ${numbers.length === 1 ? 'revision' : 'revisions'} ${listed(numbers, 3)}, because ${why}`;
+}
+
+/** Why a rollout that was promoted, resumed or retried can't continue yet; empty: it can. */
+export function waitsToContinue(
+  state: RolloutState,
+  current: readonly RolloutState[],
+  limit: number,
+): string {
+  const working = usingUp(limit, state, current);
+  return working.length === 0 ? '' : queuedBehind(working, `apply.parallelRollouts is ${limit}`);
 }
 
 /** What a change does to the rollouts that haven't ended. */
@@ -49,21 +81,18 @@ export interface Turn {
 }
 
 /** Decides whether a partial rollout starts or waits. `limit`: see `apply.parallelRollouts`. */
-export function turnOf(next: RolloutState, running: readonly RolloutState[], limit: number): Turn {
+export function turnOf(next: RolloutState, current: readonly RolloutState[], limit: number): Turn {
+  const running = current.filter(({ status }) => !isRolloutEnded(status));
   const others = running.filter((one) => one !== next && (!one.queued || one.revision < next.revision));
   const overlapping = others.filter((one) => sharedServices(next, one).length > 0);
   // A rollback comes first, so that the next one knows what to return to.
   const replaces = overlapping.filter((one) => covers(next, one) && isWanted(one));
   const rest = others.filter((one) => !replaces.includes(one));
-  const waitFor = (found: readonly RolloutState[], why: string): Turn => {
-    const behind = found.map(({ revision }) => revision);
-    const which = `${behind.length === 1 ? 'revision' : 'revisions'} ${listed(behind.map(String), 3)}`;
-    return {
-      replaces: replaces.filter(({ queued }) => queued),
-      behind,
-      waits: `Queued behind ${which}, because ${why}`,
-    };
-  };
+  const waitFor = (found: readonly RolloutState[], why: string): Turn => ({
+    replaces: replaces.filter(({ queued }) => queued),
+    behind: found.map(({ revision }) => revision),
+    waits: queuedBehind(found, why),
+  });
   const sharing = rest.filter((one) => overlapping.includes(one));
   const shared = new Set(sharing.flatMap((one) => sharedServices(next, one)));
   if (sharing.length > 0)
@@ -75,8 +104,12 @@ export function turnOf(next: RolloutState, running: readonly RolloutState[], lim
     // What waits for the replaced rollout must not hold up its replacement.
     const related = rest.filter((one) => isRelated(next, one) && !(one.queued && replaces.length > 0));
     if (related.length > 0) return waitFor(related, 'one changes a service that the other needs');
-    const working = rest.filter(isWorking);
-    if (working.length >= limit) return waitFor(working, `apply.parallelRollouts is ${limit}`);
+    const working = usingUp(
+      limit,
+      next,
+      current.filter((one) => !replaces.includes(one)),
+    );
+    if (working.length > 0) return waitFor(working, `apply.parallelRollouts is ${limit}`);
   }
   return { replaces, behind: [], waits: '' };
 }

@@ -48,7 +48,7 @@ export async function placeRollout(
     from: bad ?? (await changes.before(services, begun.revision)),
     isPartial: true,
   } as const;
-  const { replaces, behind, waits } = turnOf(state, running, limit);
+  const { replaces, behind, waits } = turnOf(state, current, limit);
   if (behind.length === 0) return { state, replaces };
   if (running.filter((one) => one.queued && !replaces.includes(one)).length >= longestQueue)
     throw new ShoalError('rollout-queue-full', `${longestQueue} changes are already waiting for their turn`, {

@@ -8,7 +8,8 @@ import {
 import type { TargetChange } from '../nodes/targets.js';
 import { canAccept, withTaskRules } from './after-task.js';
 import { nextTarget } from './offer-next.js';
-import { type Advance, type Observation, type RolloutNode, type RolloutState, withoutTurn } from './state.js';
+import type { Advance, Observation, RolloutNode, RolloutState } from './state.js';
+import { afterPause, withoutTurn, withTurn } from './state.js';
 import { beginUndo, previousTarget } from './undo.js';
 
 /** An operator's request to a rollout. */
@@ -44,6 +45,13 @@ export function requestWords({ what, by, at }: RolloutRequestView): string {
   return `${by} ${done[what]} it at ${utcTime(at)}`;
 }
 
+/** The hint for work that is refused until this rollout has ended. */
+export function waitHint({ status, revision }: RolloutState): string {
+  return status === 'paused' || status === 'awaiting-promotion'
+    ? `It ${states[status]}. Finish or abort it first: shoal rollout show --revision ${revision}`
+    : `Wait for it: shoal rollout watch --revision ${revision}`;
+}
+
 /** The command that returns a rollout's services to a revision. Beside other rollouts, it leaves their services alone. */
 export function restoreCommand(
   { isPartial, policy, from, migrated = [], services = [] }: RolloutState,
@@ -74,7 +82,7 @@ export function applyRequest(
   { what, by, at, keep, accept }: OperatorRequest,
   observation: Observation,
 ): Advance {
-  const state = { ...before, request: { what, by, at } };
+  const state = { ...withTurn(before, '', at), request: { what, by, at } };
   switch (what) {
     case 'pause':
       return { state: pause(before, state, at), targets: [] };
@@ -109,10 +117,7 @@ function resume(before: RolloutState, state: RolloutState, at: number): RolloutS
       "it isn't paused",
       `Show it: shoal rollout show --revision ${before.revision}`,
     );
-  const { pausedAt, deadlineAt } = before;
-  const pausedMs = pausedAt === null ? 0 : Math.max(0, at - pausedAt);
-  const later = deadlineAt === null ? null : deadlineAt + pausedMs;
-  return { ...state, status: 'running', pausedAt: null, deadlineAt: later };
+  return { ...afterPause(state, at), status: 'running' };
 }
 
 function promote(before: RolloutState, state: RolloutState, { verdicts }: Observation): RolloutState {

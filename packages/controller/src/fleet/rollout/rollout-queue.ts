@@ -4,7 +4,7 @@ import { isWanted } from './overlap.js';
 import { states } from './requests.js';
 import type { Rollouts } from './rollouts.js';
 import type { ClockReading, RolloutState } from './state.js';
-import { hasFailed } from './state.js';
+import { hasFailed, isAwaitingTurn } from './state.js';
 
 export interface RolloutQueueDeps {
   readonly rollouts: Rollouts;
@@ -26,17 +26,26 @@ export class RolloutQueue {
     this.#deps = deps;
   }
 
-  /** Must be called within the queue of commits. Returns whether a rollout has started or failed. */
+  /** Must be called within the queue of commits. Returns whether a rollout has started, continued or failed. */
   async advance(): Promise<boolean> {
     const { rollouts } = this.#deps;
     let hasChanged = false;
     for (const { revision } of rollouts.running) {
       const state = rollouts.find(revision);
-      if (state?.queued && state.status === 'running' && (await this.#admit(state))) hasChanged = true;
+      if (state?.status !== 'running') continue;
+      if (await (state.queued ? this.#admit(state) : this.#continue(state))) hasChanged = true;
     }
     await this.#correctSpec();
     await this.#simplifyTargets();
     return hasChanged;
+  }
+
+  async #continue(state: RolloutState): Promise<boolean> {
+    const { rollouts, clocks } = this.#deps;
+    if (!isAwaitingTurn(state)) return false;
+    const next = rollouts.inTurn(state, clocks().at);
+    if (next !== state) await rollouts.put({ state: next, targets: [] });
+    return !isAwaitingTurn(next);
   }
 
   async #admit(state: RolloutState): Promise<boolean> {

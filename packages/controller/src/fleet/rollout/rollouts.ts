@@ -19,12 +19,12 @@ import type { PauseReasons } from '../nodes/pause-reasons.js';
 import { lastAttempt, withChange } from '../nodes/service-targets.js';
 import type { Target } from '../nodes/targets.js';
 import type { Turn } from './overlap.js';
-import { turnOf } from './overlap.js';
+import { turnOf, waitsToContinue } from './overlap.js';
 import { placeRollout, withoutBase, withRollout, withSuccess } from './place-rollout.js';
 import type { ServiceChangesDeps } from './service-changes.js';
 import { ServiceChanges, wantedAmong } from './service-changes.js';
 import type { Advance, RolloutState } from './state.js';
-import { beginRollout } from './state.js';
+import { beginRollout, withTurn } from './state.js';
 import type { StepEvents } from './step-events.js';
 import { listRollouts, listStatuses, openRollout, readRollout, rolloutWrites } from './stored.js';
 import { rolloutView } from './view.js';
@@ -208,7 +208,7 @@ export class Rollouts {
     together: Pick<Transition, 'writes' | 'compare' | 'committed'>,
   ): Promise<void> {
     const { state, replaces } = await placeRollout(begun, content, this, this.#deps);
-    if (!state.policy.isCorrection) this.#deps.checkStart?.(state);
+    if (!state.policy.isCorrection) this.checkStart(state);
     const compare = [...(together.compare ?? []), { key: keys.head, modRevision: head.modRevision }];
     if (
       !(await this.#store({ ...together, compare, ...withRollout(this, state, replaces, begun.startedAt) }))
@@ -221,12 +221,27 @@ export class Rollouts {
 
   /** Whether a queued rollout can start now. It can if `waits` is empty. */
   turnOf(state: RolloutState): Turn {
-    const turn = turnOf(state, this.running, this.#deps.limit ?? 1);
+    const turn = turnOf(state, this.current, this.#deps.limit ?? 1);
+    return { ...turn, waits: turn.waits || this.#waitsForMaintenance(state) };
+  }
+
+  /** Makes a started rollout wait for its turn, or ends that wait. Returns the same state if nothing changes. */
+  inTurn(state: RolloutState, at: number): RolloutState {
+    const waits = waitsToContinue(state, this.current, this.#deps.limit ?? 1);
+    return withTurn(state, waits || this.#waitsForMaintenance(state), at);
+  }
+
+  /** @throws ShoalError `conflict` if maintenance keeps the rollout from changing nodes */
+  checkStart(state: RolloutState): void {
+    this.#deps.checkStart?.(state);
+  }
+
+  #waitsForMaintenance(state: RolloutState): string {
     try {
-      if (turn.waits === '') this.#deps.checkStart?.(state);
-      return turn;
+      this.checkStart(state);
+      return '';
     } catch (thrown) {
-      return { ...turn, waits: `Queued. ${messageOf(thrown)}` };
+      return `Queued. ${messageOf(thrown)}`;
     }
   }
 
@@ -253,9 +268,6 @@ export class Rollouts {
   async put({ state, targets: changes }: Advance, writes: readonly Write[] = []): Promise<void> {
     const before = this.find(state.revision);
     if (before === undefined) throw noRollout(state.revision);
-    const isRequested = state.request !== before.request && !state.queued;
-    if (isRequested && (state.status === 'running' || state.status === 'undoing'))
-      this.#deps.checkStart?.(state);
     const succeeds = state.status === 'succeeded' && before.status !== 'succeeded';
     const targets = changes.map((change) => {
       const limited = state.policy.only ? ({ ...change, onlyChanged: true } as const) : change;

@@ -67,6 +67,8 @@ export interface RolloutState {
   readonly queued?: { readonly behind: readonly number[] };
   /** With `queued`: the overlapping rollouts whose changes were in the spec when it was committed. */
   readonly buildsOn?: readonly number[];
+  /** Why it starts no more nodes, although it was promoted, resumed or retried. See `withTurn`. */
+  readonly awaitsTurn?: string;
   readonly status: RolloutStatus;
   readonly policy: Policy;
   /** Number of batches; 0: not planned yet. */
@@ -79,6 +81,7 @@ export interface RolloutState {
   readonly endedAt: number | null;
   /** When the whole rollout fails, ms since the epoch; null: never. It doesn't apply while paused. */
   readonly deadlineAt: number | null;
+  /** Since when it has been paused, or waiting for its turn. */
   readonly pausedAt: number | null;
   /** Since when the canary has been complete and healthy; null: it isn't. */
   readonly canaryAt: number | null;
@@ -170,6 +173,25 @@ export function beginRollout(options: {
 /** Returns the same state if it has these services already. */
 export function withMigrated(state: RolloutState, migrated: readonly string[]): RolloutState {
   return migrated.join() === (state.migrated ?? []).join() ? state : { ...state, migrated };
+}
+
+/** Ends a pause, whose time doesn't count toward the deadline. */
+export function afterPause(state: RolloutState, at: number): RolloutState {
+  const { pausedAt, deadlineAt } = state;
+  const pausedMs = pausedAt === null ? 0 : Math.max(0, at - pausedAt);
+  return { ...state, pausedAt: null, deadlineAt: deadlineAt === null ? null : deadlineAt + pausedMs };
+}
+
+/** Begins or ends the wait of a started rollout for its turn. `waits`: why; empty: it may continue. */
+export function withTurn(state: RolloutState, waits: string, at: number): RolloutState {
+  const { awaitsTurn = '', ...rest } = state;
+  if (waits === awaitsTurn) return state;
+  if (waits === '') return afterPause({ ...rest, waits }, at);
+  return { ...state, awaitsTurn: waits, waits, pausedAt: awaitsTurn === '' ? at : state.pausedAt };
+}
+
+export function isAwaitingTurn({ status, awaitsTurn }: RolloutState): boolean {
+  return status === 'running' && awaitsTurn !== undefined;
 }
 
 export function hasFailed({ status }: Pick<RolloutState, 'status'>): boolean {

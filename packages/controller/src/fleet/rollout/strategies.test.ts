@@ -1,7 +1,10 @@
 import type { RolloutPolicy } from '@shoal/common';
 import t from 'tap';
+import { advance } from './machine.js';
 import { attentionNotice } from './notice.js';
+import { turnOf } from './overlap.js';
 import type { RolloutState } from './state.js';
+import { withTurn } from './state.js';
 import { rolloutView } from './view.js';
 import { deadline, statuses, World } from './world.test.support.js';
 
@@ -367,4 +370,32 @@ t.test("nodes that don't serve go first, so that the last one that does can rest
   world.change('n1', { drainsItself: true });
   world.change('n2', { healthy: false });
   t.same(waves(world, {}), ['n1', 'n2', 'n0', 'succeeded']);
+});
+
+t.test("a canary that promotes itself can wait for its turn, and that time doesn't count", async (t) => {
+  const world = worldOf(2);
+  const begun = world.begin({ strategy: 'canary', canary: { promote: '1m' }, deadline: '10m' });
+  world.runs('n0');
+  const canary = world.settle(begun);
+  world.at += 60_000;
+  const { state: promoted, targets } = advance(canary, world.observation);
+  t.same([promoted.promoted, targets], [true, []]);
+  const waiting = withTurn(promoted, 'Queued', world.at);
+  world.at += 3_600_000;
+  t.match(rolloutView(world.settle(waiting)), { status: 'running', message: 'Queued.', deadlineAt: null });
+  const next = world.settle(withTurn(waiting, '', world.at));
+  t.same([under(next), next.deadlineAt], [['n1'], world.at + 540_000]);
+});
+
+t.test('the fix of a refused version passes the limit, because others may be waiting for it', async (t) => {
+  const of = (revision: number, service: string) => ({
+    ...worldOf(2).begin(),
+    revision,
+    services: [service],
+  });
+  const current = [{ ...of(2, 'shop'), status: 'failed' as const, migrated: ['shop'] }, of(3, 'blog')];
+  t.same(
+    ['shop', 'wiki'].map((service) => turnOf(of(4, service), current, 1).behind),
+    [[], [3]],
+  );
 });

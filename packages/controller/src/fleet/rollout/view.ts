@@ -13,6 +13,7 @@ import { heldNotice, rolloutNotice } from './notice.js';
 import { possibleActions } from './possible-actions.js';
 import { states } from './requests.js';
 import type { RolloutNode, RolloutState } from './state.js';
+import { isAwaitingTurn } from './state.js';
 
 /**
  * The rollout as operations return it. `newest`: a higher revision, if the rollout no longer accepts
@@ -25,7 +26,8 @@ export function rolloutView(
 ): RolloutView {
   const { revision, from, status, policy, batches, startedAt, endedAt, undone, request } = state;
   const notice = isHeld && !isRolloutEnded(status) ? heldNotice(state) : rolloutNotice(state, newest);
-  const isTimed = !state.queued && (status === 'running' || status === 'awaiting-promotion');
+  const isTimed =
+    !state.queued && !isAwaitingTurn(state) && (status === 'running' || status === 'awaiting-promotion');
   return {
     revision,
     from,

@@ -18,6 +18,7 @@ import type { Store } from '../../base/store/store.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import { gateOf, observationMs, type Strictness } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { waitHint } from '../../fleet/rollout/requests.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import { hasFailed, type RolloutState } from '../../fleet/rollout/state.js';
 import { WorkScheduler } from '../../fleet/rollout/work-scheduler.js';
@@ -27,7 +28,7 @@ import { type AskBalancers, BalancerGate } from './balancer-gate.js';
 import type { MaintenanceKind, MaintenanceRequest } from './kind.js';
 import { abort, abortNow, advance, beginRun, resume } from './machine.js';
 import { type RunEvent, runEvents, runNotices } from './messages.js';
-import { blocks, conflicts, type Work } from './rollout-conflicts.js';
+import { blocks, holdsUp, type Work } from './rollout-conflicts.js';
 import { type MaintenanceSnapshot, type Run, reportOf, runView, type SeenNode } from './run.js';
 import { readNewestRun, readRun, storeRun } from './runs.js';
 import { TaskSender, type TaskSenderDeps } from './task-sender.js';
@@ -146,24 +147,22 @@ export class Maintenance {
 
   /** @throws ShoalError `conflict` if the rollout can't change nodes beside the run in progress */
   checkRollout(state: RolloutState): void {
-    if (this.#run !== undefined && conflicts(state, this.#run, this.#spec)) this.checkNoRun();
+    if (this.#run !== undefined && holdsUp(this.#run, state, this.#spec)) this.checkNoRun();
   }
 
-  /** The revision whose rollout this work has to wait for. */
-  blockingRevision(work: Work): number | undefined {
-    return this.#deps.rollouts.running.find((state) => blocks(state, work, this.#spec))?.revision;
+  /** The rollout that this work has to wait for. */
+  blockingRollout(work: Work): RolloutState | undefined {
+    return this.#deps.rollouts.running.find((state) => blocks(state, work, this.#spec));
   }
 
   /** @throws ShoalError `conflict` during a run or a rollout that is in the way, `failed_precondition` during a hold */
   checkIdle(work: Work): void {
     this.checkNoRun();
     this.#deps.nodes.holds.check('maintenance.start');
-    const revision = this.blockingRevision(work);
-    if (revision === undefined) return;
-    const message = `Maintenance can't start while revision ${revision} is being rolled out`;
-    throw new ShoalError('maintenance-blocked', message, {
-      hint: `Wait for it: shoal rollout watch --revision ${revision}`,
-    });
+    const busy = this.blockingRollout(work);
+    if (busy === undefined) return;
+    const message = `Maintenance can't start while revision ${busy.revision} is being rolled out`;
+    throw new ShoalError('maintenance-blocked', message, { hint: waitHint(busy) });
   }
 
   /**
@@ -294,7 +293,7 @@ export class Maintenance {
         reportOf(run, node, nodes.measured(node.node)?.tasks)?.state === 'done'
       )
         this.#balancers.check(run, node, this.#gate(2));
-    return advance(run, { ...this.#look(kind), rollingOut: this.blockingRevision(run) });
+    return advance(run, { ...this.#look(kind), rollingOut: this.blockingRollout(run)?.revision });
   }
 
   #send(node: string): void {

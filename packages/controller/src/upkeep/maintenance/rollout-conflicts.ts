@@ -1,6 +1,6 @@
 import type { Spec } from '@shoal/common';
 import { entryOf } from '../../fleet/nodes/service-targets.js';
-import { isInProgress, type RolloutState } from '../../fleet/rollout/state.js';
+import { isAwaitingTurn, isInProgress, type RolloutState } from '../../fleet/rollout/state.js';
 import type { MaintenanceRequest } from './kind.js';
 
 /** What a run does. */
@@ -17,18 +17,24 @@ export function concerns(
 }
 
 /** Whether a rollout and a run can't change nodes at the same time. */
-export function conflicts(state: RolloutState, { kind, params }: Work, spec: Spec | undefined): boolean {
+function conflicts(state: RolloutState, { kind, params }: Work, spec: Spec | undefined): boolean {
   // The rollout of a whole spec also checks and repairs the services that it doesn't change.
   const isWhole = !state.isPartial && state.policy.only === undefined;
   return kind !== 'service' || isWhole || concerns(state, params['service'] ?? '', spec);
+}
+
+/** Whether a run in progress keeps a rollout from changing nodes. The restart of an unrelated service gives way to a rollback. */
+export function holdsUp(work: Work, state: RolloutState, spec: Spec | undefined): boolean {
+  const isRollback = state.status === 'undoing' || state.policy.isUndo;
+  return conflicts(isRollback ? { ...state, isPartial: true } : state, work, spec);
 }
 
 /** Whether a run has to wait for a rollout that hasn't ended. */
 export function blocks(state: RolloutState, work: Work, spec: Spec | undefined): boolean {
   const { status, nodes, queued, services = [] } = state;
   if (queued) return false;
-  const awaitsPerson = (status === 'paused' || status === 'awaiting-promotion') && !nodes.some(isInProgress);
-  if (!awaitsPerson) return conflicts(state, work, spec);
+  const isStopped = status === 'paused' || status === 'awaiting-promotion' || isAwaitingTurn(state);
+  if (!isStopped || nodes.some(isInProgress)) return conflicts(state, work, spec);
   // Its services are still being judged, so only work that leaves them running is possible.
   return work.kind === 'service' ? services.includes(work.params['service'] ?? '') : work.kind !== 'upgrade';
 }

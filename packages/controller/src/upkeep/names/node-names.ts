@@ -3,6 +3,7 @@ import { type OperationOutput, quorumOf, ShoalError, validateNodeName } from '@s
 import type { Actor } from '../../base/callers/actor.js';
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
+import { waitHint } from '../../fleet/rollout/requests.js';
 import {
   controllerName,
   type NodeRecord,
@@ -114,7 +115,7 @@ export class NodeNames {
     const [busy] = rollouts.running;
     if (busy === undefined) return;
     throw new ShoalError('node-change-blocked', `Revision ${busy.revision} is being rolled out`, {
-      hint: 'Wait for it: shoal rollout watch',
+      hint: waitHint(busy),
     });
   }
 

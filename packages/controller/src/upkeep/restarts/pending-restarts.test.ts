@@ -26,6 +26,7 @@ t.test('a pending restart follows the spec, waits for a watched change, and stop
   await change('two', 'watch: 1h, restartAfterUpdates: always');
   await pendingRestarts.startNext();
   t.equal(maintenance.view(), null);
+  t.match(await text(), 'after the rollout of revision 2');
   await change('three', 'watch: 0s, restartAfterUpdates: always');
   await until('the run', () => maintenance.view() !== null);
   t.match(maintenance.view(), { title: 'Restart of web after an update', nodes: [{ node: 'a' }] });

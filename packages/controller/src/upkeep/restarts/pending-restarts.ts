@@ -1,6 +1,7 @@
 import { createNotice, type Logger, listed, type NodeView, type Notice, poolsOf } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
+import type { RolloutState } from '../../fleet/rollout/state.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import { concerns } from '../maintenance/rollout-conflicts.js';
@@ -14,7 +15,7 @@ const lookMsPerNode = 3;
 const leastGapMs = 3000;
 
 export interface PendingRestartsDeps {
-  readonly maintenance: Pick<Maintenance, 'blockingRevision' | 'start' | 'view'>;
+  readonly maintenance: Pick<Maintenance, 'blockingRollout' | 'start' | 'view'>;
   readonly nodes: Nodes;
   readonly rollouts: Pick<Rollouts, 'head' | 'current'>;
   readonly manifests: Pick<Manifests, 'spec' | 'content'>;
@@ -66,7 +67,9 @@ export class PendingRestarts {
     if (this.#outdated.size === 0 || isPaused()) return;
     const { endedAt = 0 } = maintenance.view() ?? {};
     if (endedAt === null) return;
-    const plan = (await this.#plans()).find((one) => one.obstacle === undefined && !this.#awaitsRollout(one));
+    const plan = (await this.#plans()).find(
+      (one) => one.obstacle === undefined && !this.#awaitedRollout(one),
+    );
     if (plan === undefined || now() - endedAt < Math.max(leastGapMs, plan.gapMs)) return;
     const request = controlRequest(plan.service, plan.command, [plan.next]);
     await maintenance.start(
@@ -79,14 +82,14 @@ export class PendingRestarts {
     );
   }
 
-  #awaitsRollout({ service, command }: RestartPlan): boolean {
+  #awaitedRollout({ service, command }: RestartPlan): RolloutState | undefined {
     const { maintenance, rollouts, manifests } = this.#deps;
     const spec = manifests.spec(rollouts.head.active);
     // A run would block the rollback of a change that is still watched.
-    const isWatched = rollouts.current.some(
+    const watched = rollouts.current.find(
       (one) => one.watch?.status === 'watching' && concerns(one, service, spec),
     );
-    return isWatched || maintenance.blockingRevision(controlRequest(service, command, [])) !== undefined;
+    return maintenance.blockingRollout(controlRequest(service, command, [])) ?? watched;
   }
 
   async notices(): Promise<Notice[]> {
@@ -94,7 +97,10 @@ export class PendingRestarts {
     const changing = run?.endedAt === null && run.params['automatic'] && run.params['service'];
     // Its own restart makes a service drained and unhealthy for a moment.
     return (await this.#plans()).map((plan) =>
-      noticeOf(plan.service === changing ? { ...plan, obstacle: undefined } : plan),
+      noticeOf(
+        plan.service === changing ? { ...plan, obstacle: undefined } : plan,
+        this.#awaitedRollout(plan),
+      ),
     );
   }
 
@@ -105,7 +111,7 @@ export class PendingRestarts {
         connected && services.some((one) => one.service === plan.service && one.pendingRestart) ? name : [],
       );
       const obstacle = plan.obstacle && "that isn't safe now, or is turned off";
-      return nodes.length === 0 ? [] : noticeOf({ ...plan, nodes, obstacle });
+      return nodes.length === 0 ? [] : noticeOf({ ...plan, nodes, obstacle }, this.#awaitedRollout(plan));
     });
   }
 
@@ -123,10 +129,13 @@ export class PendingRestarts {
   }
 }
 
-function noticeOf({ service, nodes, reason, command, obstacle }: RestartPlan): Notice {
+function noticeOf(
+  { service, nodes, reason, command, obstacle }: RestartPlan,
+  awaited: RolloutState | undefined,
+): Notice {
   const outlook = obstacle
     ? `Shoal won't do that automatically, because ${obstacle}`
-    : 'Shoal will do it node by node';
+    : `Shoal will do it node by node${awaited ? `, after the rollout of revision ${awaited.revision}` : ''}`;
   const action = {
     code: `service-${command}`,
     text: 'Do it yourself at a suitable time',

@@ -7,6 +7,7 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
+import { waitHint } from '../../fleet/rollout/requests.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 
@@ -67,7 +68,7 @@ export class ServicePurge {
     const busy = rollouts.running.find((one) => !one.isPartial || one.services?.includes(name));
     if (busy !== undefined)
       throw new ShoalError('service-purge-blocked', `Revision ${busy.revision} is being rolled out`, {
-        hint: 'Wait for it: shoal rollout watch',
+        hint: waitHint(busy),
       });
   }
 }
