@@ -57,9 +57,10 @@ export function restoreCommand(
   { isPartial, policy, from, migrated = [], services = [] }: RolloutState,
   revision: number,
 ): string {
-  const names = isPartial || policy.only ? services : [];
+  const passesMigration = revision === from && migrated.length > 0;
+  const names = isPartial || policy.only || passesMigration ? services : [];
   const flags = names.map((name) => ` --service ${name}`).join('');
-  const passes = flags !== '' && revision === from && migrated.length > 0;
+  const passes = flags !== '' && passesMigration;
   return `shoal revision restore ${revision}${flags}${passes ? ' --past-migrations' : ''}`;
 }
 
