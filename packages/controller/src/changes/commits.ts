@@ -38,11 +38,10 @@ import type { OpenedAttachments } from './attachments.js';
 import type { Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
-import type { Subset } from './edits/subset.js';
 import type { LossDetector } from './loss-detector.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecText } from './spec-checker.js';
-import type { ResolvedPlacement, SpecResolver } from './spec-resolver.js';
+import type { Reach, ResolvedPlacement, SpecResolver } from './spec-resolver.js';
 import { type RevisionWithSpec, summarizeRevision } from './summarize-revision.js';
 
 export interface CommitsDeps {
@@ -62,7 +61,7 @@ export interface CommitsDeps {
 type Author = Omit<Actor, 'door' | 'role'> & { readonly door: AuditRecord['actor']['door'] };
 
 /** A change to commit. */
-export interface Change extends SpecText {
+export interface Change extends SpecText, Reach {
   /** The text before the controller wrote uploads into it. Default: `spec`. */
   readonly sent?: string;
   /** See `Releases.reverts`. */
@@ -71,7 +70,7 @@ export interface Change extends SpecText {
   readonly secrets?: Readonly<Record<string, string>>;
   /** Absent: it has no containers. */
   readonly images?: RevisionImages | undefined;
-  /** See `Unresolved`. */
+  /** See `UnresolvedSpec`. */
   readonly isGenerated?: boolean;
   /** Default: chosen now. */
   readonly placement?: Placement | undefined;
@@ -91,10 +90,6 @@ export interface Change extends SpecText {
   readonly accept?: readonly string[];
   readonly isUndo?: true;
   readonly isUrgent?: true;
-  /** Default: the services of `subset`. */
-  readonly only?: readonly string[];
-  /** Default: the whole spec is meant. */
-  readonly subset?: Subset | undefined;
   /** See `RevisionView`. */
   readonly isCorrection?: true;
   /** The audit record. Default: `spec.apply`. */
@@ -131,9 +126,9 @@ export class Commits {
     });
     const { decisions, places } = await this.#decide(input, content, actor);
     const decided = withDecisions({ ...content, secrets: versions }, decisions);
-    const { owned, only } = input.isCorrection
-      ? { owned: [], only: [] }
-      : await this.#deps.resolver.ownership(decided, actor.scope, input.only ?? input.subset?.services);
+    const { owned, only, ...ownership } = input.isCorrection
+      ? { owned: [], only: [], warnings: [] }
+      : await this.#deps.resolver.ownership(decided, actor.scope, input);
     await this.#deps.scopes.checkOwned(asWritten(decided), owned, actor);
     const uploads = [...new Set(uploadUses(content).flatMap(({ sha256 }) => sha256 ?? []))];
     const { sent = input.spec } = input;
@@ -158,7 +153,7 @@ export class Commits {
     const keySets = await this.#deps.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;
     if (isComplete && owned.length === 0 && (await this.#isSame(record, latest))) {
-      const { warnings } = creation;
+      const warnings = [...creation.warnings, ...ownership.warnings];
       return { revision: latest, changed: false, ...(warnings.length > 0 && { warnings }) };
     }
     const { reason, file, strategy, accept, isUndo, isUrgent } = input;
@@ -173,6 +168,7 @@ export class Commits {
     const warnings = [
       ...creation.warnings,
       ...places.warnings,
+      ...ownership.warnings,
       ...losses,
       ...removed,
       ...settingsWarnings(spec, owned),

@@ -120,7 +120,7 @@ export class Creations {
       versions(subset) {
         const next = { spec, blueprints, secrets: newestSecrets(complete, { newest }) };
         return subset
-          ? keepSecrets(subset, next, (name, version) => vault.value(name, version))
+          ? keepSecrets(subset, next, (name, version) => vault.value(name, version), given?.values)
           : next.secrets;
       },
       staged: (commit) =>

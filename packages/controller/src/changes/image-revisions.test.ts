@@ -141,4 +141,9 @@ t.test('an edit and an undo of one service move no tag of another', { skip }, as
   await settled(5);
   t.same(digests(), { shop: first, jobs: first, blog: second }, 'a deploy without an upload follows the tag');
   t.match(await serviceReleases.deploy({ service: 'blog' }, admin), { changed: false });
+  const third = await registry.push('web:stable', { content: 'third' });
+  const { spec } = await controller.parts.revisions.get();
+  await specChanges.apply({ spec, file, reason: '', selection: { services: ['blog'], held: [] } }, admin);
+  await settled(6);
+  t.same(digests(), { shop: first, jobs: first, blog: third }, 'so does a Git commit');
 });

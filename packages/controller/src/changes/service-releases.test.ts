@@ -216,15 +216,21 @@ t.test(
   },
 );
 
-t.test('the version before a migration only starts on request', async (t) => {
+const refused = { reason: 'release-migrated', message: /has migrated/ };
+
+/** Revision 2 has migrated the data of `shop`, and is refused. It has these other changes. */
+async function withRefusedShop(t: Test, changes: object = {}) {
   const c = await cluster(t);
   const params = { command: ['/bin/true'], port: 8080, upload: await c.upload('shop', 's1') };
   const tasks = { migrate: { command: ['/bin/true'], beforeRollout: true } };
-  await c.begin({
-    blog: sites.blog,
-    shop: { blueprint: 'app', nodes: ['n1', 'n2'], count: 2, params, tasks },
-  });
-  const revision = await c.waiting(c.deploy('shop', 's2', { strategy: 'canary' }));
+  const shop = { blueprint: 'app', nodes: ['n1', 'n2'], count: 2, params, tasks };
+  await c.begin({ blog: sites.blog, shop });
+  const { spec: first } = await c.revisions.get();
+  const spec = JSON.stringify({ ...JSON.parse(first), services: { blog: sites.blog, shop, ...changes } });
+  const uploads = { shop: await c.upload('shop', 's2') };
+  const revision = await c.waiting(
+    c.specChanges.apply({ spec, file, reason: '', uploads, strategy: 'canary' }, admin),
+  );
   const version = tasksIn(await c.wanted())[0]?.version ?? '';
   const run = { id: 'a', service: 'shop', task: 'migrate', node: 'n1', trigger: 'rollout', version } as const;
   await c.taskRuns.put({ ...begunRun(run, 1000, Date.now()), result: 'succeeded' });
@@ -232,10 +238,45 @@ t.test('the version before a migration only starts on request', async (t) => {
   await c.driver.request({ what: 'promote', revision }, admin);
   await ended(c.controller, revision);
   c.nodes[1].behavior = 'converge';
+  const applyWhole = (spec: string) =>
+    c.specChanges.apply({ spec, file, reason: '', confirmed: true }, admin);
+  return { ...c, first, applyWhole };
+}
+
+t.test('a whole spec leaves a refused release alone, unless it does nothing but revert it', async (t) => {
+  const c = await withRefusedShop(t);
+  const warnings = [/^shop stays as it is.*revision 2 has migrated.*shoal undo shop$/];
+  const outdated = await c.applyWhole(c.first.replace('82', '92'));
+  t.match(outdated, { warnings });
+  t.same((await c.done(outdated)).services, ['blog']);
+  const { spec } = await c.revisions.get();
+  t.match(await c.planner.plan({ spec, file, onNodes: false }, admin), { warnings });
+  t.match(await c.applyWhole(spec), { changed: false, warnings });
+  await t.rejects(c.applyWhole(spec.replace('8080', '8081')), refused);
+  t.equal(c.running('shop')[0], 's2');
+
+  const other = await withRefusedShop(t);
+  await other.done(other.applyWhole(other.first));
+  t.same(other.running('shop'), ['s1', 's1']);
+});
+
+t.test('a service stays refused when another one of its rollout is released', async (t) => {
+  const c = await withRefusedShop(t, { blog: site(['n2', 'n3'], 92) });
+  t.match(
+    (await c.rollouts.get(2)).message,
+    'shoal revision restore 1 --service blog --service shop --past-migrations',
+  );
+  await c.done(c.deploy('blog', 'b1'));
+  await c.done(c.applyWhole((await c.revisions.get()).spec));
+  await t.rejects(c.set('shop.params.port', 8081), refused);
+  t.equal(c.running('shop')[0], 's2');
+});
+
+t.test('the version before a migration only starts on request', async (t) => {
+  const c = await withRefusedShop(t);
   t.same((await c.done(c.deploy('blog', 'b1', {}, admin))).services, ['blog']);
   const { editOf: _, ...whole } = await c.form('blog.drift', 'repair');
   t.same((await c.done(c.specChanges.apply(whole, owner('blog')))).services, ['blog']);
-  const refused = { reason: 'release-migrated', message: /has migrated/ };
   await t.rejects(c.specChanges.scale({ name: 'shop', count: 1 }, admin), refused);
   await t.rejects(c.set('shop.params.port', 8081), refused);
   await t.rejects(c.serviceReleases.restore({ service: 'shop' }, admin), refused);

@@ -101,7 +101,7 @@ export class SpecChanges {
     const check = async (edit: EditRequest) => {
       const request = {
         ...edit,
-        ...(await serviceEdits.merge(edit)),
+        ...(await serviceEdits.merge(edit, attached)),
         author: actor.name,
         scope: actor.scope,
       };
@@ -125,12 +125,6 @@ export class SpecChanges {
       await releases.check(checked, actor);
       const reverts = await releases.reverts(spec, checked.request);
       const images = subset ? keepImages(subset, spec, pins.images) : pins.images;
-      if (subset)
-        await serviceEdits.checkMigrated(
-          subset,
-          { spec, blueprints, secrets: {}, ...(images && { images }) },
-          input,
-        );
       const change = { ...input, spec: text, sent: input.spec, reverts, document, images, attached, subset };
       return withWarnings(await commits.commit(change, spec, blueprints, actor), [
         ...checked.warnings,
@@ -196,7 +190,7 @@ export class SpecChanges {
       ...(nodeDeadline && { nodeDeadline }),
       onFailure: 'stop',
     } as const;
-    const options = { ...change, policy, isUndo: true, isUrgent: true } as const;
+    const options = { ...change, policy, isUndo: true, isUrgent: true, downgrades: 'all' } as const;
     // Alone, it also takes back what it changed outside of services.
     if (services === undefined || (rollouts.newest?.revision === revision && !rollouts.newest.isPartial))
       return this.#restore(from, { ...options, basedOn: revision }, byController);
@@ -259,6 +253,7 @@ export class SpecChanges {
     const hasCanary = rolloutSettings(spec, subset.services).strategy === 'canary';
     const change: Change = {
       ...(hasCanary && { strategy: 'batches' }),
+      downgrades: subset.services,
       ...options,
       ...{ spec: text, file, secrets, images, subset },
       confirmed: true,
@@ -289,6 +284,7 @@ export class SpecChanges {
       // Undoing is the purpose of a restore, also if pages disappear.
       confirmed: true,
       accept: ['/'],
+      downgrades: 'all',
       audited: { operation: 'spec.restore', input: { restored: revision, accept: undefined } },
     };
     const spec = await parseSpecAsync(change.spec, file);
@@ -330,7 +326,6 @@ export class SpecChanges {
         rollouts.wanted === 0
           ? undefined
           : { services: withExtenders([name], spec), revision: base, base: content };
-      if (subset) await serviceEdits.checkMigrated(subset, { ...content, spec }, {});
       const change: Change = {
         ...options,
         spec: text,
@@ -369,7 +364,7 @@ export class SpecChanges {
     const audited = { operation: 'spec.move', input: {} };
     const change = { spec: text, file, reason, secrets, images, placement, policy, audited };
     const committed = await this.#deps.commits.commit(
-      { ...change, ...options, confirmed: true, createsNothing: true },
+      { ...change, ...options, confirmed: true, createsNothing: true, downgrades: 'all' },
       spec,
       blueprints,
       byController,

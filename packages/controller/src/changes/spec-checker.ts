@@ -41,6 +41,8 @@ import { asWritten, type Manifests, type RevisionContent } from '../records/mani
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import { blueprintChanges, type SpecWithBlueprints } from './blueprint-changes.js';
+import { forceEdits } from './edits/restore-services.js';
+import type { MergedEdit } from './edits/service-edits.js';
 import { keepBlueprints } from './edits/subset.js';
 import { portChanges } from './port-changes.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
@@ -104,7 +106,7 @@ export class SpecChecker {
    * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature
    */
   async check(
-    { spec: text, file, ...request }: SpecText & ReleaseRequest,
+    { spec: text, file, ...request }: SpecText & ReleaseRequest & Pick<MergedEdit, 'edits'>,
     hidden?: HiddenNames,
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
@@ -159,17 +161,18 @@ export class SpecChecker {
   ): Promise<ShoalError> {
     if (subset === undefined || error.reason !== 'spec-invalid') return error;
     const newer = blueprintChanges(kept, { ...kept, blueprints: await this.#deps.blueprints() });
-    const held = newer.find(({ service }) => subset.services.includes(service));
-    if (held === undefined) return error;
+    const older = newer.find(({ service }) => subset.services.includes(service));
+    if (older === undefined) return error;
+    const renew = subset.held ? 'run shoal git retry' : 'apply the whole spec first';
     return new ShoalError('spec-invalid', error.message, {
       problems: error.problems,
-      hint: `${held.service} keeps ${held.before}, because other services use it too. For ${held.after}, apply the whole spec first, or name that version as its blueprint.`,
+      hint: `${older.service} keeps ${older.before}, because other services use it too. For ${older.after}, ${renew}, or name that version as its blueprint.`,
     });
   }
 
   async #parse(
     { spec: text, file }: SpecText,
-    request: ReleaseRequest,
+    request: ReleaseRequest & Pick<MergedEdit, 'edits'>,
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
     const limit = await this.#expansionLimit();
@@ -178,11 +181,12 @@ export class SpecChecker {
       return completeSpec(validate(document, specValidator), document, budget);
     };
     const sent = await parseYamlAsync(text, file);
-    const spec = specOf(sent);
+    const edited = request.edits ? { ...sent, ...(await forceEdits(text, file, request.edits)) } : sent;
+    const spec = specOf(edited);
     const newest = withAttached(await this.#deps.blueprints(), attached);
     const blueprints = request.subset ? keepBlueprints(request.subset, newest) : newest;
     const { document, warnings } = await this.#deps.releases.complete(
-      { document: sent, spec, blueprints },
+      { document: edited, spec, blueprints },
       request,
     );
     if (document === sent) return { spec, blueprints, warnings, document, text };

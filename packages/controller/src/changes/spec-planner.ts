@@ -51,7 +51,6 @@ import type { Creation, Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
-import type { Subset } from './edits/subset.js';
 import { unknownDigest } from './images/image-pins.js';
 import type { LossDetector } from './loss-detector.js';
 import { knownRefusal, planNode } from './plan-node.js';
@@ -59,14 +58,14 @@ import { planSecrets } from './plan-secrets.js';
 import { removalWarnings } from './removal-warnings.js';
 import type { Scopes } from './scopes/scopes.js';
 import type { SpecChecker } from './spec-checker.js';
-import type { Pins, SpecResolver } from './spec-resolver.js';
+import type { Ownership, Pins, Reach, SpecResolver } from './spec-resolver.js';
 import type { Releases } from './uploads/releases.js';
 
 export interface SpecPlannerDeps {
   readonly checker: Pick<SpecChecker, 'check'>;
   readonly releases: Pick<Releases, 'check' | 'reverts'>;
   readonly resolver: SpecResolver;
-  readonly serviceEdits: Pick<ServiceEdits, 'merge' | 'checkMigrated'>;
+  readonly serviceEdits: Pick<ServiceEdits, 'merge'>;
   readonly losses: Pick<LossDetector, 'of'>;
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Manifests;
@@ -117,7 +116,7 @@ export class SpecPlanner {
     const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#deps);
     const request = {
       ...input,
-      ...(await this.#deps.serviceEdits.merge(input)),
+      ...(await this.#deps.serviceEdits.merge(input, attached)),
       author: actor.name,
       scope: actor.scope,
     };
@@ -146,8 +145,7 @@ export class SpecPlanner {
     const pins = await this.#deps.resolver.pin(open, actor, creation.attached, isPreview);
     const places = await this.#deps.resolver.place(open);
     const content = withDecisions(open.content, { ...pins, ...places });
-    if (subset) await this.#deps.serviceEdits.checkMigrated(subset, content, input);
-    const { owned, isPartial } = await this.#ownership(content, subset, actor);
+    const { owned, isPartial, ...ownership } = await this.#ownership(content, request, actor);
     const compiler = manifests.compiler(content);
     // With hundreds of services, each of these steps takes tens of milliseconds.
     await setImmediate();
@@ -157,7 +155,7 @@ export class SpecPlanner {
       next.map((one) => this.#planNode(one, isAsked(one.place.name), creation, content.spec)),
     );
     const losses = [
-      ...(await this.#deps.losses.of(content, actor.name, subset?.services)),
+      ...(await this.#deps.losses.of(content, actor.name, subset && [...subset.services, ...owned])),
       ...(await releases.reverts(spec, request)),
     ];
     const forSecrets = await planSecrets(
@@ -226,6 +224,7 @@ export class SpecPlanner {
         ...creation.warnings,
         ...pins.warnings,
         ...places.warnings,
+        ...ownership.warnings,
         ...forSecrets.warnings,
         ...settingsWarnings(spec, owned),
         ...removedDatabaseWarnings(running, content),
@@ -272,17 +271,19 @@ export class SpecPlanner {
   /** `isPartial`: nodes may have other services in other versions than the spec, and keep those. */
   async #ownership(
     content: RevisionContent,
-    subset: Subset | undefined,
+    reach: Reach,
     actor: Actor,
-  ): Promise<{ owned: readonly string[]; isPartial: boolean }> {
+  ): Promise<Omit<Ownership, 'only'> & { isPartial: boolean }> {
     const { resolver, rollouts, scopes } = this.#deps;
-    const { owned, only } = await resolver.ownership(content, actor.scope, subset?.services);
+    const { subset } = reach;
+    const { owned, only, warnings } = await resolver.ownership(content, actor.scope, reach);
     // A commit during the plan would count as a part of this change.
-    if (subset && subset.revision !== rollouts.wanted) return { owned: subset.services, isPartial: true };
+    if (subset && subset.revision !== rollouts.wanted)
+      return { owned: subset.services, isPartial: true, warnings };
     await scopes.checkOwned(asWritten(content), owned, actor);
     const isOpen = ({ status, undone, services = [] }: RolloutState): boolean =>
       status !== 'succeeded' && !undone && services.some((name) => !owned.includes(name));
-    return { owned, isPartial: only !== undefined || rollouts.current.some(isOpen) };
+    return { owned, warnings, isPartial: only !== undefined || rollouts.current.some(isOpen) };
   }
 
   /** `only`: the services that change. Default: all. */

@@ -24,7 +24,14 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Disclose } from '../records/vault/disclosure.js';
 import type { StoredValue } from '../records/vault/vault.js';
-import { keepImages, type Subset } from './edits/subset.js';
+import {
+  type Downgrade,
+  type DowngradeDeps,
+  downgradeError,
+  downgradesIn,
+  downgradeWarning,
+} from './edits/downgrades.js';
+import { keepImages, type Subset, withExtenders } from './edits/subset.js';
 import type { ImagePins } from './images/image-pins.js';
 import type { Placer } from './placement/placer.js';
 import { withFuturePlaces } from './scopes/spec-effect.js';
@@ -34,7 +41,7 @@ export interface SpecResolverDeps {
   readonly placer: Pick<Placer, 'place'>;
   readonly imagePins: Pick<ImagePins, 'pin'>;
   readonly nodes: Pick<Nodes, 'places' | 'addressedPlaces' | 'facts'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownership'>;
+  readonly rollouts: Pick<Rollouts, 'wanted' | 'ownership'> & DowngradeDeps['rollouts'];
   readonly manifests: Pick<Manifests, 'content'>;
   readonly disclose: Disclose;
 }
@@ -55,6 +62,25 @@ export interface ResolvedPlacement {
   /** Absent: the spec has none. */
   readonly placement?: Placement;
   readonly views: readonly PlanPlacement[];
+  readonly warnings: readonly string[];
+}
+
+/** What a change says about the services that it may touch. */
+export interface Reach {
+  readonly subset?: Subset | undefined;
+  /** Default: the services of `subset`, unless that comes with a whole spec. */
+  readonly only?: readonly string[];
+  /** The services that may return to their version from before a migration. Default: those in `uploads`. */
+  readonly downgrades?: readonly string[] | 'all';
+  /** References, by service. */
+  readonly uploads?: Readonly<Record<string, string>>;
+}
+
+/** The services that a rollout would own. */
+export interface Ownership {
+  readonly owned: readonly string[];
+  /** See `Policy`. */
+  readonly only: readonly string[] | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -144,21 +170,42 @@ export class SpecResolver {
   }
 
   /**
-   * The services that the rollout of this content would own, and its `Policy.only`. An author with a scope takes along
-   * nothing that the failures of others have left.
+   * A whole spec takes along what failed rollouts have left, but not outside its author's scope, not for held services,
+   * and not if an old version would start on migrated data.
+   * @throws ShoalError `release-migrated` if the change itself would start one
    */
-  async ownership(
-    content: RevisionContent,
-    scope: Scope | undefined,
-    only: readonly string[] | undefined,
-  ): Promise<{ owned: readonly string[]; only: readonly string[] | undefined }> {
+  async ownership(content: RevisionContent, scope: Scope | undefined, reach: Reach): Promise<Ownership> {
     const { rollouts } = this.#deps;
+    const { subset, only = subset?.held ? undefined : subset?.services } = reach;
     const all = await rollouts.ownership(content, only);
-    if (only !== undefined || scope === undefined) return { owned: all, only };
+    const downgrades = await this.#downgrades(content, all, reach);
     const foreign = this.foreign(asWritten(content), scope);
-    const own = all.filter((name) => scopeListHas(scope.services, name) && !foreign.has(name));
-    const owned = own.length === all.length ? all : await rollouts.ownership(content, own);
-    return { owned, only: owned.length === all.length ? undefined : owned };
+    const isOwn = (name: string): boolean =>
+      scopeListHas(scope?.services, name) && !foreign.has(name) && !subset?.held?.includes(name);
+    const own = all.filter((name) => isOwn(name) && !downgrades.some(({ service }) => service === name));
+    const owned = only || own.length === all.length ? all : await rollouts.ownership(content, own);
+    const started = downgrades.find(({ service }) => owned.includes(service));
+    if (started) throw downgradeError(started);
+    const warnings = new Set(downgrades.filter(({ service }) => isOwn(service)).map(downgradeWarning));
+    return { owned, only: owned.length === all.length ? only : owned, warnings: [...warnings] };
+  }
+
+  /** The downgrades of these services that the author hasn't asked for. */
+  async #downgrades(
+    content: RevisionContent,
+    services: readonly string[],
+    { subset, uploads = {}, downgrades = Object.keys(uploads) }: Reach,
+  ): Promise<Downgrade[]> {
+    if (downgrades === 'all') return [];
+    const { rollouts, manifests } = this.#deps;
+    const allowed = withExtenders(downgrades, content.spec);
+    const others = services.filter((name) => !allowed.includes(name));
+    const found = await downgradesIn(content, others, this.#deps);
+    if (subset || found.length === 0) return found;
+    // A spec asks for them if it only reverts the refused change in the newest revision.
+    const inNewest = await downgradesIn(await manifests.content(rollouts.head.latest), others, this.#deps);
+    const isRevert = services.every((name) => found.some(({ rollout }) => rollout.services?.includes(name)));
+    return isRevert ? found.filter((one) => inNewest.some(({ service }) => service === one.service)) : found;
   }
 
   /** `images`, but with the current pins for services that reach beyond the author's scope. */

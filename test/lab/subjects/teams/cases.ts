@@ -14,13 +14,9 @@ export const settings = { gate: { observe: '1s' }, watch: '10m' };
 
 /** One way to release. Its methods return when the rollout has ended, or waits for a promotion. */
 export interface Pipeline {
-  /** Each of its releases applies the whole spec, and with it the newest secrets. */
-  readonly isWholeSpec?: boolean;
   deploy(service: string, version: string, strategy?: 'canary'): Promise<RolloutView>;
   promote(service: string, revision: number): Promise<unknown>;
   rollBack(service: string): Promise<RolloutView>;
-  /** Takes a release that was undone out of its own copy of the spec. */
-  revert?(service: string): Promise<void>;
 }
 
 type Case = (t: Test, scene: Scene, pipeline: Pipeline) => Promise<void>;
@@ -74,15 +70,12 @@ const cases: Readonly<Record<string, Case>> = {
     t.same(await scene.starts('blog'), before);
   },
 
-  async 'a new secret waits for its own service, or for the whole spec'(t, scene, pipeline) {
+  async 'a new secret waits for its own service'(t, scene, pipeline) {
     await scene.cluster.shoal(['secret', 'set', 'shop-key'], { input: 'the-second-key' });
-    if (pipeline.isWholeSpec) t.match(await pipeline.deploy('blog', 'blog-4'), succeeded);
-    else {
-      await deployBlogBeside('shop', 'blog-4', t, scene, pipeline);
-      t.same(await scene.answers('shop', '/key'), twice('the-first-key'));
-      t.match(await scene.run(['status']), /shop-key/, 'the status names it');
-      t.match(await pipeline.deploy('shop', 'shop-4'), succeeded);
-    }
+    await deployBlogBeside('shop', 'blog-4', t, scene, pipeline);
+    t.same(await scene.answers('shop', '/key'), twice('the-first-key'));
+    t.match(await scene.run(['status']), /shop-key/, 'the status names it');
+    t.match(await pipeline.deploy('shop', 'shop-4'), succeeded);
     t.same(await scene.answers('shop', '/key'), twice('the-second-key'));
   },
 
@@ -107,7 +100,6 @@ const lateFault: Case = async (t, scene, pipeline) => {
   t.match(await scene.settled(), succeeded);
   t.same(await scene.answers('shop'), good);
   t.same(await scene.starts('blog'), before);
-  await pipeline.revert?.('shop');
   await deployBlogBeside('shop', 'blog-7', t, scene, pipeline);
 };
 

@@ -49,16 +49,13 @@ t.test('teams release by commits to one branch', async (t) => {
   await forge.connect(cluster, 'main', []);
   t.match(await settled(cluster.controller, first), { waiting: null });
   await runCases(t, scene, {
-    isWholeSpec: true,
     deploy,
     promote: (_service, revision) => api.post('rollout/promote', { revision }),
     rollBack: (service) => deploy(service, versions[service]?.[1] ?? ''),
-    async revert(service) {
-      await edit('blog', 'blog-early');
-      const { waiting } = await settled(cluster.controller, await pushAndSync('Release blog-early'));
-      assert.equal(waiting?.reason, 'failed', 'a commit that still has the undone release must wait');
-      await edit(service, versions[service]?.[1] ?? '');
-    },
   });
-  t.match(await api.get<StatusView>('status'), { git: { paused: null } });
+  if (!t.passing()) return;
+  t.match(await api.get<StatusView>('status'), { git: { paused: null, waiting: { reason: 'failed' } } });
+  t.match(await scene.run(['status']), /isn't applied to shop\./, 'the branch still has the undone release');
+  await edit('shop', versions['shop']?.[1] ?? '');
+  t.has(await settled(cluster.controller, await pushAndSync('Revert shop-5')), { waiting: null });
 });

@@ -35,7 +35,8 @@ export interface RestoredSpec {
 
 type Sources = ReadonlyMap<string, Snapshot>;
 
-async function restoreEdits({ spec }: RevisionContent, sources: Sources): Promise<ValueEdit[]> {
+/** The edits that give a spec these services as their snapshots have them. */
+export async function restoreEdits(spec: Spec, sources: Sources): Promise<ValueEdit[]> {
   const edits: ValueEdit[] = [];
   for (const source of new Set(sources.values())) {
     const { services, signingKeys = {} } = (await parseYamlAsync(source.text, source.file)).value as Spec;
@@ -53,6 +54,18 @@ async function restoreEdits({ spec }: RevisionContent, sources: Sources): Promis
     }
   }
   return edits;
+}
+
+/** The edited text. If anchors are in the way, it is written anew, because they must not prevent a rollback. */
+export async function forceEdits(
+  text: string,
+  file: string,
+  edits: readonly ValueEdit[],
+): Promise<{ text: string; value: unknown; isRewritten: boolean }> {
+  const edited = await setInYamlAsync(text, edits);
+  if (edited) return { ...edited, isRewritten: false };
+  const value = withEdits((await parseYamlAsync(text, file)).value, edits);
+  return { text: loadYaml().stringify(value), value, isRewritten: true };
 }
 
 /** What these services had in their revisions. */
@@ -82,11 +95,7 @@ export async function restoreServices(
   idle: readonly string[] = [],
 ): Promise<RestoredSpec> {
   const { revision, file, content: base } = current;
-  const edits = await restoreEdits(base, sources);
-  const edited = await setInYamlAsync(current.text, edits);
-  // Anchors must not prevent a rollback.
-  const text =
-    edited?.text ?? loadYaml().stringify(withEdits((await parseYamlAsync(current.text, file)).value, edits));
+  const { text, isRewritten } = await forceEdits(current.text, file, await restoreEdits(base.spec, sources));
   const spec = await parseSpecAsync(text, file);
   const subset = { services: withExtenders([...sources.keys()], spec), revision, base };
   const free = { ...subset, services: [...subset.services, ...idle] };
@@ -103,7 +112,7 @@ export async function restoreServices(
   const shared = Object.keys(old.secrets).filter((name) => secrets[name] !== old.secrets[name]);
   const warnings = [
     ...shared.map((name) => `The secret ${name} keeps its current value, because other services use it too`),
-    ...(edited ? [] : ['YAML anchors are in the way, so the spec is rewritten without its comments']),
+    ...(isRewritten ? ['YAML anchors are in the way, so the spec is rewritten without its comments'] : []),
   ];
   const placed = Object.entries(spec.services)
     .filter(([, { count }]) => count !== undefined)

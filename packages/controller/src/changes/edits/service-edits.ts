@@ -1,23 +1,47 @@
-import { renamedSince, renameNodes, runsOn, ShoalError } from '@shoal/common';
+import {
+  blueprintHash,
+  parseSpecAsync,
+  renamedSince,
+  renameNodes,
+  runsOn,
+  type ValueEdit,
+  withKind,
+} from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import { tasksIn } from '../../fleet/tasks/rollout-tasks.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
+import { type OpenedAttachments, withAttached } from '../attachments.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { leftRelease } from './left-release.js';
 import { mergeEdit } from './merge-edit.js';
 import { passedMigrations } from './passed-migrations.js';
-import { type RestoredSpec, restoreServices, type Snapshot } from './restore-services.js';
+import { type RestoredSpec, restoreEdits, restoreServices, type Snapshot } from './restore-services.js';
 import { type Subset, withExtenders } from './subset.js';
 
 export interface ServiceEditsDeps {
   readonly revisions: Pick<Revisions, 'record'>;
   readonly manifests: Pick<Manifests, 'content'>;
-  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownerOf' | 'activeOf'>;
+  readonly rollouts: Pick<Rollouts, 'head' | 'wanted' | 'ownerOf'>;
   readonly taskRuns: Pick<TaskRuns, 'all'>;
   readonly nodes: Pick<Nodes, 'places'>;
+}
+
+/** What a whole spec is about. Its other services get no new secret, image or blueprint that it doesn't bring along. */
+export interface Selection {
+  readonly services: readonly string[];
+  /** These stay as they are, whatever the text says. */
+  readonly held: readonly string[];
+}
+
+/** The text to check and commit. */
+export interface MergedEdit {
+  readonly spec: string;
+  /** Absent: everything is renewed. */
+  readonly subset?: Subset;
+  /** Still to be made in the text. Its positions stay those that the author knows. */
+  readonly edits?: readonly ValueEdit[];
 }
 
 /** See `spec.apply`. */
@@ -28,6 +52,9 @@ export interface EditRequest {
   readonly uploads?: Readonly<Record<string, string>>;
   /** Services that count as edited, so that their tags are resolved again. */
   readonly renews?: readonly string[];
+  readonly selection?: Selection;
+  /** The services that may return to their version from before a migration. Default: those in `uploads`. */
+  readonly downgrades?: readonly string[];
 }
 
 /** Builds specs that change some services, from the revision that runs or is being rolled out. It stores nothing. */
@@ -63,12 +90,10 @@ export class ServiceEdits {
     };
   }
 
-  /**
-   * The text to commit for a request. Without `subset`, it means the whole spec.
-   * @throws ShoalError like `mergeEdit`
-   */
-  async merge(request: EditRequest): Promise<{ spec: string; subset?: Subset }> {
-    const { spec, file, editOf, uploads = {}, renews = [] } = request;
+  /** @throws ShoalError like `mergeEdit` */
+  async merge(request: EditRequest, attached: OpenedAttachments | undefined): Promise<MergedEdit> {
+    const { spec, file, editOf, uploads = {}, renews = [], selection } = request;
+    if (selection && this.#deps.rollouts.wanted > 0) return this.#select(request, selection, attached);
     const deployed = [...Object.keys(uploads), ...renews];
     if (editOf === undefined && deployed.length === 0) return { spec };
     const { revision, text: current, content: base } = await this.snapshot();
@@ -82,6 +107,26 @@ export class ServiceEdits {
       spec: text,
       subset: { services: withExtenders([...services, ...deployed], base.spec), revision, base },
     };
+  }
+
+  async #select(
+    { spec, file }: EditRequest,
+    { services, held }: Selection,
+    attached: OpenedAttachments | undefined,
+  ): Promise<MergedEdit> {
+    const current = await this.snapshot();
+    const { revision, content: base } = current;
+    const brought = withAttached(base.blueprints, attached);
+    const withNewBlueprint = Object.entries(base.spec.services).flatMap(([name, { blueprint }]) => {
+      const [old, next] = [base.blueprints, brought].map((set) => set.get(blueprint));
+      const differs =
+        old && next !== old && next && blueprintHash(withKind(old)) !== blueprintHash(withKind(next));
+      return differs && !held.includes(name) ? name : [];
+    });
+    const subset = { services: [...new Set([...services, ...withNewBlueprint])], revision, base, held };
+    if (held.length === 0) return { spec, subset };
+    const sources = new Map(held.map((name) => [name, current]));
+    return { spec, subset, edits: await restoreEdits(await parseSpecAsync(spec, file), sources) };
   }
 
   /** The current spec with these services from these revisions: see `restoreServices`. */
@@ -118,33 +163,5 @@ export class ServiceEdits {
       .filter((name) => Object.hasOwn(target.spec.services, name))
       .flatMap((name) => passedMigrations(name, { current, target, since }, taskRuns.all()));
     return { current, migrations };
-  }
-
-  /** @throws ShoalError `release-migrated` if the edit would start the version from before a refused release */
-  async checkMigrated(
-    subset: Subset,
-    next: RevisionContent,
-    { uploads = {} }: Pick<EditRequest, 'uploads'>,
-  ): Promise<void> {
-    const { rollouts, manifests } = this.#deps;
-    const named = withExtenders(Object.keys(uploads), next.spec);
-    for (const edited of subset.services.filter((name) => !named.includes(name))) {
-      const service = next.spec.services[edited];
-      if (service === undefined || service.count === 0) continue;
-      for (const name of [edited, ...(service.extends ? [service.extends] : [])]) {
-        const last = rollouts.ownerOf(name);
-        if (!last?.migrated?.includes(name) || last.status === 'succeeded') continue;
-        const versionIn = (content: RevisionContent) =>
-          tasksIn(content).find((task) => task.service === name && task.version)?.version;
-        if (versionIn(next) !== versionIn(await manifests.content(rollouts.activeOf(name)))) continue;
-        throw new ShoalError(
-          'release-migrated',
-          `This change would start the old version of ${name}, but revision ${last.revision} has migrated its data`,
-          {
-            hint: `Deploy a corrected release, or name one in this change. To return to the old version anyway: shoal undo ${name}`,
-          },
-        );
-      }
-    }
   }
 }

@@ -7,6 +7,11 @@ export interface Subset {
   readonly services: readonly string[];
   readonly revision: number;
   readonly base: RevisionContent;
+  /**
+   * Only for a whole spec, which also settles what failed rollouts have left: the services that must stay as they are
+   * nevertheless.
+   */
+  readonly held?: readonly string[];
 }
 
 /** These services, and those that extend them in one of the specs. */
@@ -24,17 +29,22 @@ export function keepBlueprints({ services, base }: Subset, next: BlueprintSet): 
   return { get: (name) => (shared.has(name) ? base.blueprints : next).get(name), list: () => next.list() };
 }
 
-/** The secrets of `next`, but those that other services use keep their version, as long as it `exists`. */
+/**
+ * The secrets of `next`, but those that other services use keep their version, as long as it `exists`. The `attached`
+ * ones are part of the change, so only held services keep those.
+ */
 export function keepSecrets(
-  { services, base }: Subset,
+  { services, base, held = [] }: Subset,
   next: RevisionContent,
   exists: (name: string, version: string) => unknown,
+  attached: { has(name: string): boolean } = new Set(),
 ): SecretVersions {
   const users = [...servicesBySecret(withLogins(next.spec, next.blueprints))];
   return Object.fromEntries(
     users.flatMap(([name, using]) => {
       const current = Object.hasOwn(base.secrets, name) ? base.secrets[name] : undefined;
-      const isKept = current && using.some((user) => !services.includes(user)) && exists(name, current);
+      const keeps = (user: string) => (attached.has(name) ? held.includes(user) : !services.includes(user));
+      const isKept = current && using.some(keeps) && exists(name, current);
       const version = isKept ? current : next.secrets[name];
       return version === undefined ? [] : [[name, version]];
     }),

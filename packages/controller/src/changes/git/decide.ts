@@ -1,6 +1,6 @@
 import { listed, type RevisionCommit, type Role, type WaitingCommit } from '@shoal/common';
 import type { Content } from './content.js';
-import { type Attempt, failedAttempts, type Progress } from './progress.js';
+import { type Attempt, failedAttempts, hasChangeOf, type Progress } from './progress.js';
 
 /** Why a commit isn't applied. */
 export type Obstacle = Omit<WaitingCommit, 'commit'>;
@@ -27,8 +27,8 @@ export interface Facts {
   readonly role: Role;
   /** A revision that is being rolled out to services that the commit changes; undefined: none, or it only retries. */
   readonly rollingOut: number | undefined;
-  /** Revisions that were refused after a migration, and that the commit would leave as they are. Default: none. */
-  readonly refused?: readonly number[];
+  /** Failed revisions that the commit contains, but can leave out, because it has other changes. Default: none. */
+  readonly skipped?: readonly number[];
   /** Undefined: the commit isn't planned yet. */
   readonly removals?: readonly Removal[];
 }
@@ -72,7 +72,7 @@ export function decide(facts: Facts): Decision {
 }
 
 /** The most lasting one is first. */
-function obstacles({ progress, candidate, rollingOut, refused = [] }: Facts, content: Content): Obstacle[] {
+function obstacles({ progress, candidate, rollingOut, skipped = [] }: Facts, content: Content): Obstacle[] {
   const found: Obstacle[] = [];
   const { commit: earlier, ...known } = progress.waiting ?? { commit: undefined };
   // A plan found these, and isn't repeated at each poll.
@@ -82,9 +82,10 @@ function obstacles({ progress, candidate, rollingOut, refused = [] }: Facts, con
     ['refused', 'removal', 'force-push', 'review'].includes(known.reason)
   )
     found.push(known);
-  const failed = failedAttempts(progress).findLast(
-    (attempt) => repeats(content, attempt) && !refused.includes(attempt.revision),
-  );
+  const last = progress.attempts.at(-1);
+  const isSkipped = (attempt: Attempt): boolean =>
+    skipped.includes(attempt.revision) && !(attempt === last && attempt.hash === content.hash);
+  const failed = failedAttempts(progress).findLast((one) => repeats(content, one) && !isSkipped(one));
   if (failed !== undefined) {
     const { commit, outcome } = failed;
     const still =
@@ -125,8 +126,6 @@ function approvals(
 }
 
 /** Whether the content differs from the attempt only in services that the attempt didn't change. */
-function repeats({ hash, rest, services }: Content, attempt: Attempt): boolean {
-  const changed = Object.entries(attempt.changed);
-  const isKept = changed.length > 0 && changed.every(([name, was]) => (services[name] ?? '') === was);
-  return hash === attempt.hash || (isKept && rest === attempt.rest);
+function repeats(content: Content, attempt: Attempt): boolean {
+  return content.hash === attempt.hash || (content.rest === attempt.rest && hasChangeOf(content, attempt));
 }

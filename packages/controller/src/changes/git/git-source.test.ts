@@ -130,7 +130,7 @@ t.test(
     });
     t.match(JSON.stringify(await controller.parts.gitSource.view()), /nginx -t/);
     t.notMatch(JSON.stringify(await controller.parts.gitSource.view(true)), /nginx -t/, 'not with a scope');
-    work.commit('Unrelated', spec('bad', api('two')));
+    work.commit('Explain more', { 'README.md': 'more text' });
     t.match((await settled(controller)).waiting, {
       reason: 'failed',
       text: `still has the change of ${bad.slice(0, 7)}`,
@@ -145,6 +145,19 @@ t.test(
     t.equal((await again.parts.revisions.get(3)).commit?.id, revert);
   },
 );
+
+t.test('until a commit has succeeded, a failed one holds up all services', { skip }, async (t) => {
+  const work = createWork(t);
+  work.commit('Begin', spec('bad'));
+  const { requests: _, ...login } = await serveHttps(t, work);
+  const controller = await start(t, fixture(t, ['web', 'api']));
+  for (const agent of await agents(t, controller, ['n1'])) agent.behavior = 'fail';
+  await call(controller, 'git.follow', login);
+  await settled(controller);
+  work.commit('Add api', spec('bad', api('one')));
+  t.match((await settled(controller)).waiting, { reason: 'failed' });
+  t.equal(latest(controller), 1);
+});
 
 t.test("a commit that the watch undoes isn't applied again, and doesn't pause", { skip }, async (t) => {
   const { controller, work } = await following(t, spec('one'));

@@ -15,13 +15,6 @@ export function revisionInTheWay(
     .find((one) => head.active === 0 || sharedServices({ services }, one).length > 0)?.revision;
 }
 
-/** The refused releases that a commit of these services leaves alone. Without another change, it would retry them. */
-export function refusedRevisions({ current }: RolloutSet, services: readonly string[]): number[] {
-  const refused = current.filter(isRefused);
-  const changesOthers = services.some((name) => !refused.some((one) => one.services?.includes(name)));
-  return changesOthers ? refused.map(({ revision }) => revision) : [];
-}
-
 /** See `Attempt.keeps`. */
 export function keptRevisions(
   { attempts }: Progress,

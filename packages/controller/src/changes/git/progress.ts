@@ -15,8 +15,10 @@ export interface Attempt extends Pick<Content, 'hash' | 'rest'> {
   readonly revision: number;
   /** Hashes of the services that it changed; empty for those that it removed. */
   readonly changed: Content['services'];
+  /** The services that its rollout owned. Absent: none, too many, or it is from version 0.3. */
+  readonly owned?: readonly string[];
   readonly outcome: Outcome;
-  /** The revisions of earlier attempts that it contains, but left to their own rollouts. Absent: none. */
+  /** The revisions of earlier attempts that it contains, but left to their own rollouts, or failed. Absent: none. */
   readonly keeps?: readonly number[];
 }
 
@@ -101,8 +103,9 @@ export function withAttempt(
     commit,
     revision,
     content,
+    owned = [],
     keeps = [],
-  }: Pick<Attempt, 'commit' | 'revision' | 'keeps'> & { readonly content: Content },
+  }: Pick<Attempt, 'commit' | 'revision' | 'owned' | 'keeps'> & { readonly content: Content },
   before: Content['services'],
 ): Progress {
   const { hash, rest, services } = content;
@@ -117,6 +120,7 @@ export function withAttempt(
     hash,
     rest,
     changed: Object.fromEntries(changed),
+    ...(owned.length > 0 && owned.length <= mostChanged && { owned }),
     outcome: { status: 'running' },
     ...(keeps.length > 0 && { keeps }),
   };
@@ -152,6 +156,12 @@ export function failedAttempts({ attempts }: Progress): FailedAttempt[] {
     (one, index): one is FailedAttempt =>
       one.outcome.status === 'failed' && (index > good || keeps.includes(one.revision)),
   );
+}
+
+/** Whether the content has all services that the attempt changed, and has them like that. */
+export function hasChangeOf({ services }: Content, attempt: Attempt): boolean {
+  const changed = Object.entries(attempt.changed);
+  return changed.length > 0 && changed.every(([name, was]) => (services[name] ?? '') === was);
 }
 
 /** An attempt, and those that it keeps. */

@@ -4,18 +4,20 @@ import type { Actor } from '../../base/callers/actor.js';
 import { putJson, type Stored } from '../../base/store/json.js';
 import type { Transaction } from '../../base/store/store.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { RolloutSet } from '../../fleet/rollout/service-changes.js';
+import { type RolloutSet, wantedAmong } from '../../fleet/rollout/service-changes.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { asWritten } from '../../records/manifests/manifests.js';
+import { changedKeys } from '../edits/merge-edit.js';
 import type { SpecChanges } from '../spec-changes.js';
 import type { SpecPlanner } from '../spec-planner.js';
 import { type ClusterChangesDeps, caughtUp } from './cluster-changes.js';
 import { type Content, serviceHashes } from './content.js';
 import { decide, type Facts, type Obstacle } from './decide.js';
-import { keptRevisions, refusedRevisions, revisionInTheWay } from './other-rollouts.js';
+import { keptRevisions, revisionInTheWay } from './other-rollouts.js';
 import { type Progress, withAttempt, withSameContent } from './progress.js';
 import { type Head, obstacleOf } from './read-head.js';
 import { type RemovalSources, removalsOf } from './removals.js';
+import { type CommitSelection, selectAll, selectServices } from './selection.js';
 import { gitSourceKey, type Settings, type Source } from './source.js';
 
 export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
@@ -29,7 +31,10 @@ export interface TakeDeps extends ClusterChangesDeps, RemovalSources {
 }
 
 /** `seen`: the rollouts that the facts come from. */
-type Situation = Facts & { readonly seen: RolloutSet };
+type Situation = Facts & { readonly seen: RolloutSet; readonly selection: CommitSelection };
+
+/** Stops a commit that leaves failed changes out, and then changes no service. */
+class NothingElse extends Error {}
 
 /** These pass by themselves. */
 const transientErrors = [
@@ -74,10 +79,7 @@ export async function takeCommit(
   const seen = { head: deps.rollouts.head, current: deps.rollouts.current };
   let progress = await caughtUp(deps, old);
   if (head !== undefined) {
-    const edited = 'reason' in head.content ? [] : await editedServices(deps, head.content);
-    const others = { rollingOut: revisionInTheWay(seen, edited), refused: refusedRevisions(seen, edited) };
-    const facts = { progress, candidate: head, role: settings.rights.role, ...others, seen };
-    const next = await act(deps, source, facts, head);
+    const next = await act(deps, source, await situationOf(deps, { settings, progress }, head, seen), head);
     if (next === 'stored') return false;
     progress = next;
   }
@@ -103,11 +105,21 @@ async function hashesAt(
   return revision === 0 ? {} : serviceHashes(asWritten(await manifests.content(revision)).spec, services);
 }
 
-async function editedServices(deps: TakeDeps, content: Content): Promise<string[]> {
-  const wanted = await hashesAt(deps, deps.rollouts.wanted, content);
-  return Object.keys({ ...wanted, ...content.services }).filter(
-    (name) => wanted[name] !== content.services[name],
-  );
+async function situationOf(
+  deps: TakeDeps,
+  { settings, progress }: Source,
+  candidate: Head,
+  seen: RolloutSet,
+): Promise<Situation> {
+  const { content } = candidate;
+  const known = { progress, candidate, role: settings.rights.role, seen };
+  if ('reason' in content) return { ...known, rollingOut: undefined, selection: selectAll([]) };
+  const edited = changedKeys(await hashesAt(deps, wantedAmong(seen), content), content.services);
+  // Until something has succeeded, there is no release to keep instead of a failed one.
+  const selection = seen.head.active === 0 ? selectAll(edited) : selectServices(progress, content, edited);
+  const changed = edited.filter((name) => !selection.held.includes(name));
+  const skipped = selection.services.length > 0 ? selection.skipped : [];
+  return { ...known, rollingOut: revisionInTheWay(seen, changed), skipped, selection };
 }
 
 async function act(
@@ -126,7 +138,7 @@ async function act(
   if (decision === 'nothing') return { ...progress, waiting: null };
   if (typeof decision === 'object') return wait(decision);
   try {
-    const result = await planAndApply(deps, source, facts, head);
+    const result = await applyCommit(deps, source, facts, head);
     return result === 'stored' || 'attempts' in result ? result : wait(result);
   } catch (thrown) {
     if (!ShoalError.is(thrown)) throw thrown;
@@ -140,6 +152,28 @@ async function act(
   }
 }
 
+/**
+ * Failed changes are only tried again if the commit changes no other service. What it changes instead, such as a secret
+ * or the settings of rollouts, may be their fix.
+ */
+async function applyCommit(
+  deps: TakeDeps,
+  source: Stored<Source>,
+  facts: Situation,
+  head: Head,
+): Promise<Progress | Obstacle | 'stored'> {
+  const { services, held } = facts.selection;
+  const retry = () => {
+    const selection = selectAll(held);
+    return planAndApply(deps, source, { ...facts, selection }, head);
+  };
+  if (services.length === 0 && facts.progress.isForced) return retry();
+  return planAndApply(deps, source, facts, head).catch((thrown: unknown) => {
+    if (thrown instanceof NothingElse) return retry();
+    throw thrown;
+  });
+}
+
 async function planAndApply(
   deps: TakeDeps,
   source: Stored<Source>,
@@ -147,12 +181,21 @@ async function planAndApply(
   { commit, content, folder }: Head,
 ): Promise<Progress | Obstacle | 'stored'> {
   const { planner, specChanges, rollouts, isPaused } = deps;
-  const { progress } = facts;
+  const { progress, selection } = facts;
   if (folder === undefined || 'reason' in content) return progress;
   const { spec, file, blueprints, secretFiles } = folder.rendered;
+  const { held, skipped, replaced } = selection;
+  // A person has asked for all that is pending.
+  const renewed = progress.isForced
+    ? Object.keys(content.services).filter((name) => !held.includes(name))
+    : [];
   const text = {
     spec,
     file,
+    downgrades: replaced,
+    ...(!(progress.isForced && held.length === 0) && {
+      selection: { services: [...selection.services, ...renewed], held },
+    }),
     ...(blueprints.length > 0 && { blueprints }),
     ...(secretFiles.length > 0 && { secretFiles }),
   };
@@ -163,12 +206,11 @@ async function planAndApply(
   if (typeof decision === 'object') return decision;
   if (isPaused()) return { reason: 'busy', text: 'The controller makes no changes at the moment' };
   const before = await hashesAt(deps, rollouts.head.active, content);
-  const after = (revision: number, services: readonly string[] = []) =>
-    withAttempt(
-      progress,
-      { commit, revision, content, keeps: keptRevisions(progress, facts.seen, services) },
-      before,
-    );
+  const after = (revision: number, owned: readonly string[] = []): Progress => {
+    if (held.length > 0 && owned.length + selection.services.length === 0) throw new NothingElse();
+    const keeps = [...new Set([...keptRevisions(progress, facts.seen, owned), ...skipped])];
+    return withAttempt(progress, { commit, revision, content, owned, keeps }, before);
+  };
   const { accept, despite } = (progress.permit?.commit === commit.id && progress.permit) || {};
   const { revision, changed } = await specChanges.apply(
     {

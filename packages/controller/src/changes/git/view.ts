@@ -3,6 +3,7 @@ import {
   createNotice,
   type GitPause,
   type GitSourceView,
+  listed,
   type Notice,
   type NoticeAction,
   type NoticeDraft,
@@ -45,11 +46,13 @@ export function sourceView(
   const { attempts, paused } = progress;
   const isSsh = parseRemote(url).protocol === 'ssh';
   const last = attempts.at(-1);
-  const open = withKept(progress, last).map(({ outcome }) => outcome);
-  const failure = open.findLast((outcome) => outcome.status === 'failed');
+  const failures = withKept(progress, last).filter(({ outcome }) => outcome.status === 'failed');
+  const failure = failures.at(-1)?.outcome;
   // The follower stores this a moment later, but not while it can't fetch.
   const failed =
-    last && failure ? ({ commit: last.commit, reason: 'failed', text: failure.text } as const) : null;
+    last && failure?.status === 'failed'
+      ? ({ commit: last.commit, reason: 'failed', text: failure.text } as const)
+      : null;
   const waiting = withGitAdvice(progress.waiting ?? failed);
   const view = {
     ...{
@@ -75,15 +78,23 @@ export function sourceView(
         ? { ...waiting, text: 'Its change failed or was undone' }
         : waiting,
   };
-  return { ...view, notices: noticesOf(view) };
+  const isPartly = !isScoped && progress.waiting === null && last?.outcome.status !== 'failed';
+  const behind = failures.flatMap(({ changed, owned = [] }) =>
+    Object.keys(changed).length > 0 ? Object.keys(changed) : owned,
+  );
+  return { ...view, notices: noticesOf(view, isPartly ? [...new Set(behind)] : []) };
 }
 
-function noticesOf({ branch, problem, paused, waiting }: Omit<GitSourceView, 'notices'>): Notice[] {
+/** `behind`: the only services that lack the waiting commit. Empty: it isn't applied at all. */
+function noticesOf(
+  { branch, problem, paused, waiting }: Omit<GitSourceView, 'notices'>,
+  behind: readonly string[],
+): Notice[] {
   const subject = { kind: 'git', name: branch } as const;
   const drafts: (Draft | false | null)[] = [
     problem && { code: 'git-fetch-failed', text: `Git branch ${branch} isn't followed: ${problem.text}` },
     paused && pauseNotice(branch, paused),
-    waiting?.reason !== 'paused' && waiting && waitingNotice(waiting),
+    waiting?.reason !== 'paused' && waiting && waitingNotice(waiting, behind),
   ];
   return drafts.flatMap((draft) => (draft ? createNotice({ subject, ...draft }) : []));
 }
@@ -104,7 +115,7 @@ function pauseNotice(branch: string, { cause, by, at, revision }: GitPause): Dra
   };
 }
 
-function waitingNotice({ commit, reason, text }: WaitingCommit) {
+function waitingNotice({ commit, reason, text }: WaitingCommit, behind: readonly string[]) {
   const id = commit.id.slice(0, 7);
   const approve = action('approve', 'Apply it', ` ${id}`);
   const retry = action('retry', 'Push a fix or a revert, or try it again');
@@ -116,10 +127,11 @@ function waitingNotice({ commit, reason, text }: WaitingCommit) {
     failed: retry,
     refused: retry,
   };
+  const where = behind.length === 0 ? '' : ` to ${listed(behind, 5)}`;
   return {
     code: 'git-commit-waiting',
     severity: reason === 'busy' ? 'info' : 'warning',
-    text: `Commit ${id} (${plainText(commit.subject, 60)}) isn't applied. ${text}`,
+    text: `Commit ${id} (${plainText(commit.subject, 60)}) isn't applied${where}. ${text}`,
     actions: [actions[reason] ?? see],
   } as const;
 }
