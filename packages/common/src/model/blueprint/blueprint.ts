@@ -272,6 +272,8 @@ export interface LogSource {
   readonly parser?: 'plain' | 'json' | 'logfmt' | 'combined' | 'nginx-error' | 'krakend';
   /** Each line is a request that the service answered. */
   readonly traffic?: TrafficFields;
+  /** Set by the agent: the lines are instead calls through its local proxy, to the service in their field `service`. */
+  readonly isCalls?: true;
   readonly when?: string;
 }
 

@@ -7,11 +7,18 @@ import type { BlueprintSet, LoadedBlueprint } from '../blueprint/blueprint-set.j
 import { kindOfService } from '../blueprint/kind.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
-import type { Manifest, ManifestAddress, ManifestSecret, ManifestService } from '../manifest/manifest.js';
+import type {
+  Manifest,
+  ManifestAddress,
+  ManifestCall,
+  ManifestSecret,
+  ManifestService,
+} from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
-import { addressesAmong } from '../references/address-references.js';
+import { addressesAmong, isCall } from '../references/address-references.js';
+import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
@@ -97,7 +104,14 @@ export function compileManifest(sources: ManifestSources): Manifest {
 function withModel(service: ManifestService): ManifestService {
   const { adapter, ...rest } = service;
   const { params, secrets = [], addresses = [], certificates = [], signingKeys = [], joins = [] } = service;
-  const references = [...secrets, ...addresses, ...certificates, ...signingKeys, ...joins];
+  const references = [
+    ...secrets,
+    ...addresses,
+    ...(service.calls ?? []),
+    ...certificates,
+    ...signingKeys,
+    ...joins,
+  ];
   if (adapter === undefined || references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
   return { ...rest, params: withCompiled(adapter, params) };
 }
@@ -141,18 +155,30 @@ function placeTexts(
   places: readonly SchemaPlace[],
   { spec, blueprints }: ManifestSources,
   bridged: boolean,
-): Pick<ManifestService, 'joins' | 'addresses'> {
+): Pick<ManifestService, 'joins' | 'addresses' | 'calls'> {
   const joins = joinedTextsAmong(places).map(({ path, encoding }) => ({ path, encoding }));
-  const addresses = addressesAmong(places).map(({ path, name, key, via }): ManifestAddress => {
-    const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
-    const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
-    const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
-    const address = { path, service: name, nodes, ...(port && { port }) };
-    const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
-    if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
-    return { ...address, ...(hasPrimary && { primary: true }) };
+  const references = addressesAmong(places);
+  const calls = references.flatMap((reference): ManifestCall[] => {
+    const call = callOf(reference, spec, blueprints);
+    const hostOnly = reference.key === 'host';
+    return call ? [{ ...call, ...(hostOnly && { hostOnly }), ...(bridged && { bridged }) }] : [];
   });
-  return { ...(joins.length > 0 && { joins }), ...(addresses.length > 0 && { addresses }) };
+  const addresses = references
+    .filter((one) => !isCall(one, spec, blueprints))
+    .map(({ path, name, key, via }): ManifestAddress => {
+      const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
+      const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
+      const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
+      const address = { path, service: name, nodes, ...(port && { port }) };
+      const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
+      if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
+      return { ...address, ...(hasPrimary && { primary: true }) };
+    });
+  return {
+    ...(joins.length > 0 && { joins }),
+    ...(addresses.length > 0 && { addresses }),
+    ...(calls.length > 0 && { calls }),
+  };
 }
 
 function compileService(

@@ -20,7 +20,7 @@ const knownPools = new WeakMap<Spec['services'], readonly Pool[]>();
 function poolsFor(service: string, spec: Spec, blueprints: BlueprintSet): Pool[] {
   const pools = knownPools.get(spec.services) ?? poolsOf(spec, blueprints);
   knownPools.set(spec.services, pools);
-  return pools.filter((pool) => pool.service === service && pool.balancer !== service);
+  return pools.filter((pool) => pool.service === service && pool.balancer !== service && !pool.isCall);
 }
 
 function closedServices({ services }: Spec): string[] {

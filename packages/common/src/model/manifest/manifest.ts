@@ -75,6 +75,30 @@ export interface ProxyTarget {
   readonly checkPath: string;
 }
 
+/** How a local proxy reaches a service that it balances. */
+export interface CallOptions {
+  /** Default: the service's main port. */
+  readonly port?: number;
+  /** `http` includes gRPC and WebSockets. Default: the first bytes of each connection decide. */
+  readonly protocol?: 'http' | 'tcp';
+  /** The caller sends plain text, and the proxy connects with TLS. `ca`: `system` (default), `cluster` or a path. */
+  readonly tls?: { readonly serverName: string; readonly ca?: string };
+  /** Replaces the Host header. Default: `tls.serverName`, or what the caller sent. */
+  readonly hostHeader?: string;
+}
+
+/** A service that another one calls through its local proxy. It names no nodes, so scaling changes no caller. */
+export interface ManifestCall extends CallOptions {
+  /** Its path in `params`. */
+  readonly path: readonly (string | number)[];
+  readonly service: string;
+  readonly port: number;
+  /** Only the proxy's host is wanted. */
+  readonly hostOnly?: true;
+  /** For a container with its own network. */
+  readonly bridged?: true;
+}
+
 /** A task of a service, with its defaults. */
 export interface ManifestTask
   extends Pick<TaskSpec, 'command' | 'arguments' | 'schedule'>,
@@ -121,6 +145,8 @@ export interface ManifestService {
   readonly joins?: readonly ManifestJoin[];
   /** Absent if there are none. */
   readonly addresses?: readonly ManifestAddress[];
+  /** Absent if there are none. */
+  readonly calls?: readonly ManifestCall[];
   /** The images of its container on any node. Absent without a container, and on a standalone host. */
   readonly images?: PinnedImages;
   /** See `Blueprint.publishes`. */

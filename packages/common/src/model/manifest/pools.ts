@@ -2,6 +2,7 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
+import { callsOf } from '../references/calls.js';
 import type { Params, Spec } from '../spec/spec.js';
 import { mainPort, withBackendPort } from './backend-ports.js';
 import { resolveEachLayer } from './resolve-params.js';
@@ -14,11 +15,13 @@ export interface Pool {
   readonly protocol: 'http' | 'https' | 'tcp';
   /** The load balancer keeps clients on one node, so a node may get no requests. */
   readonly isSticky: boolean;
+  /** `balancer` is a caller, whose local proxy has the pool. */
+  readonly isCall?: true;
 }
 
 /**
  * The pools of a spec: each parameter that refers to a service and has `backendPort` or `port` beside it. The rest
- * follows from the parameters of the built-in load balancers.
+ * follows from the parameters of the built-in load balancers. Each call through a local proxy has one too.
  */
 export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: BlueprintSet): Pool[] {
   const pools = Object.entries(services).flatMap(([balancer, one]) => {
@@ -32,6 +35,10 @@ export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: Bluepr
       ),
     );
   });
+  for (const { caller, service, port, protocol, tls } of callsOf({ services }, blueprints)) {
+    const spoken = protocol === 'tcp' ? protocol : tls ? 'https' : 'http';
+    pools.push({ balancer: caller, service, port, protocol: spoken, isSticky: false, isCall: true });
+  }
   return [...new Map(pools.map((pool) => [JSON.stringify(pool), pool])).values()];
 }
 

@@ -3,7 +3,9 @@ import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
+import type { CallOptions } from '../manifest/manifest.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
+import { dependsOn } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { joinedTextsAmong } from './joined-texts.js';
 
@@ -14,23 +16,35 @@ export interface AddressReference {
   readonly key: 'address' | 'host';
   /** `proxy` in a valid spec. Absent: it leads directly to a node. */
   readonly via?: string;
+  /** The other keys beside `via`. Only `addressMistakes` checks them. */
+  readonly options?: CallOptions;
 }
 
 /** The reference that a value is, if its place allows one. */
 export function addressReference(value: unknown, path: DocumentPath): AddressReference | undefined {
   if (!isMapping(value)) return undefined;
-  const { via, ...rest } = value;
-  const [[key, name] = [''], ...others] = Object.entries(rest);
-  const isReference =
-    (key === 'address' || key === 'host') && others.length === 0 && typeof name === 'string';
-  return isReference
-    ? {
-        path,
-        name,
-        key,
-        ...(via !== undefined && { via: typeof via === 'string' ? via : JSON.stringify(via) }),
-      }
-    : undefined;
+  const { via, address, host, ...options } = value;
+  const name = address ?? host;
+  const hasOptions = Object.keys(options).length > 0;
+  const isAmbiguous = address !== undefined && host !== undefined;
+  if (typeof name !== 'string' || isAmbiguous || (hasOptions && via === undefined)) return undefined;
+  return {
+    path,
+    name,
+    key: address === undefined ? 'host' : 'address',
+    ...(via !== undefined && { via: typeof via === 'string' ? via : JSON.stringify(via) }),
+    ...(hasOptions && { options }),
+  };
+}
+
+/** Whether a local proxy spreads it over the service's instances. One with a primary is never balanced. */
+export function isCall(
+  { name, via }: AddressReference,
+  { services }: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): boolean {
+  if (via === undefined || !Object.hasOwn(services, name)) return false;
+  return blueprints.get(services[name]?.blueprint ?? '')?.health?.primary === undefined;
 }
 
 /** The references among these places: where the schema expects text, and in the parts of joined texts. */
@@ -58,14 +72,25 @@ export function addressReferences(
   return [...new Map(found.map((one) => [JSON.stringify(one.path), one])).values()];
 }
 
-/** The spec in which each service also needs those whose address it uses; the same object if they all do. */
+/**
+ * The spec in which each service also needs those whose address it uses; the same object if they all do. Services may
+ * call each other, so a call only counts where that makes no cycle.
+ */
 export function withImpliedNeeds(spec: Spec, blueprints: BlueprintSet): Spec {
-  const changed = Object.entries(spec.services).flatMap(([name, service]) => {
-    const { needs = [] } = service;
-    const all = new Set([...needs, ...addressReferences(service, blueprints).map((one) => one.name)]);
-    return all.size === needs.length ? [] : [[name, { ...service, needs: [...all] }]];
-  });
-  return changed.length === 0
-    ? spec
-    : { ...spec, services: { ...spec.services, ...Object.fromEntries(changed) } };
+  const links = Object.entries(spec.services).flatMap(([user, service]) =>
+    addressReferences(service, blueprints).map((one) => ({
+      user,
+      name: one.name,
+      isOptional: isCall(one, spec, blueprints),
+    })),
+  );
+  const services = { ...spec.services };
+  for (const { user, name, isOptional } of links.toSorted((a, b) => +a.isOptional - +b.isOptional)) {
+    const service = services[user];
+    if (service === undefined || service.needs?.includes(name)) continue;
+    if (isOptional && dependsOn(services, name, user)) continue;
+    services[user] = { ...service, needs: [...(service.needs ?? []), name] };
+  }
+  const isChanged = links.some(({ user }) => services[user] !== spec.services[user]);
+  return isChanged ? { ...spec, services } : spec;
 }

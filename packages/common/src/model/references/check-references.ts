@@ -5,6 +5,7 @@ import { mainPort } from '../manifest/backend-ports.js';
 import { paramLayers } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { addressReferences } from './address-references.js';
+import { callOf } from './calls.js';
 import { proxyTarget } from './local-proxy.js';
 
 /** A problem at a path within a service. */
@@ -19,7 +20,8 @@ export function addressMistakes(
   spec: Spec,
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
-  return addressReferences(service, blueprints).flatMap(({ path, name, key, via }) => {
+  return addressReferences(service, blueprints).flatMap((reference) => {
+    const { path, name, key, via } = reference;
     const found = (message: string, at: string = key) => [{ path: [...path, at], message }];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);
@@ -31,10 +33,10 @@ export function addressMistakes(
       );
     if (via !== undefined) {
       if (via !== 'proxy') return found(`expected "via: proxy", found "via: ${via}"`, 'via');
-      if (proxyTarget(spec, name, blueprints) !== undefined) return [];
+      if (proxyTarget(spec, name, blueprints) ?? callOf(reference, spec, blueprints)) return [];
       const message =
         blueprints.get(pinned)?.health?.primary === undefined
-          ? `service "${name}" has no primary for a proxy to follow; remove "via", or refer to a load balancer in front of it`
+          ? `service "${name}" has no parameter listenPort or port that is the same on all its nodes; add "port: NUMBER" beside "via"`
           : `a proxy needs service "${name}" to have the same port on all its nodes, and the same http://HOST:PORT/PATH in health.primary; remove the overrides of its ports, or "via"`;
       return found(message, 'via');
     }

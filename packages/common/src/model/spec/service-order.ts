@@ -41,3 +41,11 @@ export function needsCycle(services: Services): string[] | undefined {
   }
   return undefined;
 }
+
+/** Whether a service is `other`, or needs it directly or through others. */
+export function dependsOn(services: Services, name: string, other: string): boolean {
+  const found = new Set([name]);
+  // The loop also visits entries that are added to the set.
+  for (const one of found) for (const needed of services[one]?.needs ?? []) found.add(needed);
+  return found.has(other);
+}

@@ -1,0 +1,37 @@
+import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { mainPort } from '../manifest/backend-ports.js';
+import type { ManifestCall } from '../manifest/manifest.js';
+import type { Spec } from '../spec/spec.js';
+import { type AddressReference, addressReferences, isCall } from './address-references.js';
+
+/** A link from a service, through its local proxy, to the instances of another. */
+export interface Call extends Omit<ManifestCall, 'hostOnly' | 'bridged'> {
+  readonly caller: string;
+}
+
+/** What the proxy needs to know about a reference; undefined if it is no call, or the service has no port. */
+export function callOf(
+  reference: AddressReference,
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): Omit<Call, 'caller'> | undefined {
+  if (!isCall(reference, spec, blueprints)) return undefined;
+  const { path, name, options } = reference;
+  const port = options?.port ?? mainPort(spec, name, blueprints);
+  return port === undefined ? undefined : { ...options, path, service: name, port };
+}
+
+/** The calls of all services, one for each reference. Paths are within the caller: `['params', 'url']`. */
+export function callsOf(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): Call[] {
+  return Object.entries(spec.services).flatMap(([caller, service]) =>
+    addressReferences(service, blueprints).flatMap((reference) => {
+      const call = callOf(reference, spec, blueprints);
+      return call === undefined ? [] : { ...call, caller };
+    }),
+  );
+}
+
+/** The name under which a node counts the calls of a link. No service has such a name. */
+export function callName(caller: string, service: string): string {
+  return `${caller}>${service}`;
+}
