@@ -142,7 +142,8 @@ export class LogCollector {
       const container = source.container && containerSelection(service, source.container);
       return new JournalTail({ unit: source.unit ?? service, container, key, sink, logger });
     }
-    const isAwaited = () => source.traffic !== undefined && this.#traffic?.isAwaited(service) === true;
+    const isAwaited = () =>
+      source.traffic !== undefined && !source.isCalls && this.#traffic?.isAwaited(service) === true;
     const options = {
       path: source.file,
       keyPrefix: key,

@@ -56,7 +56,7 @@ export async function trafficBefore(
 
 /** Whether one of its log sources reports requests. */
 export function reportsRequests({ logs }: Pick<RenderedService, 'logs'>): boolean {
-  return logs.some(({ traffic }) => traffic !== undefined);
+  return logs.some(({ traffic, isCalls }) => traffic !== undefined && !isCalls);
 }
 
 async function works(service: ServiceInForce, host: HostAccess): Promise<boolean> {

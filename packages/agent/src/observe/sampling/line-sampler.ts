@@ -1,5 +1,6 @@
 import type { LogSource } from '@shoal/common';
 import type { LineSink, SourceLine } from '../tail/line-sink.js';
+import { callOfLine } from '../traffic/call-of-line.js';
 import { type LoggedRequest, requestOfLine } from '../traffic/request-of-line.js';
 import { isAlwaysKept, type SamplingRule } from './sampling-rule.js';
 
@@ -63,7 +64,8 @@ export class LineSampler {
   }
 
   #requestOf({ text }: SourceLine): LoggedRequest | undefined {
-    const { parser = 'plain', traffic } = this.#source;
+    const { parser = 'plain', traffic, isCalls } = this.#source;
+    if (traffic && isCalls) return callOfLine(text, traffic, Date.now());
     return traffic && requestOfLine(parser, text, traffic, Date.now());
   }
 }

@@ -39,6 +39,10 @@ export interface LoggedRequest {
   readonly isRedispatched?: boolean;
   readonly client?: string | undefined;
   readonly body?: BodyKind | undefined;
+  /** In the log of a local proxy: the service that was called. */
+  readonly service?: string | undefined;
+  /** It stands for a TCP connection through a local proxy. */
+  readonly isConnection?: boolean;
   /** `RouteHistory` found that its client gave up long after the route's usual time. */
   readonly isHung?: boolean;
   /** `RouteHistory` found that its client may never have finished sending it. */
@@ -113,6 +117,7 @@ function memberNames(fields: TrafficFields): readonly (string | undefined)[] {
     'upstreamBytes',
     'bytes',
     'completed',
+    'service',
   ];
 }
 
@@ -136,6 +141,7 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     upstreamBytes,
     bytes,
     completed,
+    service,
   ] = values;
   const answered = statusOf(status, textOf(ended), textOf(completed));
   if (answered === undefined) return undefined;
@@ -161,6 +167,7 @@ function request(at: number | undefined, values: readonly unknown[]): LoggedRequ
     backendSeconds: textOf(upstreamDuration),
     isRedispatched: textOf(retries)?.startsWith('+') === true,
     client: textOf(client),
+    service: textOf(service),
     body:
       type !== undefined || answered === 499
         ? bodyKindOf({

@@ -1,7 +1,7 @@
 import { type Outcome, RequestCounts } from './request-counts.js';
 
 /** What requests are counted by (proto: `TrafficCounts.by`). */
-export type Grouping = 'all' | 'route' | 'backend' | 'client';
+export type Grouping = 'all' | 'route' | 'backend' | 'client' | 'call' | 'connection';
 
 /** Requests of a group: grouping, name, requests, errors, refused; buckets that aren't empty, and their counts. */
 export type CountsRow = readonly [
@@ -32,6 +32,8 @@ export class SlotCounts {
     route: new Map(),
     backend: new Map(),
     client: new Map(),
+    call: new Map(),
+    connection: new Map(),
   };
 
   add(by: Grouping, name: string, outcome: Outcome): void {
@@ -46,8 +48,7 @@ export class SlotCounts {
 
   /** Number of groups. */
   get size(): number {
-    const { all, route, backend, client } = this.#groups;
-    return all.size + route.size + backend.size + client.size;
+    return Object.values(this.#groups).reduce((sum, { size }) => sum + size, 0);
   }
 
   rows(): CountsRow[] {

@@ -2,12 +2,16 @@ import type { TrafficWindow } from '@shoal/common';
 import {
   type AnswersRequest__Output,
   type AnswersResult,
+  getOrAdd,
   type LogSource,
+  linkOfCallName,
   rehearsalAddress,
 } from '@shoal/common';
 import { quantile, toSparse } from '@shoal/common/latency-buckets';
 import type { ObservedService } from '../model/observed-service.js';
 import { AnswerLog } from './answer-log.js';
+import { callOfLine } from './call-of-line.js';
+import { CallerTraffic } from './caller-traffic.js';
 import { PopularPaths } from './popular-paths.js';
 import { RequestGroups } from './request-groups.js';
 import { type LoggedRequest, requestOfLine } from './request-of-line.js';
@@ -30,12 +34,13 @@ interface ObservedTraffic {
 
 /**
  * Counts the requests of the services in force, from log sources that define the fields for it: by second for
- * this host, and by group for the next sample.
+ * this host, and by group for the next sample. Their calls through local proxies are counted apart.
  */
 export class Traffic implements TrafficReader {
   /** Requests for the next sample. */
   readonly unsent: UnsentTraffic = new UnsentTraffic();
   readonly #services = new Map<string, ObservedTraffic>();
+  readonly #callers = new Map<string, CallerTraffic>();
   readonly #tallies = new Map<string, Tally>();
   readonly #now: () => number;
   readonly #shown: (name: string) => string;
@@ -51,7 +56,7 @@ export class Traffic implements TrafficReader {
 
   /** Replaces the list of observed services. Counts of those that stay are kept. */
   follow(services: readonly ObservedService[]): void {
-    const telling = services.filter(({ logs }) => logs.some(({ traffic }) => traffic !== undefined));
+    const telling = services.filter(({ logs }) => logs.some(({ traffic, isCalls }) => traffic && !isCalls));
     const names = new Set(telling.map(({ service }) => service));
     for (const name of this.#services.keys()) if (!names.has(name)) this.#services.delete(name);
     for (const name of names) {
@@ -65,6 +70,14 @@ export class Traffic implements TrafficReader {
     }
     const refusing = telling.filter(({ logs }) => logs.some((log) => log.traffic?.refused !== undefined));
     this.#refusing = new Set(refusing.map(({ service }) => service));
+    this.#followCallers(services.filter(({ logs }) => logs.some(({ isCalls }) => isCalls)));
+  }
+
+  #followCallers(callers: readonly ObservedService[]): void {
+    const names = new Set(callers.map(({ service }) => service));
+    for (const name of this.#callers.keys()) if (!names.has(name)) this.#callers.delete(name);
+    for (const name of names)
+      getOrAdd(this.#callers, name, () => new CallerTraffic(this.#shown)).forgetIdleLinks(this.#now());
   }
 
   /**
@@ -73,11 +86,12 @@ export class Traffic implements TrafficReader {
    */
   line(
     service: string,
-    { parser = 'plain', traffic }: LogSource,
+    { parser = 'plain', traffic, isCalls }: LogSource,
     text: string,
     writtenAt?: number,
     writtenAfter?: number,
   ): LoggedRequest | undefined {
+    if (isCalls && traffic) return this.#call(service, callOfLine(text, traffic, this.#now()), writtenAt);
     const observed = this.#services.get(service);
     if (observed === undefined || traffic === undefined) return undefined;
     const now = this.#now();
@@ -96,10 +110,20 @@ export class Traffic implements TrafficReader {
     return logged;
   }
 
-  /** Many requests of a service are failing now. */
+  #call(name: string, call: LoggedRequest | undefined, writtenAt?: number): LoggedRequest | undefined {
+    const caller = this.#callers.get(name);
+    if (caller === undefined || !call?.service) return undefined;
+    const now = this.#now();
+    const at = call.at ?? writtenAt ?? now;
+    this.unsent.count(name, caller.add(call, at, now), at, now, caller);
+    return call;
+  }
+
+  /** Many requests of a service, or many calls of a link, are failing now. */
   get isFailing(): boolean {
     const now = this.#now();
-    return [...this.#services.values()].some(({ recent }) => recent.isFailing(now));
+    const own = Array.from(this.#services.values(), ({ recent }) => recent);
+    return [...own, ...this.#callers.values()].some((counts) => counts.isFailing(now));
   }
 
   window(service: string, since: number, until: number): TrafficWindow | undefined {
@@ -125,24 +149,26 @@ export class Traffic implements TrafficReader {
     );
   }
 
-  /** What the controller asks about a service's requests. */
+  /** What the controller asks about a service's requests, or about the calls of a link by its `callName`. */
   answers({ id, service, periods, paths }: AnswersRequest__Output): AnswersResult {
     const observed = this.#services.get(service);
-    if (observed === undefined) return { id };
+    const link = linkOfCallName(service);
+    const answers = link ? this.#callers.get(link.caller)?.answersOf(link.service) : observed?.answers;
+    if (answers === undefined) return { id };
     const now = this.#now();
     const asked = periods.map((one) => ({
       ...one,
       since: now - one.sinceMsAgo,
       until: now - one.untilMsAgo,
     }));
-    const windows = observed.answers
+    const windows = answers
       .windows(asked, now)
       .map(({ latency, ...counts }) => ({ ...counts, ...toSparse(latency) }));
     // The generated types have no readonly lists.
     return {
       id,
       windows: windows as NonNullable<AnswersResult['windows']>,
-      paths: paths ? observed.paths.list(now) : [],
+      paths: paths && observed ? observed.paths.list(now) : [],
     };
   }
 

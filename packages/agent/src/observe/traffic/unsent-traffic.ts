@@ -1,4 +1,4 @@
-import type { RequestGroups } from './request-groups.js';
+import type { RequestCounter } from './request-groups.js';
 import type { LoggedRequest } from './request-of-line.js';
 import { SlotCounts, type SpooledSlot } from './slot-counts.js';
 
@@ -15,7 +15,7 @@ export class UnsentTraffic {
   readonly #services = new Map<string, Map<number, SlotCounts>>();
 
   /** Counts a request that was answered at `at`. Times in the future come from a clock that was wrong: it is `now`. */
-  count(service: string, request: LoggedRequest, at: number, now: number, groups: RequestGroups): void {
+  count(service: string, request: LoggedRequest, at: number, now: number, groups: RequestCounter): void {
     const start = Math.floor((at > now + slotMs ? now : at) / slotMs) * slotMs;
     let slots = this.#services.get(service);
     if (slots === undefined) {

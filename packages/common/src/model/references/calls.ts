@@ -35,3 +35,9 @@ export function callsOf(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet):
 export function callName(caller: string, service: string): string {
   return `${caller}>${service}`;
 }
+
+/** The reverse of `callName`; undefined for the name of a service. */
+export function linkOfCallName(name: string): Pick<Call, 'caller' | 'service'> | undefined {
+  const [caller = '', service] = name.split('>');
+  return service === undefined ? undefined : { caller, service };
+}

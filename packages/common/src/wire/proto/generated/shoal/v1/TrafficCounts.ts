@@ -7,6 +7,8 @@
 export interface TrafficCounts {
   /**
    * `all`: every request, with an empty name. `route`, `backend`, `client`: the same requests, divided.
+   * `call`, `connection`: the service's HTTP calls and TCP connections through its local proxy, by the called service. They
+   * are not in `all`. `backend` also has those calls, by instance.
    */
   'by'?: (string);
   /**
@@ -40,6 +42,8 @@ export interface TrafficCounts {
 export interface TrafficCounts__Output {
   /**
    * `all`: every request, with an empty name. `route`, `backend`, `client`: the same requests, divided.
+   * `call`, `connection`: the service's HTTP calls and TCP connections through its local proxy, by the called service. They
+   * are not in `all`. `backend` also has those calls, by instance.
    */
   'by': (string);
   /**
