@@ -60,6 +60,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
   const releases: ReleaseRouter = new ReleaseRouter({
     members: () => membership.pool.nodes(),
     inForce: () => converger.inForce(),
+    proxyAsks: () => converger.calls.asks(),
   });
   const publishState = () => {
     releases.update();

@@ -10,6 +10,7 @@ export class FakeConverger implements Converger {
   drained: readonly string[] = [];
   readonly listener: ConvergeListener;
   observing: readonly ObservedService[] = [];
+  readonly calls: Converger['calls'] = { asks: () => [], usage: async () => undefined };
   factsChanges = 0;
   stopped = false;
   current: NodeReport = { full: true, runningHash: '', runningRevision: 0, state: 'IDLE', services: [] };

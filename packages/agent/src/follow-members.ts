@@ -42,7 +42,8 @@ export function pollPriorities(
         .map(({ name: task }) => taskNode({ service, task }, pool)),
     ),
   ]);
-  const used = new Set([...Object.keys(pools), ...services.map(({ name }) => name)]);
+  const called = services.flatMap(({ calls = [] }) => calls.map(({ service }) => service));
+  const used = new Set([...Object.keys(pools), ...called, ...services.map(({ name }) => name)]);
   return ({ name, tags }) => {
     const place = { name, site: tags['site'] ?? '' };
     if (urgent.has(name) || primaries.some((address) => runsOn(address, place))) return 'urgent';

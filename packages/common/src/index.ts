@@ -193,7 +193,7 @@ export { enclosingJoin, encodeSecret, withJoined } from './model/references/join
 export * from './model/references/key-references.js';
 export { proxyTarget } from './model/references/local-proxy.js';
 export { withReferencesAsText } from './model/references/parameters.js';
-export { proxyPort } from './model/references/proxy-port.js';
+export { callHoldSeconds, proxyPort } from './model/references/proxy-port.js';
 export * from './model/references/secret-uses.js';
 export * from './model/references/service-references.js';
 export * from './model/references/upload-references.js';

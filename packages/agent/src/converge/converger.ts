@@ -20,6 +20,7 @@ import type { ServiceLeftovers } from './commands/service-leftovers.js';
 import type { OpenState } from './drain/open-requests.js';
 import type { RepairOutcome } from './model/outcome.js';
 import type { ConvergeState } from './model/state.js';
+import type { CallProxies } from './proxy/call-proxies.js';
 
 /** How a manifest was offered. */
 export interface OfferOptions {
@@ -85,6 +86,7 @@ export interface Converger {
   serviceFiles(service: string): Promise<readonly ServiceFileView[]>;
   readonly commands: Pick<ServiceCommands, 'needless' | 'run'>;
   readonly leftovers: Pick<ServiceLeftovers, 'list' | 'purge'>;
+  readonly calls: Pick<CallProxies, 'asks' | 'usage'>;
   /** The full report of the present state, `full: true`. */
   report(): NodeReport;
   /** What runs on this host. */

@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns/promises';
+import { join } from 'node:path';
 import type { Redactor } from '@shoal/common';
 import { systemClock } from '../host/clock.js';
 import { runCommand, wrapping } from '../host/command.js';
@@ -39,6 +40,8 @@ import type { ServiceInForce } from './model/state.js';
 import { isStopped } from './model/state.js';
 import { StateFile } from './model/state-file.js';
 import type { ConvergerOptions } from './options.js';
+import { CallProxies } from './proxy/call-proxies.js';
+import { proxyDirectory } from './proxy/local-proxy.js';
 import { HostRendering } from './render/host-rendering.js';
 import { RenderedInForce } from './render/rendered-in-force.js';
 import { RenderingCache } from './render/rendering-cache.js';
@@ -70,6 +73,14 @@ export function createConverger(options: ConvergerOptions): Converger {
   const reportChanged = (): void => listener.reportChanged();
   const supply = new NodeSupply({ dataDir, host, secrets, sign, logger, changed, reportChanged });
   const base = { host, secrets, supply, facts, stop, listener, logger };
+  const calls: CallProxies = new CallProxies({
+    ...base,
+    file: join(dataDir, 'calls.json'),
+    directoryOf: proxyDirectory,
+    clusterCa: () => supply.ca,
+    stopping: stop.stopping,
+    changed: reportChanged,
+  });
 
   const addresses = new HostAddresses(options.lookup ?? addressesOf, () => host.clock.elapsed());
   const rendering = new HostRendering({ ...base, addresses });
@@ -96,7 +107,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   const parts = {
     ...base,
     ...{ rendering, renderings, inForce, workers },
-    ...{ drift, drains, tasks, watcher, traffic, progress, ahead },
+    ...{ drift, drains, calls, tasks, watcher, traffic, progress, ahead },
   };
   const observed = new ObservedChanges(host.state, listener);
   const attempts: Attempts = new Attempts({

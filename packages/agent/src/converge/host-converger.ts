@@ -12,6 +12,7 @@ import type {
   StepDifference,
 } from '@shoal/common';
 import { redactTexts } from '@shoal/common';
+import { mergePorts } from '../membership/offline-backends.js';
 import type { ObservedService } from '../observe/model/observed-service.js';
 import type { CredentialBundle } from '../trust/certificates/supply.js';
 import type { SecretStore, SecretValue } from '../trust/secrets/secret-store.js';
@@ -83,6 +84,7 @@ export class HostConverger implements Converger {
     // If this fails, the lines are reported as drift.
     await restoreHostsLines(state.current.services).catch(() => {});
     await this.#deps.supply.start();
+    await this.#deps.calls.load();
     await drift.open();
     const left = await loop.open();
     drains.ask(state.current.drained);
@@ -102,14 +104,19 @@ export class HostConverger implements Converger {
     }
     await watcher.watch(state.current.services);
     listener.observedChanged(this.observed());
-    listener.backendPorts(withStandbyPorts(state.current.ports, state.current));
+    listener.backendPorts(
+      withStandbyPorts(mergePorts(state.current.ports, this.#deps.calls.ports()), state.current),
+    );
     listener.reportChanged();
     loop.start();
     driftWatch.start();
     follow.start();
     this.#deps.tasks.watch();
     // A process that has just started may not handle a reload yet.
-    void watcher.allUp(healthyWithinMs, stop.stopping).then(() => this.#deps.updates.schedule.start());
+    void watcher.allUp(healthyWithinMs, stop.stopping).then(() => {
+      this.#deps.updates.schedule.start();
+      this.#deps.calls.start();
+    });
   }
 
   async stop(): Promise<void> {
@@ -120,6 +127,7 @@ export class HostConverger implements Converger {
     await loop.stop();
     stop.done();
     await watches;
+    await this.#deps.calls.ended();
     await this.#deps.ahead.drop();
     await this.#deps.supply.stop();
     await drift.close();
@@ -199,6 +207,10 @@ export class HostConverger implements Converger {
     return this.#deps.commands;
   }
 
+  get calls(): Converger['calls'] {
+    return this.#deps.calls;
+  }
+
   get leftovers(): Converger['leftovers'] {
     return this.#deps.leftovers;
   }
@@ -253,6 +265,7 @@ export class HostConverger implements Converger {
 
   factsChanged(): void {
     this.#deps.drains.updateStandby();
+    this.#deps.calls.factsChanged();
     this.#deps.updates.schedule.changed();
   }
 }

@@ -5,6 +5,14 @@ import { connectionProblem } from '../host/connection-problem.js';
 /** The ports that load balancers on this node send requests to, by service. */
 export type BackendPorts = Readonly<Record<string, readonly number[]>>;
 
+/** The ports that are in either. */
+export function mergePorts(one: BackendPorts, other: BackendPorts): BackendPorts {
+  const merged = new Map(Object.entries(one));
+  for (const [name, ports] of Object.entries(other))
+    merged.set(name, [...new Set([...(merged.get(name) ?? []), ...ports])]);
+  return Object.fromEntries(merged);
+}
+
 export interface OfflineBackendsOptions {
   /** `serves` has another answer for a member. */
   readonly changed: () => void;

@@ -39,13 +39,12 @@ export function requestHandlers(deps: HandlerDeps): RequestHandlers {
     stateCopy: async () => ({ copy: await checkpoint.copy() }),
     address,
     pool: async ({ service, hosts, balancers, servers }) => {
+      const calls = await converger.calls.usage(service, balancers, servers);
       const { pools = {}, services } = converger.inForce();
-      if (!Object.hasOwn(pools, service)) return {};
-      const used = new Set(pools[service]?.map(backendId));
-      const idle = await idleConnections(
-        services.filter(({ name }) => balancers.includes(name)),
-        servers,
-      );
+      if (calls === undefined && !Object.hasOwn(pools, service)) return {};
+      const used = calls?.backends ?? new Set(pools[service]?.map(backendId));
+      const named = services.filter(({ name }) => balancers.includes(name));
+      const idle = calls ? calls.idleConnections : await idleConnections(named, servers);
       return {
         exists: true,
         hosts: hosts.filter((host) => used.has(host)),

@@ -8,6 +8,7 @@ import type { Drains } from '../drain/drains.js';
 import type { CheckDrain } from '../drain/progress.js';
 import type { RolledBackIntervals } from '../gate/rolled-back-intervals.js';
 import type { TemplateFacts } from '../model/facts.js';
+import type { CallProxies } from '../proxy/call-proxies.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 import type { HostLocks } from '../workers/host-locks.js';
@@ -38,6 +39,7 @@ export interface AttemptContext {
   readonly drains: Drains;
   /** Undefined without a cluster. */
   readonly checkDrain: CheckDrain | undefined;
+  readonly calls: Pick<CallProxies, 'add' | 'ready' | 'restore' | 'settle'>;
   readonly tasks: NodeTasks;
   readonly ahead: Pick<FetchAhead, 'finish'>;
   readonly traffic: TrafficReader;

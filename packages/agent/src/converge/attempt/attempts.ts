@@ -32,7 +32,7 @@ export interface AttemptsOptions
   extends ConcludeDeps,
     SettleDeps,
     Pick<ScopeDeps, 'offered'>,
-    Pick<AttemptContext, 'drains' | 'checkDrain' | 'tasks' | 'ahead' | 'traffic' | 'facts'> {
+    Pick<AttemptContext, 'drains' | 'checkDrain' | 'calls' | 'tasks' | 'ahead' | 'traffic' | 'facts'> {
   readonly secrets: SecretStore;
   readonly renderings: RenderingCache;
   readonly progress: Progress;

@@ -1,6 +1,7 @@
 import { coded, servicesOfTags } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
+import { callsStepIds } from '../proxy/calls-steps.js';
 import { proxyProblem } from '../proxy/local-proxy.js';
 import { proxyStartStep } from '../proxy/proxy-steps.js';
 import { waitHandler } from '../steps/wait.js';
@@ -9,13 +10,20 @@ import { stepContext } from './step-context.js';
 
 /**
  * If this step has started a new local proxy, waits until it finds a primary, before the service gets its address.
- * Later changes don't wait, because they may be the repair of that database. Throws StepError.
+ * Later changes don't wait, because they may be the repair of that database.
+ * The proxy for calls gets its links before it starts, and never waits for an instance. Throws StepError.
  */
 export async function awaitProxy(
   { id }: RenderedStep,
   service: RenderedService,
   attempt: AttemptContext,
 ): Promise<void> {
+  const { name, calls } = service;
+  if (calls && id === callsStepIds.unit) {
+    const local = attempt.rendering.current?.services.map((one) => one.name) ?? [];
+    return attempt.calls.add(name, calls, local);
+  }
+  if (calls && id === callsStepIds.start) return attempt.calls.ready(name);
   const proxy = service.localProxies?.find((one) => proxyStartStep(one.service) === id);
   if (proxy === undefined || !attempt.journal.hasBegun(service.name, id)) return;
   // Nodes that need each other's services can come in any order.

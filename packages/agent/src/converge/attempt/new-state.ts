@@ -1,5 +1,6 @@
+import { mergePorts } from '../../membership/offline-backends.js';
 import { failedAfter, keptOf } from '../model/failures.js';
-import { namesIn, union } from '../model/part.js';
+import { namesIn } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState, ServiceInForce } from '../model/state.js';
 import { isInForce } from '../model/state.js';
@@ -60,13 +61,9 @@ function afterRevision(
     services.every((one) => scope.applies(one.name) || isInForce(one, state))
   )
     return { pools, ports, sizes, proxies };
-  const [oldPorts, newPorts] = [state.ports, ports].map((one) => new Map(Object.entries(one)));
-  const used = (name: string) => [...new Set([oldPorts, newPorts].flatMap((one) => one?.get(name) ?? []))];
   return {
     pools: { ...pools, ...state.pools },
-    ports: Object.fromEntries(
-      union(Object.keys(state.ports), Object.keys(ports)).map((name) => [name, used(name)]),
-    ),
+    ports: mergePorts(state.ports, ports),
     sizes: { ...sizes, ...state.sizes },
     proxies: [...new Map([...proxies, ...state.proxies].map((node) => [node.name, node])).values()],
   };
@@ -118,6 +115,7 @@ export function serviceInForce(service: RenderedService): ServiceInForce {
     ...(service.primaries === undefined ? {} : { primaries: service.primaries }),
     ...(service.asks === undefined ? {} : { asks: service.asks }),
     ...(service.localProxies === undefined ? {} : { localProxies: service.localProxies }),
+    ...(service.calls === undefined ? {} : { calls: service.calls }),
     ...(service.publishes === undefined ? {} : { publishes: service.publishes }),
     ...(service.tasks === undefined ? {} : { tasks: service.tasks }),
     ...(service.actions === undefined ? {} : { actions: service.actions }),

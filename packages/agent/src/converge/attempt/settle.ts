@@ -39,6 +39,7 @@ export async function settle(
   const { hash, revision } = host.state.current.running ?? {};
   if (outcome.kind === 'done') logger.info({ hash, revision, service }, 'configuration applied');
   if (service === undefined) drains.distrust(names);
+  if (service === undefined) await attempt.calls.settle(names);
   drains.stop(host.state.current.stopped ?? []);
   for (const name of names) drains.forget(name);
   tasks.watch();

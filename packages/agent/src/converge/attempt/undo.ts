@@ -50,6 +50,7 @@ export async function undoAttempt(
   if (journal.failure() === undefined) {
     await tried(failure.service, failure.step, () => journal.append({ kind: 'undoing', failure }));
   }
+  if (journal.begin.service === undefined) await attempt.calls.restore(workers.names);
   // A copy that has taken over serves until the instance is back.
   const endSurges = async (): Promise<void> => {
     for (const { service } of journal.surges())

@@ -62,6 +62,11 @@ export class NodeSupply {
     if (isNew) this.#changed();
   }
 
+  /** The CA of the services' certificates as PEM; empty: unknown. */
+  get ca(): string {
+    return this.#parts.keeper.ca;
+  }
+
   /** Repeats failed renewals at once. */
   retry(): void {
     this.#parts.issuer.update();

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Backoff, type BackoffLimits, hasCode, type Logger } from '@shoal/common';
+import { mergePorts } from '../../membership/offline-backends.js';
 import type { Attempts } from '../attempt/attempts.js';
 import { fitsInPlace, isDisruptive } from '../attempt/disruptive-steps.js';
 import type { Trigger } from '../attempt/triggers.js';
@@ -14,6 +15,7 @@ import type { Outcome } from '../model/outcome.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ConvergeState } from '../model/state.js';
 import { hasNewPrimary, isInForce } from '../model/state.js';
+import type { CallProxies } from '../proxy/call-proxies.js';
 import type { Rendering } from '../render/host-rendering.js';
 import type { RenderingCache } from '../render/rendering-cache.js';
 import { notifyingFiles } from '../steps/service-action.js';
@@ -28,6 +30,7 @@ export interface ServiceUpdatesOptions {
   readonly attempts: Pick<Attempts, 'begin' | 'join' | 'appliesRevision' | 'isInRevision'>;
   readonly renderings: RenderingCache;
   readonly supply: Pick<NodeSupply, 'services'>;
+  readonly calls: Pick<CallProxies, 'ports'>;
   readonly facts: () => TemplateFacts;
   readonly logger: Logger;
   readonly listener: Pick<ConvergeListener, 'backendPorts'>;
@@ -114,7 +117,9 @@ export class ServiceUpdates {
     try {
       const { changesInMs, ports } = await renderings.get(manifest);
       if (manifest !== host.state.current.manifest) return;
-      listener.backendPorts(withStandbyPorts(ports, host.state.current));
+      listener.backendPorts(
+        withStandbyPorts(mergePorts(ports, this.#options.calls.ports()), host.state.current),
+      );
       this.schedule.lookAgainIn(changesInMs);
     } catch (err) {
       logger.warn(

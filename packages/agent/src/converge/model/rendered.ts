@@ -5,6 +5,7 @@ import type {
   ImageReference,
   ListeningPort,
   LogSource,
+  ManifestCall,
   ManifestTask,
   MetricSource,
   PinnedImage,
@@ -168,6 +169,13 @@ export interface WatchedProxy {
   readonly unit: string;
   /** `host:port`, where HTTP answers 200 while there is a primary. */
   readonly status: string;
+}
+
+/** An address of a caller's proxy, and where it leads. */
+export interface CallLink extends Omit<ManifestCall, 'path' | 'hostOnly' | 'isPortSet'> {
+  /** The service, and its port if the reference sets one. */
+  readonly name: string;
+  readonly host: string;
 }
 
 /** What a wait step checks. */
@@ -389,6 +397,8 @@ export interface RenderedService {
   readonly primaries?: string;
   /** Absent: none. */
   readonly localProxies?: readonly WatchedProxy[];
+  /** Absent: none. */
+  readonly calls?: readonly CallLink[];
   /** The certificates and challenges that it was rendered with; absent: none. */
   readonly supplied?: SuppliedVersions;
   /** Absent: nothing. */

@@ -66,6 +66,7 @@ export interface ServiceInForce {
   readonly primaries?: string;
   readonly asks?: RenderedService['asks'];
   readonly localProxies?: RenderedService['localProxies'];
+  readonly calls?: RenderedService['calls'];
   readonly publishes?: readonly Published[];
   /** Where it serves HTTP; absent: nowhere, or unknown. */
   readonly origins?: readonly Origin[];

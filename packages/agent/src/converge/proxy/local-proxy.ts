@@ -4,6 +4,9 @@ import type { WatchedProxy } from '../model/rendered.js';
 /** The start of the names of their units. */
 export const proxyUnitPrefix = 'shoal-proxy-';
 
+/** Where the files of a proxy's unit are. */
+export const proxyDirectory = (unit: string): string => `/etc/shoal-proxy/${unit}`;
+
 /** A proxy on this host, through which one service reaches the primary of another. */
 export interface LocalProxy
   extends WatchedProxy,
@@ -35,7 +38,8 @@ export function localProxies({
   return [...new Map(proxies.map((proxy) => [proxy.service, proxy])).values()];
 }
 
-function addressIn(network: number, name: string): string {
+/** An address in `network`.0.0.0/8 that only depends on the name. */
+export function addressIn(network: number, name: string): string {
   return [network, ...Buffer.from(sha256(name).slice(0, 6), 'hex').map((byte) => 1 + (byte % 254))].join('.');
 }
 

@@ -1,7 +1,8 @@
 import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/common';
 import { execLine } from '../container/exec-line.js';
+import { callsLog, callsSteps } from './calls-steps.js';
 import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
-import { type LocalProxy, localProxies } from './local-proxy.js';
+import { type LocalProxy, localProxies, proxyDirectory } from './local-proxy.js';
 
 type Step = ManifestService['steps'][number];
 
@@ -11,10 +12,10 @@ export const proxyStartStep = (service: string): string => `proxy.${service}.sta
 /** Whether a step writes the nodes that a proxy asks. The proxy reads that file by itself. */
 export const isProxyMembersStep = (id: string): boolean => /^proxy\..+\.members$/.test(id);
 
-const directoryOf = ({ unit }: LocalProxy): string => `/etc/shoal-proxy/${unit}`;
+const directoryOf = ({ unit }: LocalProxy): string => proxyDirectory(unit);
 const clientsOf = ({ unit }: LocalProxy): string => `/run/${unit}/clients`;
 
-const installSteps: readonly Step[] = [
+const presetSteps: readonly Step[] = [
   // Debian's package would start a load balancer of its own. One that the host already has isn't affected.
   { id: 'proxy.presets', type: 'directory', path: '/etc/systemd/system-preset' },
   {
@@ -23,7 +24,6 @@ const installSteps: readonly Step[] = [
     path: '/etc/systemd/system-preset/10-shoal-proxy.preset',
     content: 'disable haproxy.service\n',
   },
-  { id: 'proxy.package', type: 'package', name: 'haproxy' },
 ];
 
 /** The service with the steps and logs of its local proxies. `hostsOf`: the nodes that one asks. */
@@ -32,14 +32,24 @@ export function withProxySteps(
   hostsOf: (proxy: LocalProxy) => readonly string[],
 ): ManifestService {
   const proxies = localProxies(service);
-  if (proxies.length === 0) return service;
+  const { name, calls } = service;
+  if (proxies.length === 0 && calls === undefined) return service;
   const { container, unit = '' } = service.process;
   const client = container === undefined ? unit : `${containerIdentifier(service.name)}.service`;
-  const steps = [...installSteps, ...proxies.flatMap((proxy) => stepsOf(proxy, client, hostsOf(proxy)))];
+  const steps: Step[] = [
+    ...presetSteps,
+    { id: 'proxy.package', type: 'package', name: 'haproxy', ...(calls && { minVersion: '2.4' }) },
+    ...proxies.flatMap((proxy) => stepsOf(proxy, client, hostsOf(proxy))),
+    ...(calls ? callsSteps(name, client) : []),
+  ];
   // Any step may use the address. But a container's proxy may need podman, and only the last step starts the container.
   const at = container === undefined ? 0 : -1;
   const logs = proxies.map(({ service, unit }) => ({ source: `proxy-${service}`, unit: `${unit}.service` }));
-  return { ...service, steps: service.steps.toSpliced(at, 0, ...steps), logs: [...service.logs, ...logs] };
+  return {
+    ...service,
+    steps: service.steps.toSpliced(at, 0, ...steps),
+    logs: [...service.logs, ...logs, ...(calls ? [callsLog(name)] : [])],
+  };
 }
 
 /** No file notifies anything: a restart would close all connections. What can change is in `members`. */

@@ -5,6 +5,7 @@ import type { PoolMember } from '../../membership/pool.js';
 import { isHolding, phaseOf } from '../../membership/release-tags.js';
 import { probeHealth } from '../context/health.js';
 import {
+  type AskLevels,
   askLevels,
   assetSources,
   awaitedInstance,
@@ -29,6 +30,8 @@ export type Route = Address | 'unavailable' | undefined;
 export interface ReleaseRouterDeps {
   readonly members: () => readonly PoolMember[];
   readonly inForce: () => Pick<ConvergeState, 'services'> & Partial<Pick<ConvergeState, 'ports'>>;
+  /** For each local proxy, which holds calls by itself. Default: none. */
+  readonly proxyAsks?: () => readonly AskLevels[];
 }
 
 interface Hold {
@@ -60,6 +63,7 @@ export class ReleaseRouter {
   /** Call it when the members or the services in force have changed. Returns whether `holdAnswers` has. */
   update(): boolean {
     const balancers = this.#deps.inForce().services.flatMap(({ asks }) => (asks ? [asks] : []));
+    balancers.push(...(this.#deps.proxyAsks?.() ?? []));
     this.#members = balancers.length === 0 ? [] : this.#deps.members().map(templateMember);
     this.#sources.clear();
     const restarting = this.#members.flatMap(({ services, tags }) =>

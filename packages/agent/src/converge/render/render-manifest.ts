@@ -59,11 +59,12 @@ function withProxies(
   { members, enrolled }: TemplateFacts,
   supervisor: SupervisorKind,
 ): ManifestService {
-  return withProxySteps(service, ({ service: name, nodes }) => {
-    if (supervisor !== 'systemd')
-      throw new StepError('"via: proxy" needs systemd, but this agent has "supervisor: process"');
-    return admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
-  });
+  const whole = withProxySteps(service, ({ service: name, nodes }) =>
+    admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled),
+  );
+  if (whole !== service && supervisor !== 'systemd')
+    throw new StepError('"via: proxy" needs systemd, but this agent has "supervisor: process"');
+  return whole;
 }
 
 /** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */

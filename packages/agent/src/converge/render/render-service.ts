@@ -34,6 +34,7 @@ import type {
   RenderedService,
   RenderedStep,
 } from '../model/rendered.js';
+import { callLinks } from '../proxy/call-links.js';
 import { localProxies } from '../proxy/local-proxy.js';
 import { outerWaitOf, type TemplateContext, usedAsks } from '../template/context.js';
 import { Renderer } from '../template/renderer.js';
@@ -111,6 +112,7 @@ export async function renderService(
     ...(reports.length === 0 ? {} : { reports }),
     ...(drain === undefined ? {} : { drain }),
     ...(publishes.length === 0 ? {} : { publishes }),
+    ...(service.calls && { calls: callLinks(service) }),
     ...(Object.keys(context[usedAsks]).length === 0 ? {} : { asks: context[usedAsks] }),
   };
   const follows = await attributed('follows', () => renderFollows(service.follows, renderer, steps, managed));

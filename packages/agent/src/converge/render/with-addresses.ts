@@ -3,6 +3,7 @@ import { enclosingJoin, type ManifestService, type PoolMemory, proxyPort, ShoalE
 import { withTexts } from '../../trust/secrets/with-values.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergeState } from '../model/state.js';
+import { linkOf } from '../proxy/call-links.js';
 import { localProxies } from '../proxy/local-proxy.js';
 import { templateMember } from '../template/context.js';
 import { chooseMember } from './choose-member.js';
@@ -16,8 +17,8 @@ export function withAddresses(
   facts: TemplateFacts,
   pools: PoolMemory,
 ): ManifestService {
-  const { addresses, joins = [] } = service;
-  if (addresses === undefined) return service;
+  const { addresses = [], calls = [], joins = [] } = service;
+  if (addresses.length + calls.length === 0) return service;
   const members = facts.members.map(templateMember);
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
@@ -41,7 +42,12 @@ export function withAddresses(
     const host = isInUrl && isIPv6(member.host) ? `[${member.host}]` : member.host;
     return { path, text: port === undefined ? host : `${host}:${port}`, what };
   });
-  return withTexts(service, texts);
+  const links = calls.map((call) => {
+    const { host } = linkOf(service.name, call);
+    const text = call.hostOnly ? host : `${host}:${proxyPort}`;
+    return { path: call.path, text, what: `the address of "${call.service}"` };
+  });
+  return withTexts(service, [...texts, ...links]);
 }
 
 /** The name of the node that `withAddresses` chose for the address of a service. */

@@ -1,4 +1,4 @@
-import { type NodeReport, redactTexts, type ServiceChangeState } from '@shoal/common';
+import { type NodeReport, redactTexts, type ServiceChangeState, type ServiceStatus } from '@shoal/common';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { Progress } from '../context/progress.js';
@@ -10,6 +10,7 @@ import type { ScheduledRetry } from '../loop/retry-schedule.js';
 import type { Encryption } from '../model/encryption.js';
 import { failureOf, failuresOf } from '../model/failures.js';
 import { hashIn, namesIn, union } from '../model/part.js';
+import type { CallProxies } from '../proxy/call-proxies.js';
 import type { ServiceWatcher } from '../watcher/service-watcher.js';
 
 /** The parts that know something for the report. */
@@ -20,6 +21,7 @@ export interface ReportDeps {
   readonly loop: ConvergeLoop;
   readonly watcher: ServiceWatcher;
   readonly drains: Drains;
+  readonly calls: CallProxies;
   readonly drift: DriftRecord;
   readonly follow: FollowWatch;
   readonly supply: NodeSupply;
@@ -40,6 +42,10 @@ export function buildReport(deps: ReportDeps): NodeReport {
   // With work waiting, the node isn't idle: that work may replace what is running.
   const phase = progress.current?.phase ?? (isBusy ? 'converging' : 'idle');
   const changes = serviceChanges(deps);
+  const withProxy = (status: ServiceStatus): ServiceStatus => {
+    const warning = status.stopped ? undefined : deps.calls.problemOf(status.service ?? '');
+    return { ...status, ...(warning && { warning }) };
+  };
   const lastFailed = lastOffer?.parts?.length
     ? changes.some(({ service = '', failedHash }) => failedHash === hashIn(lastOffer.manifest, service))
     : failed !== null && (!lastOffer?.hash || lastOffer.hash === failed.hash);
@@ -58,7 +64,7 @@ export function buildReport(deps: ReportDeps): NodeReport {
     attempt: loop.processedAttempt,
     failure: failed?.failure ?? null,
     state: phase !== 'idle' ? names[phase] : lastFailed ? 'FAILED' : 'IDLE',
-    services: recalled === undefined ? watcher.statuses() : [...recalled],
+    services: recalled === undefined ? watcher.statuses().map(withProxy) : [...recalled],
     evidence: [...evidence],
     convergingHash: phase === 'idle' ? '' : (awaits ?? progress.current?.hash ?? running?.hash ?? ''),
     draining: drains.names.includes(everyService) ? services.map(({ name }) => name) : [...drains.names],

@@ -57,6 +57,13 @@ export function parseHaproxyServers(text: string): MetricValues | undefined {
   return values;
 }
 
+/** These columns of each row on the same page. */
+export function parseStatistics(text: string, names: readonly string[]): Record<string, string>[] {
+  const [head = [], ...rows] = text.replace(/^# /, '').trim().split('\n').map(fieldsOf);
+  const columns = names.map((name) => [name, head.indexOf(name)] as const);
+  return rows.map((fields) => Object.fromEntries(columns.map(([name, at]) => [name, fields[at] ?? ''])));
+}
+
 /** The idle connections to these servers (host:port) on the same page. Undefined if it doesn't show them. */
 export function parseIdleConnections(text: string, servers: readonly string[]): number | undefined {
   const [head = '', ...lines] = text.split('\n');

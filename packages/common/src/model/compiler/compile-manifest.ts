@@ -15,6 +15,7 @@ import type {
   ManifestService,
 } from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
+import { speaksHttp } from '../manifest/speaks-http.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
@@ -160,8 +161,14 @@ function placeTexts(
   const references = addressesAmong(places);
   const calls = references.flatMap((reference): ManifestCall[] => {
     const call = callOf(reference, spec, blueprints);
-    const hostOnly = reference.key === 'host';
-    return call ? [{ ...call, ...(hostOnly && { hostOnly }), ...(bridged && { bridged }) }] : [];
+    if (call === undefined) return [];
+    const flags = {
+      hostOnly: reference.key === 'host',
+      isPortSet: reference.options?.port !== undefined,
+      speaksHttp: call.protocol === undefined && speaksHttp(call, spec, blueprints),
+      bridged,
+    };
+    return [{ ...call, ...Object.fromEntries(Object.entries(flags).filter(([, isSet]) => isSet)) }];
   });
   const addresses = references
     .filter((one) => !isCall(one, spec, blueprints))

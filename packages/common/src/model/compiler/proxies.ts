@@ -2,6 +2,7 @@ import { formatPath } from '../../base/config/describe-mistake.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { callsOf } from '../references/calls.js';
 import { serviceReferences } from '../references/service-references.js';
 import type { NodeSelector, ServiceSpec, Spec } from '../spec/spec.js';
 import { usesVariable } from '../template/uses-variable.js';
@@ -40,7 +41,7 @@ export function proxiesOf(service: string, spec: Spec, blueprints: BlueprintSet)
   return [...distinct.values()];
 }
 
-/** The services whose parameters refer to a service, such as its load balancers, by the name of that service. */
+/** The services that have a pool of a service, such as its load balancers and callers, by the name of that service. */
 export function usersByService(
   spec: Pick<Spec, 'services'>,
   blueprints: BlueprintSet,
@@ -51,6 +52,8 @@ export function usersByService(
     for (const { service } of blueprint === undefined ? [] : serviceReferences(blueprint, user))
       users.set(service, [...(users.get(service) ?? []), user]);
   }
+  for (const { caller, service } of callsOf(spec, blueprints))
+    users.set(service, [users.get(service) ?? [], spec.services[caller] ?? []].flat());
   return users;
 }
 

@@ -2,7 +2,7 @@ import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestFirewall } from '../manifest/manifest.js';
-import { type Pool, poolsOf } from '../manifest/pools.js';
+import { knownPoolsOf, type Pool } from '../manifest/pools.js';
 import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
 import type { Spec } from '../spec/spec.js';
@@ -14,12 +14,8 @@ export interface ReachabilityMistake {
   readonly message: string;
 }
 
-/** Each node's manifest asks for them. */
-const knownPools = new WeakMap<Spec['services'], readonly Pool[]>();
-
 function poolsFor(service: string, spec: Spec, blueprints: BlueprintSet): Pool[] {
-  const pools = knownPools.get(spec.services) ?? poolsOf(spec, blueprints);
-  knownPools.set(spec.services, pools);
+  const pools = knownPoolsOf(spec, blueprints);
   return pools.filter((pool) => pool.service === service && pool.balancer !== service && !pool.isCall);
 }
 

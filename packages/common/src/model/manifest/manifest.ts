@@ -93,6 +93,10 @@ export interface ManifestCall extends CallOptions {
   readonly path: readonly (string | number)[];
   readonly service: string;
   readonly port: number;
+  /** The reference sets `port`, so the link has an address of its own. */
+  readonly isPortSet?: true;
+  /** The service is known to speak HTTP on that port, so the proxy waits for a client that is silent at first. */
+  readonly speaksHttp?: true;
   /** Only the proxy's host is wanted. */
   readonly hostOnly?: true;
   /** For a container with its own network. */

@@ -42,6 +42,15 @@ export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: Bluepr
   return [...new Map(pools.map((pool) => [JSON.stringify(pool), pool])).values()];
 }
 
+const knownPools = new WeakMap<Spec['services'], readonly Pool[]>();
+
+/** `poolsOf` for the manifests of many nodes. */
+export function knownPoolsOf(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): readonly Pool[] {
+  const pools = knownPools.get(spec.services) ?? poolsOf(spec, blueprints);
+  knownPools.set(spec.services, pools);
+  return pools;
+}
+
 /** Warnings about pools with a port that no parameter of their service has. */
 export function backendPortWarnings(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): string[] {
   const warnings = poolsOf(spec, blueprints).flatMap(({ balancer, service, port }) => {

@@ -24,6 +24,7 @@ const features: readonly [
   ['runsContainers', 'container', ({ process }) => process.container, 'container-agent-too-old'],
   ['runsApplications', 'blueprint or parameters', needsApplications],
   ['runsLocalProxies', 'local proxy', ({ addresses }) => addresses?.some(({ proxy }) => proxy)],
+  ['proxiesCalls', 'calls through a local proxy', ({ calls }) => calls],
   ['streamsTasks', 'task with arguments', ({ tasks }) => tasks?.some((task) => task.arguments)],
   ['fetchesUploads', 'upload or download headers', needsUploads],
   ['waitsForLongStops', 'stopTimeout above 90s', hasLongStop],

@@ -121,6 +121,10 @@ export interface Hello {
    * The agent understands `Offer.parts` and `GatePolicy.only_changed`, and reports `NodeReport.changes`.
    */
   'appliesParts'?: (boolean);
+  /**
+   * The agent understands `calls` in manifests.
+   */
+  'proxiesCalls'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -142,6 +146,7 @@ export interface Hello {
   '_takesLogPolicies'?: "takesLogPolicies";
   '_findsData'?: "findsData";
   '_appliesParts'?: "appliesParts";
+  '_proxiesCalls'?: "proxiesCalls";
   '_claim'?: "claim";
 }
 
@@ -263,6 +268,10 @@ export interface Hello__Output {
    * The agent understands `Offer.parts` and `GatePolicy.only_changed`, and reports `NodeReport.changes`.
    */
   'appliesParts'?: (boolean);
+  /**
+   * The agent understands `calls` in manifests.
+   */
+  'proxiesCalls'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -284,5 +293,6 @@ export interface Hello__Output {
   '_takesLogPolicies'?: "takesLogPolicies";
   '_findsData'?: "findsData";
   '_appliesParts'?: "appliesParts";
+  '_proxiesCalls'?: "proxiesCalls";
   '_claim'?: "claim";
 }

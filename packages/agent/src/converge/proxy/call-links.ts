@@ -1,0 +1,29 @@
+import { type ManifestCall, type ManifestService, proxyPort } from '@shoal/common';
+import type { CallLink } from '../model/rendered.js';
+import { addressIn, proxyUnitPrefix } from './local-proxy.js';
+
+/** The name of the unit of a caller's proxy, without its type. No service's name has a dot. */
+export const callsUnit = (caller: string): string => `${proxyUnitPrefix}${caller}.calls`;
+
+/** `host:port`, where that proxy shows its statistics. */
+export const callsStatus = (caller: string): string =>
+  `${addressIn(127, `${callsUnit(caller)} status`)}:${proxyPort}`;
+
+/** Its address only depends on names, so it is the same on all nodes and survives a change of the service's port. */
+export function linkOf(caller: string, call: ManifestCall): CallLink {
+  const { path, hostOnly, isPortSet, bridged, ...options } = call;
+  const name = isPortSet ? `${call.service}:${call.port}` : call.service;
+  const host = addressIn(bridged ? 247 : 127, `${callsUnit(caller)} ${name}`);
+  return { ...options, name, host, ...(bridged && { bridged }) };
+}
+
+/** The links of a caller, once each. */
+export function callLinks({ name, calls = [] }: Pick<ManifestService, 'name' | 'calls'>): CallLink[] {
+  return mergeLinks(calls.map((call) => linkOf(name, call)));
+}
+
+/** Of links with the same address, the last one stays. Sorted by name. */
+export function mergeLinks(...lists: readonly (readonly CallLink[])[]): CallLink[] {
+  const byHost = new Map(lists.flat().map((link) => [link.host, link]));
+  return [...byHost.values()].sort((a, b) => (a.name + a.host < b.name + b.host ? -1 : 1));
+}
