@@ -1,6 +1,7 @@
 import {
   addressReferences,
   blueprintHash,
+  callOf,
   canonicalJson,
   firewallOf,
   getOrAdd,
@@ -125,8 +126,10 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
   const blueprint = service && content.blueprints.get(service.blueprint);
   if (service === undefined || blueprint === undefined) return () => ({});
   const { nodes: _nodes, params: _params, perSite: _perSite, perNode: _perNode, ...settings } = service;
-  const ports = addressReferences(service, content.blueprints).map(({ key, name: other, via }) => {
-    if (via) return JSON.stringify(proxyTarget(content.spec, other, content.blueprints));
+  const ports = addressReferences(service, content.blueprints).map((reference) => {
+    const { key, name: other, via } = reference;
+    const call = callOf(reference, content.spec, content.blueprints);
+    if (via) return call?.port ?? JSON.stringify(proxyTarget(content.spec, other, content.blueprints));
     return key === 'address' ? mainPort(content.spec, other, content.blueprints) : undefined;
   });
   const everywhere = {

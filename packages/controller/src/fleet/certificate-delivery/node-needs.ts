@@ -74,6 +74,13 @@ export class NodeNeeds {
     return this.#manifests(node).some(({ services }) => services.some(answersChallenges));
   }
 
+  /** Whether a local proxy on it verifies instances with the cluster's CA. */
+  verifiesCalls(node: string): boolean {
+    return this.#manifests(node).some(({ services }) =>
+      services.some(({ calls }) => calls?.some(({ tls }) => tls?.ca === 'cluster')),
+    );
+  }
+
   /** Whether it has a service whose templates use the CRL, or may find its own former certificates in it. */
   needsCrl(node: string): boolean {
     return (

@@ -75,9 +75,10 @@ export class SupplySender {
     if (!session.can('takesCertificates')) return true;
     const needed = needs.of(node);
     const stored = this.#stored(needed.certificates);
-    if (stored.length > 0 && !this.#hasTriedCa()) return false;
+    const needsCa = stored.length > 0 || needs.verifiesCalls(node);
+    if (needsCa && !this.#hasTriedCa()) return false;
     const challenges = this.challenges && needs.answersChallenges(node) ? this.challenges : undefined;
-    const trust = stored.length > 0 ? this.#trust : undefined;
+    const trust = needsCa ? this.#trust : undefined;
     const caPem = trust?.caPem ?? '';
     const crlPem = trust && needs.needsCrl(node) ? trust.crlPem : '';
     const versions = stored.map((one) => [one.version, one.source === 'cluster' && needs.hosts(node, one)]);

@@ -2,6 +2,7 @@ import {
   type BalancerUsage,
   backendId,
   balancerName,
+  callHoldSeconds,
   type DrainAnswer__Output,
   type DrainQuestion,
   formatAddress,
@@ -19,6 +20,8 @@ export type PoolNodes = Pick<Nodes, 'places' | 'measured' | 'connection' | 'repo
 export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' | 'reason'> {
   /** Those of the backends in question that it contains. */
   readonly members: readonly string[];
+  /** It is a caller's local proxy, which follows the members also while its node is changing. */
+  readonly isCall?: true;
   /** The node is applying a change, so `members` may be outdated. */
   readonly isChanging: boolean;
   /** To the servers in question. Undefined: unknown. */
@@ -29,9 +32,11 @@ export interface PoolMembership extends Pick<BalancerUsage, 'balancer' | 'node' 
 const mostAsked = 200;
 /** How long a rollout waits for load balancers to use a new backend, ms. */
 const joinTimeoutMs = 15_000;
+/** A local proxy has no read timeout, so a drain assumes the load balancers' default. */
+const callTimeouts = { readMs: 30_000, holdMs: callHoldSeconds * 1000 };
 
 /**
- * Asks a service's load balancers which of these nodes are in their pools. `port`: their second copies there.
+ * Asks a service's load balancers and callers which of these nodes are in their pools. `port`: their second copies there.
  * `servers`: also count the idle connections to these (host:port).
  */
 export async function askPools(
@@ -42,37 +47,43 @@ export async function askPools(
   port = 0,
   servers: string[] = [],
 ): Promise<PoolMembership[]> {
-  const balancers = new Map<string, string[]>();
+  // A node's load balancers share their pools. Each proxy has its own.
+  const questions = new Map<string, { node: string; names: string[]; isCall: true | undefined }>();
   for (const topology of topologies)
-    for (const { balancer } of topology.pools.filter((pool) => pool.service === service))
-      for (const { name } of topology.nodesOf(balancer, nodes.places()))
-        if (isBalancing(nodes, name, balancer))
-          balancers.set(name, [balancer, ...(balancers.get(name) ?? [])]);
+    for (const { balancer, isCall } of topology.pools.filter((pool) => pool.service === service))
+      for (const { name: node } of topology.nodesOf(balancer, nodes.places())) {
+        const key = isCall ? `${node} ${balancer}` : node;
+        const names = [...new Set([balancer, ...(questions.get(key)?.names ?? [])])];
+        if (isBalancing(nodes, node, balancer)) questions.set(key, { node, names, isCall });
+      }
   const hosts = backends.map((name) => backendId({ host: hostOf(nodes, name), port }));
-  const answers = [...balancers].map(async ([node, names], index): Promise<PoolMembership[]> => {
-    const [balancer = ''] = names;
-    const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
-    const session = nodes.connection(node);
-    if (session === null) return unknown('is offline');
-    if (!session.can('reportsPools')) return unknown('has an agent that is too old to report its backends');
-    if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
-    const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
-    const measured = nodes.measured(node);
-    if (pool === undefined || measured === null) return unknown("didn't answer");
-    // A new pool only exists after its gate.
-    if (!pool.exists && measured.state !== 'gating') return [];
-    const members = backends.filter((_, at) => pool.hosts.includes(hosts[at] ?? ''));
-    return [
-      {
-        balancer,
-        node,
-        reason: '',
-        members,
-        isChanging: !isSettled(measured) && !measured.retry,
-        idleConnections: pool.idleConnections,
-      },
-    ];
-  });
+  const answers = [...questions.values()].map(
+    async ({ node, names, isCall }, index): Promise<PoolMembership[]> => {
+      const [balancer = ''] = names;
+      const unknown = (reason: string) => [{ balancer, node, reason, members: [], isChanging: false }];
+      const session = nodes.connection(node);
+      if (session === null) return unknown('is offline');
+      if (!session.can('reportsPools')) return unknown('has an agent that is too old to report its backends');
+      if (index >= mostAsked) return unknown(`wasn't asked, because there are over ${mostAsked}`);
+      const pool = await session.ask.pool(service, hosts, names, servers).catch(() => undefined);
+      const measured = nodes.measured(node);
+      if (pool === undefined || measured === null) return unknown("didn't answer");
+      // A new pool only exists after its gate.
+      if (!pool.exists && measured.state !== 'gating') return [];
+      const members = backends.filter((_, at) => pool.hosts.includes(hosts[at] ?? ''));
+      return [
+        {
+          balancer,
+          node,
+          reason: '',
+          members,
+          ...(isCall && { isCall }),
+          isChanging: !isCall && !isSettled(measured) && !measured.retry,
+          idleConnections: pool.idleConnections,
+        },
+      ];
+    },
+  );
   return (await Promise.all(answers)).flat();
 }
 
@@ -108,7 +119,8 @@ export async function checkDrain(
   { service = '', hasSurge, port, isHeld }: DrainQuestion,
 ): Promise<DrainAnswer__Output> {
   // A load balancer that a revision is changing, or whose node drains this service, only reports its pools afterwards.
-  const canReport = ({ node, balancer }: PoolMembership): boolean => {
+  const canReport = ({ node, balancer, isCall }: PoolMembership): boolean => {
+    if (isCall) return true;
     const { convergingHash, runningHash, changes } = nodes.measured(node) ?? {};
     const own = changes?.find(({ service }) => service === balancer);
     return node !== backend && (own ? isSettled(own) : !convergingHash || convergingHash === runningHash);
@@ -124,16 +136,21 @@ export async function checkDrain(
   const hasRemoved = ({ node, reason, members, isChanging }: PoolMembership): boolean =>
     reason === '' && members.length === 0 && (!isChanging || node === backend);
   const timeouts = topologies.flatMap((topology) => topology.timeouts(service));
+  if (topologies.some(({ pools }) => pools.some((pool) => pool.service === service && pool.isCall)))
+    timeouts.push(callTimeouts);
+  const isCounted = (pool: PoolMembership): boolean =>
+    pool.idleConnections !== undefined && !(pool.members.length > 0 && !isHeld && canReport(pool));
   const holdsMs = timeouts.flatMap(({ holdMs }) => holdMs ?? []);
   return {
     confirmed:
       pools.length > 0 &&
       pools.every(hasRemoved) &&
       !topologies.some((topology) => topology.hasOtherClients(service)),
-    balancers: pools.flatMap((pool) => {
-      const { node, members, idleConnections } = pool;
-      const isSending = members.length > 0 && !isHeld && canReport(pool);
-      return idleConnections === undefined || isSending ? [] : { host: hostOf(nodes, node), idleConnections };
+    // The instance only sees from which host a connection comes.
+    balancers: [...new Set(pools.map(({ node }) => node))].flatMap((node) => {
+      const own = pools.filter((pool) => pool.node === node);
+      const idleConnections = own.reduce((sum, pool) => sum + (pool.idleConnections ?? 0), 0);
+      return own.every(isCounted) ? { host: hostOf(nodes, node), idleConnections } : [];
     }),
     ports,
     readTimeoutMs: Math.max(0, ...timeouts.map(({ readMs }) => readMs)),

@@ -4,6 +4,7 @@ import {
   type BalancerTimeouts,
   balancerParamsOf,
   balancerTimeouts,
+  isCall,
   type Pool,
   type ProxiedSite,
   poolsOf,
@@ -48,13 +49,13 @@ export class Topology {
     return this.#balancers.flatMap((params) => balancerTimeouts(service, params) ?? []);
   }
 
-  /** Whether a service has clients besides HTTP load balancers: TCP ones, or services that have its address. */
+  /** Whether a service has clients besides HTTP pools: TCP ones, or services that have a node's address. */
   hasOtherClients(service: string): boolean {
     const { spec, blueprints } = this.content;
     return (
       this.pools.some((pool) => pool.service === service && pool.protocol === 'tcp') ||
       Object.values(spec.services).some((one) =>
-        addressReferences(one, blueprints).some((to) => to.name === service),
+        addressReferences(one, blueprints).some((to) => to.name === service && !isCall(to, spec, blueprints)),
       )
     );
   }
