@@ -419,6 +419,10 @@ export const subjects: readonly Subject[] = [
     [lab('outage/'), integration('outage-')],
   ),
   subject(
+    [agent('converge/proxy/ converge/attempt/await-proxy. membership/'), controller('observe/watch/pool-')],
+    [lab('calls/calls-proxy. calls/calls-hosts.')],
+  ),
+  subject(
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
     [lab('together/together-guards. deploy/deploy-surge.')],
   ),

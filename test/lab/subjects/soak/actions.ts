@@ -103,7 +103,7 @@ export const actions: Readonly<Record<string, Action>> = {
     finish: ({ operator, word }) => operator.shoal(`certificate renew ${word}`),
   },
   restart: {
-    targets: ['shop', 'db', 'cache', 'edge'],
+    targets: ['shop', 'db', 'cache', 'edge', 'prices'],
     finish: ({ operator, word }) => operator.shoal(`service restart ${word}`),
   },
   drain: {

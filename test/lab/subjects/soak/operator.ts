@@ -12,12 +12,7 @@ const commandMs = 600_000;
 
 /** Works with the `shoal` command and Git, and never on a node. Its methods throw when a command fails. */
 export class Operator {
-  readonly desired: Desired = {
-    release: { name: '', sha256: '' },
-    hasExtra: false,
-    login: 'shop',
-    maxConnections: 100,
-  };
+  readonly desired: Desired;
   /** Commands that ended with an unexpected error, or reported something untrue. */
   readonly findings: Finding[] = [];
   /** The blog's last good release. The spec doesn't name it. */
@@ -28,7 +23,9 @@ export class Operator {
   #isFollowing = false;
   #serial = 0;
 
-  constructor(testbed: Testbed, log: (text: string) => void) {
+  constructor(testbed: Testbed, log: (text: string) => void, hasCalls: boolean) {
+    const release = { name: '', sha256: '' };
+    this.desired = { release, hasExtra: false, login: 'shop', maxConnections: 100, hasCalls };
     this.#testbed = testbed;
     this.#log = log;
   }

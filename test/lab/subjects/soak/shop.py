@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The soak's application (`serve`), its worker (`work`) and its tasks (`migrate`, `report`).
 
-It does what the guides ask for, and no more: it retries Redis for 5 s, and never retries PostgreSQL.
+It does what the guides ask for, and no more: it retries Redis for 5 s, and never retries PostgreSQL or a call.
 """
 
 import json
@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 from contextlib import closing
+from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import psycopg2
@@ -40,7 +41,18 @@ def cache(*command):
             time.sleep(0.1)
 
 
+def call_prices():
+    with closing(HTTPConnection(os.environ["PRICES"], timeout=20)) as connection:
+        connection.request("GET", "/price")
+        answer = connection.getresponse()
+        text = answer.read()
+        if text != b"3":
+            raise HTTPException(f"prices answered {answer.status} {text!r}")
+
+
 def respond(path):
+    if "PRICES" in os.environ and path != "/healthz":
+        call_prices()
     match path.split("/")[1:]:
         case [""] if "broken" in RELEASE:
             return 500, {}
@@ -68,7 +80,7 @@ class Shop(BaseHTTPRequestHandler):
     def do_GET(self):
         try:
             status, body = respond(self.path)
-        except (psycopg2.Error, redis.RedisError) as error:
+        except (psycopg2.Error, redis.RedisError, HTTPException, OSError) as error:
             status, body = 500, {"error": f"{type(error).__module__}: {error}"}
         text = json.dumps(
             {**body, "node": socket.gethostname(), "release": RELEASE, "pid": os.getpid()}

@@ -48,15 +48,15 @@ export class Soak {
   /** The number of requests in former rounds. */
   #judged = 0;
 
-  private constructor(testbed: Testbed, onEntry: (entry: Entry) => void) {
+  private constructor(testbed: Testbed, onEntry: (entry: Entry) => void, isReleased: boolean) {
     this.testbed = testbed;
     this.#onEntry = onEntry;
-    this.#operator = new Operator(testbed, (text) => this.#log(text));
+    this.#operator = new Operator(testbed, (text) => this.#log(text), !isReleased);
   }
 
-  /** Returns once the applications serve. */
-  static async start(onEntry: (entry: Entry) => void = () => {}): Promise<Soak> {
-    const soak = new Soak(await Testbed.create(), onEntry);
+  /** Returns once the applications serve. `isReleased`: the hosts have the packages of 0.3.0. */
+  static async start(onEntry: (entry: Entry) => void = () => {}, isReleased = false): Promise<Soak> {
+    const soak = new Soak(await Testbed.create(), onEntry, isReleased);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
     await operator.shoal(`upload add blog ${await operator.buildBlog('good')}`);

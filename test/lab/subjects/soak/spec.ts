@@ -7,17 +7,21 @@ export interface Desired {
   login: 'shop' | 'shop-2';
   /** PostgreSQL needs a restart for a new number. */
   maxConnections: number;
+  /** Whether the application calls `prices`. Version 0.3.0 can't. */
+  readonly hasCalls: boolean;
 }
 
 /** The soak's spec. */
-export function specText({ release, hasExtra, login, maxConnections }: Desired, address: string): string {
+export function specText(desired: Desired, address: string): string {
+  const { release, hasExtra, login, maxConnections, hasCalls } = desired;
   const download = `url: http://forge:8000/${release.name}
       sha256: "${release.sha256}"`;
   const program = `${release.upload ? `upload: ${release.upload}` : download}
       environment:
         DATABASE: { url: ["postgres://${login}:", { secret: ${login} }, "@", { address: db, via: proxy }, "/shop"] }
         CACHE_PASSWORD: { secret: cache }
-        API_KEY: { secret: api-key }`;
+        API_KEY: { secret: api-key }
+        ${hasCalls ? 'PRICES: { address: prices, via: proxy }' : ''}`;
   const cacheClient = `cache-client:
     blueprint: redis-client
     nodes: [extra]
@@ -44,6 +48,15 @@ services:
     nodes: [n1, n2, n3]
     params: { certificate: { certificate: cache }, password: { secret: cache } }
   ${hasExtra ? cacheClient : ''}
+  prices:
+    blueprint: app
+    nodes: [n1, n2, n3]
+    params:
+      package: python3
+      command: [python3, -m, http.server, "8070", --directory, /run/shoal-app/prices]
+      files: { price: "3" }
+      port: 8070
+      healthPath: /price
   shop:
     blueprint: app
     nodes: [n1, n2${hasExtra ? ', extra' : ''}]
