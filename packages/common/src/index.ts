@@ -186,7 +186,7 @@ export * from './model/ports/parse-sockets.js';
 export * from './model/ports/probe-host.js';
 export * from './model/ports/spec-inbound.js';
 export { type NodeWithAddress, SpecPorts } from './model/ports/spec-ports.js';
-export { addressReferences, withImpliedNeeds } from './model/references/address-references.js';
+export { addressReferences, isCall, withImpliedNeeds } from './model/references/address-references.js';
 export * from './model/references/calls.js';
 export * from './model/references/certificate-references.js';
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';

@@ -66,7 +66,10 @@ async function apply(changes: typeof services, check = true): Promise<string> {
     create: { certificates: { inner: { hosts: ['secure.internal'] } } },
     services: Object.assign(services, changes),
   };
-  const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'a test', { check, timeoutMs: 400_000 });
+  const { stdout, stderr } = await cluster.apply(JSON.stringify(spec), 'a test', {
+    check,
+    timeoutMs: 400_000,
+  });
   return stdout + stderr;
 }
 

@@ -129,7 +129,9 @@ async function survivesPowerCut(t: Test): Promise<void> {
   });
   for (const { failures, bodies } of reports) {
     t.match(Object.keys(bodies).join(), /\bb\b/, 'the host was in use');
-    const others = failures.filter(({ method, at }) => method !== 'POST' || at < cutAt - 1000 || at > cutAt + 5000);
+    const others = failures.filter(
+      ({ method, at }) => method !== 'POST' || at < cutAt - 1000 || at > cutAt + 5000,
+    );
     t.same(others, [], `only POSTs fail, from ${failures.map(({ at }) => at - cutAt)} ms after the cut`);
   }
 }
@@ -150,7 +152,9 @@ t.test('releases fail no request', async (t) => {
 t.test('nor do scaling and drains', async (t) => {
   await losesNothing(t, [a, b], () => apply({ stock: stock('2', 'a', 'b', 'c') }));
   await hasEvenShares(t, ['a', 'b'], ['a', 'b', 'c']);
-  await losesNothing(t, [a, b], () => cluster.shoal(['node', 'drain', 'b', '--wait'], { timeoutMs: 120_000 }));
+  await losesNothing(t, [a, b], () =>
+    cluster.shoal(['node', 'drain', 'b', '--wait'], { timeoutMs: 120_000 }),
+  );
   await hasEvenShares(t, ['a'], ['a', 'c']);
   await losesNothing(t, [a, b], async () => {
     await cluster.shoal(['node', 'undrain', 'b']);

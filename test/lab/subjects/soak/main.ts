@@ -84,7 +84,10 @@ async function play(rounds: Iterable<Round>, flags: Flags): Promise<Finding[]> {
   let schedule = '';
   for (const round of rounds) {
     if (soak === undefined) console.log('Setting up a cluster ...');
-    soak ??= await Soak.start((entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`), flags.released);
+    soak ??= await Soak.start(
+      (entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`),
+      flags.released,
+    );
     const began = Date.now();
     console.log(`Round: ${formatRound(round)}`);
     schedule += `${formatRound(round)}\n`;
