@@ -5,6 +5,7 @@ import { typedApi } from './api/api.js';
 import { commandStarts } from './api/command-starts.js';
 import { consoleClicks } from './api/console.js';
 import { compareBalancers } from './balancers/balancers.js';
+import { compareCalls } from './calls/calls.js';
 import { compareChange } from './change/change.js';
 import { demoChange } from './change/demo-change.js';
 import { busy } from './footprint/busy.js';
@@ -78,6 +79,13 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     options: ['seconds', 'trials', 'packages', 'cpu-prof'],
     needs: () => [rootUser, debian, networkNamespaces],
     run: busy,
+  },
+  calls: {
+    summary:
+      'a call through the local proxy, beside a hand-written HAProxy (3 minutes; --trials N rounds, --seconds N each)',
+    options: ['trials', 'seconds'],
+    needs: () => [program('haproxy'), program('nginx'), program('wrk'), program('taskset', 'util-linux')],
+    run: compareCalls,
   },
   change: {
     summary:

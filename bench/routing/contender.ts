@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { statSync, truncateSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -26,6 +26,14 @@ export const connections = 32;
 export interface Cores {
   readonly balancer: string;
   readonly others: string;
+}
+
+/** The first and the last of the processors that this process may use. */
+export function chooseCores(): Cores {
+  const allowed = /^Cpus_allowed_list:(.*)$/m
+    .exec(readFileSync('/proc/self/status', 'utf8'))?.[1]
+    ?.match(/\d+/g);
+  return { balancer: allowed?.at(0) ?? '0', others: allowed?.at(-1) ?? '0' };
 }
 
 /** How long and where to measure. */

@@ -2,11 +2,8 @@ import { type Figure, median } from '../shared/report.js';
 import type { Round } from './contender.js';
 
 /** Runs each measurement once per round, forwards and backwards in turn. Returns the rounds of each. */
-export async function interleaved(
-  measurements: readonly (() => Promise<Round>)[],
-  rounds: number,
-): Promise<Round[][]> {
-  const all = measurements.map((measurement) => ({ measurement, results: [] as Round[] }));
+export async function interleaved<T>(measurements: readonly (() => Promise<T>)[], rounds: number): Promise<T[][]> {
+  const all = measurements.map((measurement) => ({ measurement, results: [] as T[] }));
   for (let round = 0; round < rounds; round++) {
     for (const { measurement, results } of round % 2 === 0 ? all : all.toReversed())
       results.push(await measurement());

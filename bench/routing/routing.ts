@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { Manifest } from '@shoal/common';
 import { type Balancer, balancers } from '../balancers/trial.js';
 import { balancerVersions } from '../balancers/versions.js';
@@ -6,8 +5,8 @@ import type { BenchOptions } from '../shared/arguments.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 import type { Figure, Measurement } from '../shared/report.js';
 import {
-  type Cores,
   checkAnswers,
+  chooseCores,
   confined,
   connections,
   generated,
@@ -65,14 +64,6 @@ export async function compareRouting(options: BenchOptions): Promise<Measurement
     },
     figures,
   };
-}
-
-/** The first and the last of the processors that this process may use. */
-function chooseCores(): Cores {
-  const allowed = /^Cpus_allowed_list:(.*)$/m
-    .exec(readFileSync('/proc/self/status', 'utf8'))?.[1]
-    ?.match(/\d+/g);
-  return { balancer: allowed?.at(0) ?? '0', others: allowed?.at(-1) ?? '0' };
 }
 
 type Configure = (balancer: Balancer, job: Job) => Promise<Manifest>;

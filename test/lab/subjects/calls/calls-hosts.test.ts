@@ -13,7 +13,7 @@ t.setTimeout(1_200_000);
 const layers = { box: (await ensureContainersLayers()).installed };
 const cluster = await createCluster({ nodes: ['box', 'a', 'b'], layers, containers: true });
 const { lab } = cluster;
-const [box, a, b] = cluster.nodes as [Host, Host, Host];
+const [box, b] = [lab.host('box'), lab.host('b')];
 const shell = async (host: Host, command: string | string[]) =>
   (await host.exec(command, { check: false, timeoutMs: 120_000 })).stdout.trim();
 t.teardown(async () => {
