@@ -2,6 +2,7 @@ import {
   type BlueprintSet,
   backendPortWarnings,
   budgetFor,
+  callsOf,
   certificateUses,
   checkFeatures,
   checkImmutable,
@@ -20,9 +21,11 @@ import {
   type Problem,
   parseYamlAsync,
   presentNames,
+  problemsError,
   renamedSince,
   renameNodes,
   runBlueprintChecks,
+  runsOn,
   ShoalError,
   type Spec,
   type SpecContext,
@@ -135,6 +138,7 @@ export class SpecChecker {
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
     await checkUnits({ spec, blueprints }, running, withSystemd, document);
+    this.#checkCallers({ spec, blueprints }, document);
     await this.#checkImmutable({ spec, blueprints }, document);
     await checkPorts(spec, blueprints, nodes.addressedPlaces(), document);
     await this.#checkFeatures({ spec, blueprints }, document);
@@ -322,6 +326,19 @@ export class SpecChecker {
     }
     const licensed = { name: license.name, features: license.effective.limits.features };
     checkFeatures(wanted, licensed, used, document);
+  }
+
+  /** A node that has never connected has no facts. It refuses the manifest itself if it must. */
+  #checkCallers({ spec, blueprints }: SpecWithBlueprints, document: YamlDocument): void {
+    const { nodes } = this.#deps;
+    const places = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'process');
+    for (const { caller, path } of places.length === 0 ? [] : callsOf(spec, blueprints)) {
+      const place = places.find((one) => runsOn(spec.services[caller] ?? { nodes: [] }, one));
+      if (place === undefined) continue;
+      const message = `services.${caller}: its local proxy needs systemd, but the agent on ${place.name} has "supervisor: process". Choose another node, or use { address: SERVICE } without a proxy`;
+      const position = document.positionOf(['services', caller, ...path]);
+      throw problemsError([{ message, position }], 'spec-invalid');
+    }
   }
 
   #context(

@@ -21,6 +21,29 @@ t.test('an agent that would ignore a container is refused', async (t) => {
   await t.rejects(plan(), { message: /^The agent on a is too old for the container of service "app"/ });
 });
 
+t.test("calls are refused for an agent that can't run their proxy", async (t) => {
+  const controller = await startController(options(fixture(t)));
+  t.teardown(() => controller.stop());
+  const { planner, nodes } = controller.parts;
+  const [agent] = (await agents(t, controller, ['a'], true)) as [FakeAgent];
+  const spec = `cluster: shoal
+services:
+  api: { blueprint: haproxy, count: 0, params: { service: web } }
+  web: { blueprint: nginx, nodes: [a], params: { upstreams: [{ address: api, via: proxy }] } }`;
+  const plan = () => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
+  const reconnect = async (change: Partial<FakeAgent>) => {
+    agent.disconnect();
+    await until('the link to close', () => !nodes.view('a').connected);
+    await Object.assign(agent, change).connect();
+  };
+  await t.resolves(plan());
+  await reconnect({ proxiesCalls: false });
+  await t.rejects(plan(), { message: /^The agent on a is too old for the calls .* of service "web"/ });
+  await reconnect({ proxiesCalls: true, facts: { supervisor: 'process' } });
+  await until('its facts', () => nodes.facts('a')['supervisor']);
+  await t.rejects(plan(), { message: /^cluster.yaml:4:.*needs systemd, but the agent on a has/ });
+});
+
 t.test('secrets that would not reach a node are refused by the plan', async (t) => {
   const controller = await startController(options(fixture(t)));
   t.teardown(() => controller.stop());

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { StatusView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
@@ -137,6 +138,21 @@ t.test('it needs no agent after a reboot or a crash, and its log continues', asy
   const after = await log();
   t.ok(after.length > before.length && after.startsWith(before));
   await box.exec('systemctl enable --now shoal-agent');
+});
+
+t.test('a TCP session with a lost host is closed, although it has data to send', async (t) => {
+  const host = await inContainer('echo $API_HOST');
+  const client = `const socket = net.connect(9893, '${host}').on('error', () => {}).on('close', () => process.exit());
+setTimeout(() => { socket.write('GET / HTTP/1.1\\r\\n'); setInterval(() => socket.write('A: b\\r\\n'), 200); }, 1000);
+socket.resume();`;
+  const session = shell(box, ['/usr/lib/shoal/node', '-e', client]);
+  await until('the session', () => shell(b, 'ss -Htn state established sport = 8001 | grep -c . | grep -vx 0'));
+  await delay(3000);
+  const cutAt = Date.now();
+  await b.powerCut();
+  await session;
+  const ms = Date.now() - cutAt;
+  t.ok(ms > 2000 && ms < 15_000, `closed after ${ms} ms`);
 });
 
 t.test('the status shows a stopped proxy, and a service that calls nobody has none', async (t) => {

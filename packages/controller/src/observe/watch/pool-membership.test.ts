@@ -10,6 +10,8 @@ interface Balancer {
   readonly stopped?: boolean;
   /** It isn't running this yet. */
   readonly convergingHash?: string;
+  /** What the proxy of the caller `shop` on this node uses. Default: it doesn't run there. */
+  readonly calls?: readonly string[];
 }
 
 const hosts = ['10.0.0.1'];
@@ -22,25 +24,28 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
     places: () => [...places, { name: 'web1' }],
     reportedAddress: () => '10.0.0.1:9896',
     measured(name: string) {
-      const { state = 'idle', stopped, convergingHash } = balancers[name] ?? {};
+      const { state = 'idle', stopped, convergingHash, calls } = balancers[name] ?? {};
       return {
         state,
         draining,
         convergingHash,
-        services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }],
+        services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }, ...(calls ? [{ service: 'shop' }] : [])],
       };
     },
     connection(name: string) {
-      const { agent, hosts } = balancers[name] ?? {};
-      const pool = async () => {
+      const { agent, hosts, calls } = balancers[name] ?? {};
+      const pool = async (_service: string, _hosts: unknown, names: string[]) => {
         asked.push(name);
+        if (names.join() === 'shop') return { exists: true, hosts: calls, idleConnections: 3 };
         if (agent === 'frozen') throw new Error('timeout');
         return { exists: hosts !== undefined, hosts: hosts ?? [], idleConnections: 2 };
       };
       return agent === 'offline' ? null : { can: () => agent !== 'old', ask: { pool } };
     },
   } as unknown as PoolNodes;
-  const pools = [{ balancer: 'lb', service: 'web', port: 80 }];
+  const pools: object[] = [{ balancer: 'lb', service: 'web', port: 80 }];
+  if (Object.values(balancers).some(({ calls }) => calls))
+    pools.push({ balancer: 'shop', service: 'web', port: 80, isCall: true });
   const topology = {
     pools,
     httpPools: () => pools,
@@ -99,6 +104,21 @@ t.test('a drain waits for the load balancers that still use the node, and can re
     { pending: [], notVerified: [], confirmed: false, balancers: [], ports: [80], readTimeoutMs: 90_000 },
     'it is the last resort',
   );
+});
+
+t.test("a drain also waits for a caller's proxy, whatever its node is changing", async (t) => {
+  const changing = { hosts: [], state: 'converging', convergingHash: 'next' };
+  t.match(await cluster({ edge: { ...changing, calls: hosts } }).drain(), {
+    pending: ['shop on edge still uses it'],
+    confirmed: false,
+    balancers: { length: 0 },
+  });
+  t.match(await cluster({ edge: { hosts: [], calls: [] } }).drain(), {
+    confirmed: true,
+    balancers: [{ idleConnections: 5 }],
+    holdTimeoutMs: 60_000,
+  });
+  t.match(await cluster({ edge: { ...changing, stopped: true, calls: [] } }).drain(), { confirmed: true });
 });
 
 t.test(

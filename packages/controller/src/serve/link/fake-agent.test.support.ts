@@ -109,6 +109,7 @@ export class FakeAgent {
   takesSigningKeys = false;
   facts: Readonly<Record<string, string>> = { kernel: 'test' };
   runsContainers = true;
+  proxiesCalls = true;
   takesLongSecrets = true;
   runsApplications = false;
   fetchesUploads = true;
@@ -157,6 +158,7 @@ export class FakeAgent {
       fetchesUploads: this.fetchesUploads,
       takesLogPolicies: this.takesLogPolicies,
       runsLocalProxies: this.runsApplications,
+      proxiesCalls: this.proxiesCalls,
       manifestDeltas: this.deltas !== 'none',
       sharedHeads: this.sharedHeads,
       fetchesAhead: this.fetchesAhead,
