@@ -70,7 +70,7 @@ function beside(name: string, [ours = [], theirs = []]: number[][]): Figure[] {
 
 function memoryFigures(...servers: Server[]): Figure[] {
   const [one = 0, thirty = 0] = servers.map(
-    (server) => server.pids().reduce((sum, pid) => sum + sampleProcess(pid).residentBytes, 0) / 2 ** 20,
+    (server) => server.pids.reduce((sum, pid) => sum + sampleProcess(pid).residentBytes, 0) / 2 ** 20,
   );
   return [
     { name: 'resident memory with 1 backend', value: one, unit: 'MiB' },
@@ -83,13 +83,13 @@ async function measure(server: Server, script: string, open: number, seconds: nu
   const file = join(server.directory, 'calls.lua');
   const report = 'function done(summary, latency) print("result", summary.requests, latency:percentile(50)) end';
   writeFileSync(file, `${script}\n${report}\n`);
-  const used = (): number => server.pids().reduce((sum, pid) => sum + exactProcessorSeconds(pid), 0);
+  const used = (): number => server.pids.reduce((sum, pid) => sum + exactProcessorSeconds(pid), 0);
   const [before, logged] = [used(), statSync(server.log).size];
   const wrk = ['wrk', '-t1', `-c${open}`, `-d${Math.ceil(seconds)}s`, '--timeout=30s', '-s', file, server.url];
   const { stdout } = await run('taskset', ['-c', core, ...wrk]);
   const [calls = 0, latency = 0] = /result\s+(\d+)\s+(\d+)/.exec(stdout)?.slice(1).map(Number) ?? [];
   if (calls === 0 || /Socket errors|Non-2xx/.test(stdout)) throw new Error(`calls failed:\n${stdout}`);
-  const isProxy = server.pids().length > 1;
+  const isProxy = server.pids.length > 1;
   if (isProxy && statSync(server.log).size - logged < calls * 200) throw new Error("the calls weren't logged");
   return { processor: ((used() - before) / calls) * 1e6, latency };
 }

@@ -86,6 +86,8 @@ export class Server {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'shoal-bench-'));
   readonly log: string = join(this.directory, 'log');
   readonly url: string;
+  /** With its workers. Empty before `ready`. */
+  pids: readonly number[] = [];
   readonly #child: ChildProcess;
 
   constructor({ files, command, url }: Definition, core: string) {
@@ -102,12 +104,8 @@ export class Server {
 
   async ready(): Promise<void> {
     await until(this.url, async () => (await fetch(this.url)).ok, { retryErrors: true });
-  }
-
-  /** With its workers. */
-  pids(): number[] {
     const { pid = 0 } = this.#child;
-    return [pid, ...childrenOf(pid).map((worker) => worker.pid)];
+    this.pids = [pid, ...childrenOf(pid).map((worker) => worker.pid)];
   }
 
   async stop(): Promise<void> {

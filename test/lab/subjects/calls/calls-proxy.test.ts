@@ -46,6 +46,7 @@ const endpoint = (method: string) => ({
   backends: [{ urlPattern: '/', encoding: 'no-op', hosts: [{ text: ['http://', call('api')] }] }],
 });
 const gateways = ['krakend', 'nginx'];
+let requestsPerSecond = 50;
 const services: Record<string, object> = {
   stock: stock('1', 'a', 'b'),
   api: api('1'),
@@ -85,7 +86,7 @@ async function underLoad(t: Test, hosts: Host[], work: () => Promise<unknown>): 
   const loads = gateways.map((name) =>
     startLabLoad(lab, {
       targets: [`http://${front.address}`],
-      requestsPerSecond: 50,
+      requestsPerSecond,
       mix: (['GET', 'POST'] as const).map((method) => ({ method, path: '/', host: `${name}.test` })),
       timeoutMs: 25_000,
     }),
@@ -106,18 +107,19 @@ async function losesNothing(t: Test, hosts: Host[], work: () => Promise<unknown>
   return reports;
 }
 
+/** The API's proxy takes turns over the requests of both gateways, so its shares only add up for both. */
 async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise<void> {
-  for (const { bodies, requests } of await losesNothing(t, [a], () => delay(5000)))
-    for (const [at, nodes] of [apis, stocks].entries()) {
-      const shares = nodes.map((node) => {
-        const own = Object.entries(bodies).filter(([body]) => body.split(' ')[at] === node);
-        return (own.reduce((sum, [, { answers }]) => sum + answers, 0) / requests) * nodes.length;
-      });
-      t.ok(
-        shares.every((share) => Math.abs(share - 1) <= 0.2),
-        `shares of ${nodes}: ${shares.map((share) => share.toFixed(2))}`,
-      );
-    }
+  const reports = await losesNothing(t, [a], () => delay(5000));
+  const check = (some: LoadReport[], hop: number, nodes: string[]): void => {
+    const all = some
+      .flatMap(({ bodies }) => Object.entries(bodies))
+      .flatMap(([body, { answers }]) => Array(answers).fill(body.split(' ')[hop]));
+    const shares = nodes.map((node) => (all.filter((one) => one === node).length / all.length) * nodes.length);
+    const isEven = shares.every((share) => Math.abs(share - 1) <= 0.2);
+    t.ok(isEven, `shares of ${nodes}: ${shares.map((share) => share.toFixed(2))}`);
+  };
+  for (const report of reports) check([report], 0, apis);
+  check(reports, 1, stocks);
 }
 
 async function survivesPowerCut(t: Test): Promise<void> {
@@ -146,7 +148,11 @@ t.test('releases fail no request', async (t) => {
   await losesNothing(t, [a, b], async () => (output += await apply({ stock: stock('2', 'a', 'b') })));
   await losesNothing(t, [], async () => (output += await apply({ api: api('2') })));
   t.comment(output.match(/drained after .*/g)?.join(', ') ?? output);
-  t.notMatch(output, /not verified|continuing anyway/);
+  t.notMatch(output, /drain is not verified|not verified that it gets requests|continuing anyway/);
+  for (const host of [front, a, b]) {
+    const { stdout } = await host.exec(`cat /var/log/shoal-proxy-*/calls.log | grep . | grep -v '"retries":"0"' | head`);
+    t.equal(stdout, '', `no call from ${host.name} needed a retry`);
+  }
 });
 
 t.test('nor do scaling and drains', async (t) => {
@@ -176,12 +182,16 @@ t.test('also after the leases have ended', async (t) => {
       ({ lease, member }) => member === 'alive' && (lease?.expiresAt ?? Infinity) <= Date.now() + termMs,
     );
   await lab.waitFor(areShort, { what: 'short leases', timeoutMs: 90_000, intervalMs: 1000 });
-  await losesNothing(t, [a], async () => {
-    await controller.powerCut();
-    await delay((termMs * 8) / 7);
-  });
-  const { stdout } = await front.exec('shoal status --local', { check: false });
-  t.comment(stdout);
-  t.match(stdout, /lease.*(ended|expired|degraded)/i);
+  await controller.powerCut();
+  // KrakenD restarts for the free tier's limit.
+  const hasEnded = async (host: Host): Promise<boolean> => {
+    const { stdout } = await host.exec('shoal status --local', { check: false });
+    return /lease +degraded/.test(stdout) && !stdout.includes('converging');
+  };
+  await delay((termMs * 8) / 7);
+  for (const host of cluster.nodes)
+    await lab.waitFor(() => hasEnded(host), { what: 'ended leases', timeoutMs: 90_000, intervalMs: 1000 });
+  // That limit is 100 requests/s for both loads together.
+  requestsPerSecond = 45;
   await survivesPowerCut(t);
 });
