@@ -125,6 +125,9 @@
     shoal_traffic_backend_requests_total{node,service,backend,status}: Requests passed on to a backend, by its answer; `5xx` includes no answer. Each retry counts.
     shoal_traffic_request_seconds{service}: "Histogram: duration of requests, from 1 ms to 30 s. Bounds are accurate to 4 %, the sum to 2 %."
     shoal_traffic_backend_request_seconds{service,backend}: "Histogram: duration of requests, by the backend that was tried last."
+    shoal_traffic_calls_total{node,caller,service,status}: HTTP [calls](../guides/calls.md) through the caller's local proxy, also those that found no instance. The backend metrics have them by instance.
+    shoal_traffic_call_seconds{caller,service}: "Histogram: duration of those calls."
+    shoal_traffic_connections_total{node,caller,service,result}: TCP connections through a local proxy, when they end. `connected`, or `failed` if they reached no instance.
   notes: |
     Shoal limits the number of series, so that a large cluster doesn't overwhelm Prometheus. Once a metric has reached its
     limit, requests that would need a new series get `node="_other"`. When those series are used up too, the backend becomes
@@ -136,6 +139,8 @@
     | backend requests | 2,000 | node: 2,000; node and backend: 500 | an hour |
     | duration | 500 | | a day |
     | backend duration | 500 | backend: 100 | an hour |
+    | calls; connections | 2,000 | node: 2,000; node and caller: 500 | an hour |
+    | call duration | 500 | caller: 100 | an hour |
 
     - Each agent names its 200 busiest backends per service. The rest is `_other` too.
     - The series of a removed or renamed node end at once.

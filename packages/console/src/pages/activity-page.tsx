@@ -15,7 +15,7 @@ import { RecentEvents } from '../observe/events/recent-events.js';
 import { MapPanel } from '../observe/map/map-panel.js';
 import { useTopology } from '../observe/map/use-topology.js';
 import { useServices } from '../observe/services/use-services.js';
-import { TrafficPanel } from '../observe/traffic/traffic-panel.js';
+import { linkDivisions, TrafficPanel } from '../observe/traffic/traffic-panel.js';
 import { useDisconnected } from '../ui/connection-banner.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
@@ -84,7 +84,7 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
       ) : (
         hasMap && (
           <TrafficPanel
-            divisions={['all', 'service', 'node', 'backend', 'route', 'client']}
+            divisions={['all', 'service', 'node', 'backend', 'route', 'client', ...(services?.some(({ hasCalls }) => hasCalls) ? linkDivisions : [])]}
             empty={<WithoutRequests services={services ?? []} />}
           />
         )

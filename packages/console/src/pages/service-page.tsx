@@ -30,7 +30,7 @@ import { ScaleButton } from '../observe/services/scale-button.js';
 import { TasksPanel } from '../observe/services/tasks-panel.js';
 import { servicesEveryMs } from '../observe/services/use-services.js';
 import { TopGroups } from '../observe/traffic/top-groups.js';
-import { TrafficPanel } from '../observe/traffic/traffic-panel.js';
+import { linkDivisions, TrafficPanel } from '../observe/traffic/traffic-panel.js';
 import { Link } from '../ui/link.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { NoticeList } from '../ui/notice-list.js';
@@ -61,7 +61,7 @@ export function ServicePage({ params }: PageProps): JSX.Element {
 
 function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
   const mayChange = may(useRights().role, 'operator');
-  const { name, blueprint, hasTraffic } = service;
+  const { name, blueprint, hasTraffic, hasCalls } = service;
   const { data: history, error } = useReleases(name);
   const settings = useSettings(service, history);
   const { front, behind } = useMemo(() => {
@@ -107,10 +107,10 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       {history && <ReleaseHistory service={name} newest={history} />}
       {service.trafficSince !== undefined && <p class="hint">{newLeaderText}</p>}
       <ServiceMap service={name} />
-      {hasTraffic ? (
+      {hasTraffic || hasCalls ? (
         <TrafficPanel
           service={name}
-          divisions={['all', 'node', 'backend', 'route', 'client']}
+          divisions={hasTraffic ? ['all', 'node', 'backend', 'route', 'client', ...(hasCalls ? linkDivisions : [])] : linkDivisions}
           empty={<p>Charts appear with the first request.</p>}
         />
       ) : (
@@ -145,7 +145,7 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       {front.length > 0 && (
         <section aria-labelledby="front">
           <h2 id="front" class="table-title">
-            As load balancers see it
+            As load balancers {hasCalls && 'and callers '}see it
           </h2>
           <BackendTable caption={`Load balancers’ view of ${name}`} backends={front} withBalancer />
         </section>

@@ -58,7 +58,7 @@ t.test('a call is no request of its caller', async (t) => {
   t.same(silent.traffic.metrics(10_000), {});
 
   const { traffic, write, rows } = caller([access, calls]);
-  traffic.line('shop', access, '{"status":"200","service":"api"}');
+  traffic.line('shop', access, '{"status":"200","service":"api","upstream":"127.9.8.7:9893"}');
   write(call('api', 200, '10.0.0.1:80'), 2);
   write(call('api', 503, '-:-', 'SC'));
   t.match(traffic.window('shop', start, start + 1000), { requests: 1, errors: 0 });

@@ -1,3 +1,4 @@
+import { proxyPort } from '@shoal/common';
 import { bucketOf } from '@shoal/common/latency-buckets';
 import { backendsOfRequest } from './backends-of-request.js';
 import { clientNetwork } from './client-network.js';
@@ -11,6 +12,9 @@ import type { SlotCounts } from './slot-counts.js';
 const mostNames = 50;
 /** A load balancer has the instances of many services. The controller stores as many names. */
 export const mostBackends = 200;
+
+/** A caller's own log may name its local proxy, whose log has the instances. */
+const localProxy = new RegExp(String.raw`^(?:127|247)\.[1-9][\d.]+:${proxyPort}$`);
 
 export interface RequestCounter {
   /** Counts a request in all of its groups. */
@@ -53,6 +57,7 @@ export function storedOutcome(request: LoggedRequest): Outcome {
 export function countBackends(request: LoggedRequest, slot: SlotCounts, names: FrequentNames): void {
   const calls = backendsOfRequest(request);
   for (const call of calls) {
+    if (localProxy.test(call.backend)) continue;
     const bucket = call.seconds === undefined ? undefined : bucketOf(call.seconds);
     const status = call === calls.at(-1) && isBroken(request) ? 502 : call.status;
     slot.add('backend', names.count(call.backend), { status, isRefused: false, bucket });

@@ -2,6 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   missingHistoryText,
   type OperationInput,
+  ShoalError,
+  type TrafficGroup,
   type TrafficGrouping,
   type TrafficView,
 } from '@shoal/common';
@@ -13,7 +15,7 @@ import { trafficPeriodText, trafficTable } from '../../terminal/output/traffic.j
 import { parseSince } from './logs.js';
 
 interface TrafficFlags {
-  readonly by: TrafficGrouping;
+  readonly by?: TrafficGrouping;
   readonly entryOnly?: boolean;
   readonly service?: string;
   readonly node?: string;
@@ -23,7 +25,13 @@ interface TrafficFlags {
   readonly watch?: boolean;
 }
 
-const groupings: readonly TrafficFlags['by'][] = ['service', 'node', 'backend', 'route', 'client', 'all'];
+/** Without `--by`, the links are shown too. Each list is absent if it is empty. */
+interface ShownTraffic extends TrafficView {
+  readonly calls?: readonly TrafficGroup[];
+  readonly connections?: readonly TrafficGroup[];
+}
+
+const groupings: readonly TrafficGrouping[] = ['service', 'node', 'backend', 'route', 'client', 'call', 'connection', 'all'];
 /** Time between two views with `--watch`, ms, and the period that they show by default. */
 const watchMs = 1000;
 const watchedPeriod = '1m';
@@ -31,7 +39,7 @@ const watchedPeriod = '1m';
 const clear = `${String.fromCharCode(27)}[H${String.fromCharCode(27)}[2J`;
 
 function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
-  const { by, service, node, site, limit, watch } = flags;
+  const { by = 'service', service, node, site, limit, watch } = flags;
   const since = flags.since ?? (watch === true ? watchedPeriod : undefined);
   return {
     by,
@@ -45,16 +53,30 @@ function inputOf(flags: TrafficFlags): OperationInput<'traffic.query'> {
 }
 
 /** An empty answer may be due to a misspelled service, which is an error. */
-async function ask(client: ControllerClient, flags: TrafficFlags): Promise<TrafficView> {
+async function ask(client: ControllerClient, flags: TrafficFlags): Promise<ShownTraffic> {
   const view = await client.call('traffic.query', inputOf(flags));
   if (view.groups.every(({ total }) => total.requests === 0) && flags.service !== undefined)
     await client.call('service.get', { name: flags.service });
-  return view;
+  if (flags.by !== undefined || flags.entryOnly) return view;
+  const [calls, connections] = await Promise.all([links(client, flags, 'call'), links(client, flags, 'connection')]);
+  return { ...view, ...(calls.length > 0 && { calls }), ...(connections.length > 0 && { connections }) };
+}
+
+async function links(client: ControllerClient, flags: TrafficFlags, by: TrafficGrouping): Promise<readonly TrafficGroup[]> {
+  try {
+    return (await client.call('traffic.query', inputOf({ ...flags, by }))).groups;
+  } catch (error) {
+    // An older controller has no links.
+    if (ShoalError.from(error).code === 'invalid_input') return [];
+    throw error;
+  }
 }
 
 async function traffic(context: CommandContext, flags: TrafficFlags): Promise<void> {
-  const table = ({ groups, missing, ...period }: TrafficView): string =>
-    trafficTable(groups, flags.by, context.paint) +
+  const table = ({ groups, calls, connections, missing, ...period }: ShownTraffic): string =>
+    trafficTable(groups, flags.by ?? 'service', context.paint) +
+    (calls ? `\n${trafficTable(calls, 'call', context.paint)}` : '') +
+    (connections ? `\n${trafficTable(connections, 'connection', context.paint)}` : '') +
     trafficPeriodText(period) +
     (missing === undefined ? '' : `${context.paint.warn(missingHistoryText(missing, 'traffic figures'))}\n`);
   await context.withClient(async (client) => {
@@ -76,13 +98,13 @@ async function traffic(context: CommandContext, flags: TrafficFlags): Promise<vo
 export function addTrafficCommand(program: Command): void {
   program
     .command('traffic')
-    .description('Show requests, status classes, errors and latency, from access logs')
-    .addOption(new Option('--by <what>', 'Group the requests by this').choices(groupings).default('service'))
+    .description('Show requests, status classes, errors and latency, from access logs and local proxies')
+    .addOption(new Option('--by <what>', 'Group the requests by this. By default, services are followed by their calls and TCP connections').choices(groupings))
     .option(
       '--entry-only',
       'Count a request only at the first service that it reaches, such as a load balancer, and not again at the backend (implied by --by all)',
     )
-    .option('--service <name>', 'Show only this service')
+    .option('--service <name>', 'Show only this service, and the calls from and to it')
     .option('--node <name>', 'Show only this node')
     .option('--site <name>', 'Show only nodes at this location')
     .option(

@@ -57,17 +57,34 @@ const backendNames: readonly Column<TrafficGroup>[] = [
   { heading: 'NODE', cell: ({ node = '-' }) => node },
 ];
 
-/** The answer of `shoal traffic`. `heading`: what the groups are. */
-export function trafficTable(groups: readonly TrafficGroup[], heading: string, paint: Palette): string {
-  return formatTable(groups, [
-    { heading: heading.toUpperCase(), cell: ({ name }) => printable(name) || '(all)' },
-    { heading: 'REQUESTS', cell: ({ total }) => String(total.requests), right: true },
+const linkNames: readonly Column<TrafficGroup>[] = [
+  { heading: 'CALLER', cell: ({ name, caller = name }) => printable(caller) },
+  { heading: 'SERVICE', cell: ({ service = '-' }) => printable(service) },
+];
+
+function countColumns(heading: string): Column<TrafficGroup>[] {
+  return [
+    { heading, cell: ({ total }) => String(total.requests), right: true },
     {
       heading: 'NOW/S',
       cell: ({ currentPerSecond: now }) => (now === undefined ? '?' : rateText(now)),
       right: true,
     },
-    ...figureColumns<TrafficGroup>(({ total }) => total, paint, 'AVERAGE/S'),
+  ];
+}
+
+/** A table of `shoal traffic`. `by`: what the groups are. */
+export function trafficTable(groups: readonly TrafficGroup[], by: string, paint: Palette): string {
+  const figures = figureColumns<TrafficGroup>(({ total }) => total, paint, 'AVERAGE/S');
+  if (by === 'call') return formatTable(groups, [...linkNames, ...countColumns('CALLS'), ...figures]);
+  if (by === 'connection') {
+    const known = figures.filter(({ heading }) => heading === 'AVERAGE/S' || heading === 'ERRORS');
+    return formatTable(groups, [...linkNames, ...countColumns('CONNECTIONS'), ...known]);
+  }
+  return formatTable(groups, [
+    { heading: by.toUpperCase(), cell: ({ name }) => printable(name) || '(all)' },
+    ...countColumns('REQUESTS'),
+    ...figures,
     ...(groups.some(({ service }) => service !== undefined) ? backendNames : []),
   ]);
 }

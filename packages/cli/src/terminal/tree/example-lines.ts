@@ -71,6 +71,7 @@ shoal logs --since 1d --all --json > day # Save a day of logs
 shoal logs --usage # See how much of each log is stored
 shoal traffic # Show requests, errors and latency of each service
 shoal traffic --by backend --service lb -f # Find the backend that fails, live
+shoal traffic --by call --service api # Show who calls api, and what it calls
 shoal traffic --by route --since 24h # Find the slowest routes of a day
 shoal events -f # Follow what happens in the cluster
 shoal events --node web-1 --since 2h # Show what happened to a node

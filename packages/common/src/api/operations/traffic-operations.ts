@@ -17,7 +17,7 @@ export interface TrafficOperations {
     input: {
       /** What to divide the traffic by. @default "service" */
       by?: TrafficGrouping;
-      /** Only this service. */
+      /** Only this service, or the links from and to it. */
       service?: Name;
       /** Only this node. */
       node?: Name;
@@ -33,7 +33,7 @@ export interface TrafficOperations {
       limit?: Integer;
       /**
        * Count each request once, where it enters: leave out the services behind a load balancer or gateway whose
-       * requests are counted. Default: a request counts in each service that it passes.
+       * requests are counted, and those that get little else than calls. Default: a request counts in each service that it passes.
        */
       entryOnly?: boolean;
     };

@@ -57,6 +57,8 @@ export interface TopologyEdge {
   readonly kind: 'http' | 'tcp' | 'auth' | 'needs';
   /** Absent: nothing measures it. */
   readonly traffic?: TrafficFigures;
+  /** The TCP connections through a local proxy that have ended, as `requests`. `errors` reached no instance. */
+  readonly connections?: TrafficFigures;
 }
 
 /** The cause of one or more problems. */

@@ -43,17 +43,22 @@ export interface TrafficPoint extends TrafficFigures {
   readonly at: Timestamp;
 }
 
-/** What traffic is divided by. `all`: not divided. */
-export type TrafficGrouping = 'all' | 'backend' | 'client' | 'node' | 'route' | 'service';
+/**
+ * What traffic is divided by. `all`: not divided. `call`, `connection`: the HTTP calls or TCP connections through local
+ * proxies, by link. A connection counts as a request without a latency, and as an error if it reached no instance.
+ */
+export type TrafficGrouping = 'all' | 'backend' | 'client' | 'node' | 'route' | 'service' | 'call' | 'connection';
 
-/** The traffic of one service, node, backend, route or network of clients. */
+/** The traffic of one service, node, backend, route, network of clients or link. */
 export interface TrafficGroup {
   /** Empty with `all`. `other`: everything that isn't listed by name. */
   readonly name: string;
-  /** The service at a backend's address. Absent: it is no backend, or none of the cluster. */
+  /** The service at a backend's address, or the called service of a link. Absent: none of the cluster. */
   readonly service?: string;
-  /** The node at a backend's address. Absent like `service`. */
+  /** The node at a backend's address. Absent: it is no backend, or none of the cluster. */
   readonly node?: string;
+  /** Only for a link, whose name is `CALLER>SERVICE`. */
+  readonly caller?: string;
   /** The whole period. */
   readonly total: TrafficFigures;
   /** Oldest first. Steps without requests are included. */
@@ -128,6 +133,8 @@ export interface ServiceSummary {
   readonly members: Readonly<Record<string, Integer>>;
   /** Its access log reports requests, so there are figures, and rollouts can judge them. */
   readonly hasTraffic: boolean;
+  /** It calls services through a local proxy, or gets such calls. Absent: it doesn't. */
+  readonly hasCalls?: boolean;
   /** The last minute, of all nodes. */
   readonly traffic: TrafficFigures;
   /** Only in the first minute of a new leader: traffic figures may cover no more than the time since then. */

@@ -1,3 +1,4 @@
+import type { LogSource } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestCall } from '../manifest/manifest.js';
@@ -40,4 +41,17 @@ export function callName(caller: string, service: string): string {
 export function linkOfCallName(name: string): Pick<Call, 'caller' | 'service'> | undefined {
   const [caller = '', service] = name.split('>');
   return service === undefined ? undefined : { caller, service };
+}
+
+/** The log sources of a service: those of its blueprint, and that of its local proxy if it has calls. */
+export function logSourcesOf(
+  name: string,
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): readonly LogSource[] {
+  const service = spec.services[name];
+  if (service === undefined) return [];
+  const { logs = [] } = blueprints.get(service.blueprint) ?? {};
+  const hasCalls = addressReferences(service, blueprints).some((one) => isCall(one, spec, blueprints));
+  return hasCalls ? [...logs, { source: 'calls', traffic: { status: 'status' } }] : logs;
 }

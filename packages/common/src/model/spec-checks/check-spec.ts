@@ -23,6 +23,7 @@ import {
 } from '../manifest/resolve-params.js';
 import { taskMistakes } from '../manifest/tasks.js';
 import { withImpliedNeeds } from '../references/address-references.js';
+import { logSourcesOf } from '../references/calls.js';
 import { addressMistakes, literalReferences } from '../references/check-references.js';
 import { joinedMistakes } from '../references/joined-mistakes.js';
 import { valueAt } from '../references/joined-texts.js';
@@ -120,7 +121,8 @@ export function checkSpec(
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
     checkSecrets(service, ['services', name], context, report);
-    checkLogs(service, blueprint, ['services', name, 'logs'], hasController, report);
+    const sources = service.logs === undefined ? [] : logSourcesOf(name, spec, blueprints);
+    checkLogs(service, { name: blueprint.name, logs: sources }, ['services', name, 'logs'], hasController, report);
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
       ...taskMistakes(service, blueprint, spec),
@@ -344,7 +346,7 @@ function checkParams(
 
 function checkLogs(
   { logs = {} }: ServiceSpec,
-  blueprint: Blueprint,
+  blueprint: Pick<Blueprint, 'name' | 'logs'>,
   path: DocumentPath,
   hasController: boolean,
   report: Report,

@@ -128,9 +128,10 @@ function mergeEdges(edges: readonly TopologyEdge[], cardIds: ReadonlyMap<string,
   });
   return [...groupBy(between, linkId).values()].map((same) => {
     const measured = same.flatMap(({ traffic }) => traffic ?? []);
+    const connections = same.flatMap((one) => one.connections ?? []);
     const edge = same.find(({ kind }) => kind === 'http') ?? same[0];
-    const isPartial = measured.length < same.length;
-    return { ...edge, isPartial, ...(measured.length > 0 && { traffic: addTraffic(measured) }) };
+    const isPartial = (measured.length || connections.length) < same.length;
+    return { ...edge, isPartial, ...(measured.length > 0 && { traffic: addTraffic(measured) }), ...(connections.length > 0 && { connections: addTraffic(connections) }) };
   });
 }
 

@@ -6,7 +6,7 @@ const doubted = (health: TopologyHealth): TopologyHealth => (health === 'healthy
 export function lastKnown({ vertices, edges, faults }: TopologyView): TopologyView {
   return {
     faults,
-    edges: edges.map(({ traffic: _, ...edge }) => edge),
+    edges: edges.map(({ traffic: _, connections: __, ...edge }) => edge),
     vertices: vertices.map(({ traffic: _, counts: { healthy = 0, unknown = 0, ...counts }, ...vertex }) => ({
       ...vertex,
       health: doubted(vertex.health),

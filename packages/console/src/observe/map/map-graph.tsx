@@ -101,10 +101,10 @@ function shapeOf({ cards, links }: GroupedMap, isCompact: boolean): Shape {
   return {
     keepsOrder: cards.some(({ members }) => members.length > 1),
     cards: cards.map((card) => ({ id: card.id, ...cardSize(card, isCompact) })),
-    links: links.map(({ from, to, kind, traffic }) => ({
+    links: links.map(({ from, to, kind, traffic, connections }) => ({
       from,
       to,
-      hasLabel: kind === 'http' || kind === 'auth' || traffic !== undefined,
+      hasLabel: kind === 'http' || kind === 'auth' || (traffic ?? connections) !== undefined,
     })),
   };
 }

@@ -17,7 +17,8 @@ interface MapLinkProps {
 
 /** An arrow with its figures. More requests make it wider. */
 export function MapLink({ link, curve, leadsToCause, isPointedAt }: MapLinkProps): JSX.Element {
-  const { traffic, kind } = link;
+  const { kind, isPartial } = link;
+  const traffic = link.traffic ?? link.connections;
   const rate = traffic?.perSecond ?? 0;
   const isBad = leadsToCause || (traffic !== undefined && isFailing(traffic));
   const classes = ['map-link', rate > 0 && 'busy', isBad && 'bad', isPointedAt && 'pointed'];
@@ -30,23 +31,25 @@ export function MapLink({ link, curve, leadsToCause, isPointedAt }: MapLinkProps
       </svg>
       {(traffic !== undefined || kind === 'auth') && (
         <div class="map-label" style={{ left: `${curve.label.x}px`, top: `${curve.label.y}px` }}>
-          {traffic === undefined ? 'login' : <LinkFigures traffic={traffic} isPartial={link.isPartial} />}
+          {traffic === undefined ? 'login' : <LinkFigures traffic={traffic} isPartial={isPartial} isTcp={!link.traffic} />}
         </div>
       )}
     </div>
   );
 }
 
-/** Requests, latency and errors of a link. */
+/** Requests, latency and errors of a link. `isTcp`: `traffic` counts connections. */
 export function LinkFigures({
   traffic,
   isPartial,
+  isTcp,
 }: {
   traffic: TrafficFigures;
   isPartial?: boolean;
+  isTcp?: boolean;
 }): JSX.Element {
   const { requests, perSecond, p95 } = traffic;
-  if (requests === 0 && !isPartial) return <span>idle</span>;
+  if (requests === 0 && !isPartial) return <span>{isTcp ? 'TCP' : 'idle'}</span>;
   return (
     <>
       <span>
@@ -54,6 +57,7 @@ export function LinkFigures({
           {isPartial && '≥'}
           {shortRate(perSecond)}
         </b>
+        {isTcp && ' TCP'}
         {p95 !== null && ` ${p95 < 0.001 ? '<1 ms' : formatLatency(Number(p95.toPrecision(2)))}`}
       </span>{' '}
       <span>

@@ -30,7 +30,7 @@ const address: Column<BackendGroup> = {
 };
 
 const balancer: Column<BackendGroup> = {
-  heading: 'Load balancer',
+  heading: 'Seen by',
   cell: ({ balancer: name }) => <Link to={servicePath(name)}>{name}</Link>,
 };
 

@@ -33,9 +33,7 @@ export function chartsOfGroups(view: TrafficView, colors: LineColors): readonly 
   const series = (points: (group: TrafficGroup) => StatSeries['points']) =>
     view.groups.flatMap((group) => {
       const color = colors.get(group.name);
-      const label =
-        group.service === undefined ? visibleText(group.name) : `${group.service} on ${group.node}`;
-      return color === undefined ? [] : [{ label, points: points(group), color }];
+      return color === undefined ? [] : [{ label: labelOf(group), points: points(group), color }];
     });
   return [
     { ...requests, series: series(({ points }) => requestRates(points, view)) },
@@ -43,4 +41,17 @@ export function chartsOfGroups(view: TrafficView, colors: LineColors): readonly 
     { ...errors, series: series(({ points }) => errorRates(points, view)) },
     { ...latency, title: 'Latency, p95', series: series(({ points }) => latencies(points, view, 'p95')) },
   ];
+}
+
+function labelOf({ name, caller, service, node }: TrafficGroup): string {
+  if (service === undefined) return visibleText(name);
+  return caller === undefined ? `${service} on ${node}` : `${caller} → ${service}`;
+}
+
+/** Of these charts, those that apply to TCP connections, which have no status and no latency. */
+export function connectionCharts(charts: readonly ChartGroup[]): readonly ChartGroup[] {
+  return charts.flatMap((chart) => {
+    if (chart.title === requests.title) return { ...chart, title: 'Connections' };
+    return chart.title === errors.title ? chart : [];
+  });
 }

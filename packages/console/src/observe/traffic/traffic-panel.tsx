@@ -14,7 +14,7 @@ import { usePointerTime } from '../charts/pointer.js';
 import { markedKinds, marksOf } from '../events/event-kinds.js';
 import { type LineColors, lineColors } from './line-colors.js';
 import { type Period, type PeriodKey, periodKeys, periods } from './periods.js';
-import { chartsOfGroup, chartsOfGroups } from './traffic-charts.js';
+import { chartsOfGroup, chartsOfGroups, connectionCharts } from './traffic-charts.js';
 import { TrafficTable } from './traffic-table.js';
 
 const divisionNames: Readonly<Record<TrafficGrouping, string>> = {
@@ -24,7 +24,12 @@ const divisionNames: Readonly<Record<TrafficGrouping, string>> = {
   backend: 'Backends',
   route: 'Routes',
   client: 'Clients',
+  call: 'Calls',
+  connection: 'Connections',
 };
+
+/** What passes through local proxies. */
+export const linkDivisions: readonly [TrafficGrouping, TrafficGrouping] = ['call', 'connection'];
 
 /** In these, a request would count again in each service that it passes. */
 const acrossServices: readonly TrafficGrouping[] = ['all', 'route', 'client'];
@@ -47,6 +52,7 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
   const { data, error } = useTraffic(by, periods[period], service);
   const marks = useMarks(periods[period], service);
   const choices = divisions.map((value) => ({ value, label: divisionNames[value] }));
+  const isLink = linkDivisions.includes(by);
   const hasRequests = data?.view.groups.some(({ total }) => total.requests > 0) ?? false;
   return (
     <Section
@@ -65,9 +71,9 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
       {data !== undefined && data.view.missing === undefined && !hasRequests && (
         <div class="empty">
           <p>
-            <strong>No requests in the last {periods[period].name}.</strong>
+            <strong>No {isLink ? `${by}s` : 'requests'} in the last {periods[period].name}.</strong>
           </p>
-          {empty}
+          {!isLink && empty}
         </div>
       )}
       {data !== undefined && hasRequests && <Traffic key={data.by} {...data} marks={marks} />}
@@ -76,6 +82,9 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
           Each request counts once, where it enters. Requests that bypass a service’s load balancer are only
           under Services.
         </p>
+      )}
+      {by === 'connection' && (
+        <p class="hint">A TCP connection through a local proxy counts when it ends, and as an error if it reached no instance.</p>
       )}
     </Section>
   );
@@ -124,10 +133,10 @@ function Traffic({ by, view, marks }: Divided & { marks: readonly ChartMark[] })
   const colors = useRef<LineColors>(new Map());
   colors.current = lineColors(view, colors.current);
   const shown = by === 'all' ? view.groups[0] : view.groups.find(({ name }) => name === only);
-  const charts = useMemo(
-    () => (shown === undefined ? chartsOfGroups(view, colors.current) : chartsOfGroup(shown, view)),
-    [view, shown],
-  );
+  const charts = useMemo(() => {
+    const all = shown === undefined ? chartsOfGroups(view, colors.current) : chartsOfGroup(shown, view);
+    return by === 'connection' ? connectionCharts(all) : all;
+  }, [by, view, shown]);
   return (
     <>
       <div class="charts">

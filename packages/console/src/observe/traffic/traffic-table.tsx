@@ -12,6 +12,8 @@ import { type LineColors, otherGroup } from './line-colors.js';
 interface ColumnOptions<Row> {
   /** Only one latency, and no 3xx. */
   readonly isShort?: boolean;
+  /** Connections have no status and no latency. */
+  readonly isTcp?: boolean;
   /** See `ErrorRate`. */
   readonly now?: (row: Row) => number | undefined;
   /** Names the column of requests per second, unless they are those of the last minute. */
@@ -21,7 +23,7 @@ interface ColumnOptions<Row> {
 /** The columns of every table with traffic. */
 export function trafficColumns<Row>(
   figures: (row: Row) => TrafficFigures | null,
-  { isShort = false, now, rate }: ColumnOptions<Row> = {},
+  { isShort = false, isTcp = false, now, rate }: ColumnOptions<Row> = {},
 ): readonly Column<Row>[] {
   const latency = (key: 'p50' | 'p95' | 'p99', title: string): Column<Row> => ({
     heading: key,
@@ -45,8 +47,7 @@ export function trafficColumns<Row>(
       return share === null ? none : formatPercent(share);
     },
   });
-  return [
-    {
+  const perSecond: Column<Row> = {
       heading: 'Requests',
       title: 'Requests per second in the last minute',
       ...rate,
@@ -55,15 +56,19 @@ export function trafficColumns<Row>(
         const found = figures(row);
         return found === null ? none : formatRate(found.perSecond);
       },
-    },
-    ...(isShort ? [] : [status('3xx', 'Share of requests that were answered with 3xx, such as redirects')]),
-    status('4xx', 'Share of requests that were answered with 4xx, such as 401 or 404'),
-    {
+    };
+  const errors: Column<Row> = {
       heading: 'Errors',
-      title: 'Share of requests that were answered with 5xx, or not at all',
+      title: isTcp ? 'Share of connections that reached no instance' : 'Share of requests that were answered with 5xx, or not at all',
       kind: 'number',
       cell: (row) => <ErrorRate figures={figures(row)} now={now?.(row)} />,
-    },
+    };
+  if (isTcp) return [perSecond, errors];
+  return [
+    perSecond,
+    ...(isShort ? [] : [status('3xx', 'Share of requests that were answered with 3xx, such as redirects')]),
+    status('4xx', 'Share of requests that were answered with 4xx, such as 401 or 404'),
+    errors,
     ...(isShort ? [] : [latency('p50', 'Half of the requests were faster')]),
     latency('p95', '95% of the requests were faster'),
     ...(isShort ? [] : [latency('p99', '99% of the requests were faster')]),
@@ -105,7 +110,9 @@ interface TrafficTableProps {
 
 const headings: Readonly<Record<TrafficTableProps['by'], string>> = {
   backend: 'Backend',
+  call: 'Link',
   client: 'Clients',
+  connection: 'Link',
   node: 'Node',
   route: 'Route',
   service: 'Service',
@@ -118,9 +125,10 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
   const now = (group: TrafficGroup): number | undefined => (isShort ? undefined : failingNow(group, view));
   const failing = groups.filter((group) => now(group) !== undefined);
   const total = groups.reduce((sum, group) => sum + group.total.requests, 0);
+  const counted = by === 'call' || by === 'connection' ? `${by}s` : 'requests';
   const share: Column<TrafficGroup> = {
     heading: 'Share',
-    title: 'Share of all requests',
+    title: `Share of all ${counted}`,
     kind: 'number',
     cell: (group) => formatPercent(total === 0 ? 0 : group.total.requests / total),
   };
@@ -128,7 +136,7 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
     {
       heading: headings[by],
       kind: 'name',
-      cell: ({ name, service, node }) => (
+      cell: ({ name, caller, service, node }) => (
         <span class="traffic-name">
           {onOnly !== undefined && (
             <button
@@ -140,7 +148,11 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
               onClick={() => onOnly(only === name ? undefined : name)}
             />
           )}
-          {service === undefined || node === undefined ? (
+          {caller !== undefined && service !== undefined ? (
+            <span>
+              <Link to={servicePath(caller)}>{caller}</Link> → <Link to={servicePath(service)}>{service}</Link>
+            </span>
+          ) : service === undefined || node === undefined ? (
             <GroupName by={by} name={name} />
           ) : (
             <span>
@@ -154,13 +166,14 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
     ...(isShort ? [] : [share]),
     {
       heading: 'Now',
-      title: 'Current requests per second',
+      title: `Current ${counted} per second`,
       kind: 'number',
       cell: ({ currentPerSecond }) => (currentPerSecond === undefined ? none : formatRate(currentPerSecond)),
     },
     ...trafficColumns<TrafficGroup>((group) => group.total, {
-      rate: { heading: 'Average', title: 'Requests per second over the whole period' },
+      rate: { heading: 'Average', title: `Average ${counted} per second over the whole period` },
       isShort,
+      isTcp: by === 'connection',
       now,
     }),
   ];

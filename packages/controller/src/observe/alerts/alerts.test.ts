@@ -49,6 +49,7 @@ function createWorld() {
       console: () => 'https://shoal.example',
       traffic: {
         recent: () => world.rows,
+        recentLinkErrors: () => [],
         recentErrors: (periods) => {
           world.checks += 1;
           return periods.map(() => world.rows);

@@ -57,7 +57,7 @@ export interface AlertsDeps {
   readonly cluster: { readonly name: string };
   /** Address of the console, without a slash at the end. */
   readonly console: () => string;
-  readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'query'>;
+  readonly traffic: Pick<TrafficStorage, 'recent' | 'recentErrors' | 'recentLinkErrors' | 'query'>;
   readonly stats: Pick<StatStorage, 'latest'>;
   readonly nodes: Pick<Nodes, 'views'>;
   /** Default: all drains were requested by operators. */
@@ -226,6 +226,7 @@ export class Alerts {
       now: now(),
       nodes: withoutFailureDrains(nodes.views(), this.#deps.drains?.all() ?? []),
       traffic: traffic.recentErrors(periodsMs),
+      links: traffic.recentLinkErrors(periodsMs),
       ...this.#trends.at(now()),
       recentOf: (service) => traffic.recent(latencyMs, service),
       backendServices: this.#backendServices,

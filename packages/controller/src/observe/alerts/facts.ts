@@ -19,6 +19,8 @@ export interface Facts {
   readonly nodes: readonly NodeView[];
   /** Requests of services with errors, in periods up to now, shortest first. */
   readonly traffic: readonly (readonly RecentCounts[])[];
+  /** The same for the links of callers. Default: none. */
+  readonly links?: readonly (readonly RecentCounts[])[];
   readonly latencies: readonly ServiceLatency[];
   /** The last minutes by route, of services that now answer many requests with 4xx. Default: none. */
   readonly routes?: ReadonlyMap<string, TrafficView>;

@@ -43,7 +43,8 @@ export function mergedTraffic(
       return { ...view, ...survey.gaps };
     },
     recent: (ms, service) => own.recent(received(ms), service),
-    recentSums: (ms, groupsOf) => own.recentSums(received(ms), groupsOf),
+    recentSums: (ms, groupsOf, withLinks) => own.recentSums(received(ms), groupsOf, withLinks),
     recentErrors: (periodsMs) => own.recentErrors(periodsMs),
+    recentLinkErrors: (periodsMs) => own.recentLinkErrors(periodsMs),
   };
 }

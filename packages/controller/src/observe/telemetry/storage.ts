@@ -121,12 +121,17 @@ export interface StatStorage {
   latest(node?: string): readonly { node: string; at: number; values: Readonly<Record<string, number>> }[];
 }
 
+/** What passes through a local proxy: HTTP calls or TCP connections. */
+export type LinkDivision = 'call' | 'connection';
+
 /** The latest requests of a service on a node, or of one of its backends. */
 export interface RecentCounts {
   readonly node: string;
   readonly service: string;
   /** Address of the backend, host:port; null: all requests of the service on this node. */
   readonly backend: string | null;
+  /** Only where links are asked for. Then `service` is the caller, and `backend` the name of the called service. */
+  readonly link?: LinkDivision;
   readonly figures: Pick<TrafficFigures, 'requests' | 'errors'>;
 }
 
@@ -136,7 +141,7 @@ export interface RecentTraffic extends RecentCounts {
 }
 
 /** The groups in which these requests count. The arguments are those of `RecentCounts`. */
-export type GroupsOf = (node: string, service: string, backend: string | null) => readonly string[];
+export type GroupsOf = (node: string, service: string, backend: string | null, link?: LinkDivision) => readonly string[];
 
 /** Traffic of all nodes over time. `StatStorage` passes on what nodes send. */
 export interface TrafficStorage {
@@ -149,11 +154,13 @@ export interface TrafficStorage {
    * `service`: only this one; default: all.
    */
   recent(ms: number, service?: string): readonly RecentTraffic[];
-  /** The same, added up in groups, with their exact percentiles. */
-  recentSums(ms: number, groupsOf: GroupsOf): ReadonlyMap<string, TrafficFigures>;
+  /** The same, added up in groups, with their exact percentiles. `withLinks`: also the links of callers. */
+  recentSums(ms: number, groupsOf: GroupsOf, withLinks?: boolean): ReadonlyMap<string, TrafficFigures>;
   /**
-   * The requests of services of which some have failed, in each of these periods up to now. Without latencies it
+   * The requests of services of which some requests or calls have failed, in each of these periods up to now. Without latencies it
    * is cheap enough to be called all the time.
    */
   recentErrors(periodsMs: readonly number[]): readonly (readonly RecentCounts[])[];
+  /** The same for the links of callers. */
+  recentLinkErrors(periodsMs: readonly number[]): readonly (readonly RecentCounts[])[];
 }

@@ -28,3 +28,22 @@ t.test('traffic is shown as counters and histograms', async (t) => {
   t.ok(Math.abs(sum - 100) <= 2, `${sum} is within 2 %`);
   t.match(await registry.getMetricsAsJSON(), [{ name: 'shoal_traffic_requests_total', type: 'counter' }]);
 });
+
+t.test('calls and connections have metrics of their own, and are no requests', async (t) => {
+  const totals = new TrafficTotals({ now: () => start, isNode: () => true });
+  const registry = new Registry();
+  addTrafficMetrics(registry, totals);
+  const calls = [{ call: 'api' }, { call: 'api', failed: true }, { connection: 'cache' }];
+  totals.add('web1', sampleOf(1, start, 'web', calls).traffic);
+  const lines = (await registry.metrics()).split('\n');
+  t.same(
+    lines.filter((line) => /^\w+_(total|count)\{/.test(line)),
+    [
+      'shoal_traffic_calls_total{node="web1",caller="web",service="api",status="2xx"} 1',
+      'shoal_traffic_calls_total{node="web1",caller="web",service="api",status="5xx"} 1',
+      'shoal_traffic_call_seconds_count{caller="web",service="api"} 2',
+      'shoal_traffic_connections_total{node="web1",caller="web",service="cache",result="connected"} 1',
+      'shoal_traffic_connections_total{node="web1",caller="web",service="cache",result="failed"} 0',
+    ],
+  );
+});

@@ -8,7 +8,7 @@ import {
   type TrafficTotals,
 } from '../../observe/telemetry/traffic/traffic-totals.js';
 
-/** Adds the requests to all services and their backends. */
+/** Adds the requests to all services and their backends, and the calls between services. */
 export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals, 'read'>): void {
   const addCounter = (name: string, help: string, table: TotalsTable): void =>
     addFamily(registry, { name, help, type: 'counter' }, () => totals.read(table).flatMap(statusSeries));
@@ -28,6 +28,12 @@ export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals
     'Duration of requests, by the backend that was tried last.',
     'backendLatencies',
   );
+  addCounter('shoal_traffic_calls_total', 'HTTP calls through local proxies, by status class.', 'calls');
+  addHistogram('shoal_traffic_call_seconds', 'Duration of HTTP calls through local proxies.', 'callLatencies');
+  const help = 'TCP connections through local proxies that have ended, by whether they reached an instance.';
+  addFamily(registry, { name: 'shoal_traffic_connections_total', help, type: 'counter' }, () =>
+    totals.read('connections').flatMap(resultSeries),
+  );
 }
 
 /** 5xx starts at 0, because `rate` misses the first increase of a new series. */
@@ -38,6 +44,14 @@ function statusSeries({ labels, counts }: Totals): MetricSeries[] {
     if (value > 0 || status === '5xx') series.push({ labels: { ...labels, status }, value });
   }
   return series;
+}
+
+/** Agents count a connection that reached no instance as 5xx, and the others as 2xx. */
+function resultSeries({ labels, counts }: Totals): MetricSeries[] {
+  return Object.entries({ connected: '2xx', failed: '5xx' }).map(([result, status]) => ({
+    labels: { ...labels, result },
+    value: counts[statusClasses.indexOf(status)] ?? 0,
+  }));
 }
 
 function histogramSeries(name: string, { labels, counts }: Totals): MetricSeries[] {

@@ -1,12 +1,15 @@
 import type { OperationInput, TrafficOperations, TrafficView } from '@shoal/common';
 import { checkRange } from '../../base/store/check-range.js';
+import { isLinkDivision } from '../../observe/telemetry/traffic/period-counts.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { CoreOperationDeps } from './deps.js';
 
 /** @throws ShoalError `not_found` for an unknown node without stored traffic */
 async function query(input: OperationInput<'traffic.query'>, deps: CoreOperationDeps): Promise<TrafficView> {
   checkRange(input.since, input.until);
-  deps.liveTraffic.watch(input);
+  // Calls to a service are counted on the nodes of its callers.
+  const { service: _, ...anyService } = input;
+  deps.liveTraffic.watch(isLinkDivision(input.by) ? anyService : input);
   const view = await deps.topology.traffic(input);
   const isEmpty = view.groups.every(({ total }) => total.requests === 0);
   if (isEmpty && input.node !== undefined) deps.nodes.view(input.node);

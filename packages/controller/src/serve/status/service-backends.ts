@@ -1,6 +1,10 @@
 import {
   type BackendView,
   type BlueprintSet,
+  type Call,
+  callsOf,
+  getOrAdd,
+  groupBy,
   type NodeView,
   type ServiceMember,
   type ServiceSpec,
@@ -76,8 +80,9 @@ export function backendsOf(sources: BackendSources): FoundBackend[] {
   }
   const nodeAt = nodesByAddress(nodes);
   const views = new Map(nodes.map((view) => [view.name, view]));
+  const calls = callsByCaller(spec, blueprints);
   const targets = new Map(
-    Object.entries(spec.services).map(([name, service]) => [name, targetsOf(service, blueprints)]),
+    Object.entries(spec.services).map(([name, service]) => [name, [...targetsOf(service, blueprints), ...(calls.get(name) ?? [])]]),
   );
   return [...found].map(([key, { balancer, node: balancerNode, address }]) => {
     const of = figures.get(key) ?? noRequests;
@@ -133,6 +138,13 @@ function stateOf(
 
 /** Each question about a service needs the targets of all. */
 const knownTargets = new WeakMap<ServiceSpec, { readonly blueprint: object; readonly targets: Target[] }>();
+
+const knownCalls = new WeakMap<Spec['services'], ReadonlyMap<string, readonly Call[]>>();
+
+/** It is computed once for each spec. */
+export function callsByCaller(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): ReadonlyMap<string, readonly Call[]> {
+  return getOrAdd(knownCalls, spec.services, () => groupBy(callsOf(spec, blueprints), ({ caller }) => caller));
+}
 
 function targetsOf(service: ServiceSpec, blueprints: BlueprintSet): Target[] {
   const blueprint = blueprints.get(service.blueprint);

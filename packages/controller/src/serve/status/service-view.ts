@@ -29,6 +29,8 @@ export interface KnownServices {
   readonly totals: ReadonlyMap<string, TrafficFigures>;
   /** See `servicesWithAccessLog`. */
   readonly withAccessLog: ReadonlySet<string>;
+  /** The callers in the scope, and the services that they call. Default: none. */
+  readonly withCalls?: ReadonlySet<string>;
   readonly backends: readonly FoundBackend[];
   /** See `TruncatedTags.reason`. */
   readonly whyUnlisted: (service: string, node: string) => string | undefined;
@@ -57,6 +59,7 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
     ...(service.count === undefined ? {} : { count: service.count }),
     members,
     hasTraffic: known.withAccessLog.has(name) || traffic.requests > 0,
+    ...(known.withCalls?.has(name) && { hasCalls: true }),
     traffic,
     ...(known.trafficSince === undefined ? {} : { trafficSince: known.trafficSince }),
     notices: noticesOf(name, nodes, backends, known.alerts),

@@ -1,4 +1,5 @@
 import {
+  logSourcesOf,
   type NodeView,
   nearest,
   type OperationInput,
@@ -26,7 +27,7 @@ import { servicesWithAccessLog } from './access-logs.js';
 import { logNotes } from './log-notes.js';
 import { scopedSources } from './scoped-sources.js';
 import { publicAddresses, serviceAddresses } from './service-addresses.js';
-import { backendsOf } from './service-backends.js';
+import { backendsOf, callsByCaller } from './service-backends.js';
 import { collectReport } from './service-reports.js';
 import { type KnownServices, serviceView } from './service-view.js';
 
@@ -129,7 +130,7 @@ export class Services {
     const notes = contents.flatMap(({ spec, blueprints }) =>
       Object.entries(spec.services).flatMap(([name, service]) => {
         if (service.logs === undefined || !isSearched(name, service)) return [];
-        const all = blueprints.get(service.blueprint)?.logs ?? [];
+        const all = logSourcesOf(name, spec, blueprints);
         const sources = all.filter(({ source }) => (filter.source ?? source) === source);
         return logNotes(name, service.logs, sources);
       }),
@@ -199,6 +200,9 @@ export class Services {
     const traffic = recent(minuteMs);
     const metrics = stats.latest().filter(({ at }) => at >= since);
     const cut = new TruncatedTags(spec, blueprints, nodes);
+    const calls = [...callsByCaller(spec, blueprints).values()]
+      .flat()
+      .filter(({ caller }) => scopeListHas(scope?.scope.services, caller));
     const known = {
       whyUnlisted: (service: string, node: string) =>
         cut.reason(service, node, membership.member(node)?.tags),
@@ -209,6 +213,7 @@ export class Services {
       metrics,
       ...totals,
       withAccessLog: await servicesWithAccessLog(spec.services, blueprints),
+      withCalls: new Set(calls.flatMap(({ caller, service }) => [caller, service])),
       backends: backendsOf({ spec, blueprints, nodes, traffic, latest: recent(latestMs), metrics }),
     };
     return { services: Object.entries(spec.services).sort(([a], [b]) => natural.compare(a, b)), known };

@@ -1,5 +1,6 @@
 import {
   createBlueprintSet,
+  linkOfCallName,
   type OperationInput,
   type SpecContent,
   scopeListHas,
@@ -19,13 +20,14 @@ import type {
   TrafficStorage,
 } from '../../observe/telemetry/storage.js';
 import { withCurrentRates } from '../../observe/telemetry/traffic/current-rates.js';
+import { isLinkDivision } from '../../observe/telemetry/traffic/period-counts.js';
 import type { Membership } from '../../records/cluster/membership.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Causes } from '../status/cluster-status.js';
 import { scopedSources } from '../status/scoped-sources.js';
 import { noRequests } from '../status/service-backends.js';
 import { diagnose } from './diagnose.js';
-import { entryServices } from './entry-services.js';
+import { calledServices, entryServices } from './entry-services.js';
 import { explainedBy, faultsOf } from './faults.js';
 import { Graph } from './graph.js';
 import { instancesOf } from './instances.js';
@@ -41,7 +43,7 @@ export interface ClusterTopologyDeps {
   readonly rollouts: ReleasesDeps['rollouts'] & Pick<Rollouts, 'newest' | 'head' | 'wanted'>;
   readonly nodes: Pick<Nodes, 'views'> & { readonly primaries: Pick<Nodes['primaries'], 'of'> };
   readonly membership: Pick<Membership, 'member'>;
-  readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentSums'>;
+  readonly traffic: Pick<TrafficStorage, 'query' | 'recentErrors' | 'recentLinkErrors' | 'recentSums'>;
   readonly stats: Pick<StatStorage, 'query' | 'latest'>;
   readonly alerts: Pick<Alerts, 'notices' | 'limits' | 'slowTraffic'>;
   /** ms since the epoch. */
@@ -80,8 +82,8 @@ export class ClusterTopology {
   async #view(scope: ResolvedScope | undefined): Promise<TopologyView> {
     const snapshot = await this.#snapshot(scope);
     const traffic = linkTraffic(snapshot.graph, (groupsOf) =>
-      this.#deps.traffic.recentSums(minuteMs, (node, service, backend) =>
-        (scope?.has(node, service) ?? true) ? groupsOf(node, service, backend) : [],
+      this.#deps.traffic.recentSums(minuteMs, (node, service, ...rest) =>
+        (scope?.has(node, service) ?? true) ? groupsOf(node, service, ...rest) : [], true,
       ),
     );
     return topologyView(this.#analyze(snapshot, scope), traffic);
@@ -108,7 +110,7 @@ export class ClusterTopology {
   }
 
   /**
-   * Answers `traffic.query`, with `entryOnly` and the names of backends.
+   * Answers `traffic.query`, with `entryOnly` and the names of backends and links.
    * @throws ShoalError `permission_denied` outside the scope
    */
   async traffic(
@@ -116,10 +118,12 @@ export class ClusterTopology {
     scope?: ResolvedScope,
   ): Promise<TrafficView> {
     scope?.check(input);
-    const within = entryOnly
+    const within = entryOnly && !isLinkDivision(input.by)
       ? { ...scope?.scope, services: await this.#entries(input, scope) }
       : scope?.scope;
     const view = await withCurrentRates(input, (query) => this.#deps.traffic.query(query, within));
+    if (isLinkDivision(input.by))
+      return { ...view, groups: view.groups.map((group) => ({ ...group, ...linkOfCallName(group.name) })) };
     if (input.by !== 'backend') return view;
     const graph = new Graph(wiringOf(await this.#content()), this.#deps.nodes.views());
     const groups = view.groups.map((group): TrafficGroup => {
@@ -137,25 +141,28 @@ export class ClusterTopology {
     scope: ResolvedScope | undefined,
   ): Promise<string[]> {
     const { traffic, nodes } = this.#deps;
-    const { groups } = await traffic.query(
-      { ...input, by: 'service', points: 6, limit: mostGroups },
-      scope?.scope,
-    );
+    const query = (by: 'service' | 'call') => traffic.query({ ...input, by, points: 6, limit: mostGroups }, scope?.scope);
+    const requests = await query('service');
+    const { groups } = requests;
     const graph = new Graph(wiringOf(await this.#content()), nodes.views());
     // Only the traffic shows where an adopted proxy sends its requests.
     traffic.recentSums(minuteMs, (node, service, backend) => {
       const sender = graph.services.get(service);
-      if (sender?.wiring.pools.length === 0 && backend !== null) graph.observe(sender, node, backend);
+      if (sender?.wiring.pools.every(({ isCall }) => isCall) && backend !== null) graph.observe(sender, node, backend);
       return [];
     });
     const busy = [
       ...groups.map(({ name }) => name),
       ...(groups.length > mostGroups ? graph.services.keys() : []),
     ];
-    return entryServices(
+    const entries = entryServices(
       graph,
       busy.filter((name) => scopeListHas(scope?.scope.services, name)),
     );
+    const hasCalls = [...graph.services.values()].some(({ wiring }) => wiring.called.size > 0);
+    if (!hasCalls || input.service !== undefined) return entries;
+    const called = calledServices(graph, requests, await query('call'));
+    return entries.filter((name) => !called.has(name));
   }
 
   /** After a rollback, it is that of the revision that runs. */
@@ -184,6 +191,7 @@ export class ClusterTopology {
       whyUnlisted: (service, node) => tags.reason(service, node, gossiped.get(node)),
       samples: sources.stats.latest(),
       errors: traffic.recentErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),
+      linkErrors: traffic.recentLinkErrors(errorPeriodsMs).map((rows) => rows.filter(isShown)),
       latest: this.#latestCalls().filter(isShown),
       slow: alerts.slowTraffic().filter(isShown),
       limits: alerts.limits,

@@ -61,7 +61,7 @@ export function diagnose(snapshot: Snapshot, all: Instances): Diagnosis {
   for (const code of trafficAlerts)
     for (const alert of snapshot.alerts.filter((one) => one.code === code))
       getOrAdd(alerts, `service:${alert.subject.name}`, () => alert);
-  const subjects = dependenciesFirst(vertices).flatMap((vertex): Subject | [] => {
+  const subjects = dependenciesFirst(leastSuspectFirst(vertices, all)).flatMap((vertex): Subject | [] => {
     if (!all.has(vertex)) return [];
     const instances = [...(all.get(vertex)?.values() ?? [])];
     const gone = instances
@@ -96,6 +96,17 @@ function lostNodes({ nodes }: Snapshot): ReadonlyMap<string, Cause> {
   return new Map(
     names.map((name) => [name, names.length > mostSingleNodes ? all : { kind: 'nodes', nodes: [name] }]),
   );
+}
+
+/**
+ * Of services that call each other and all fail, the last one that the walk reaches is blamed. That should be the one with
+ * the highest share of errors: the others only fail where they need it.
+ */
+function leastSuspectFirst(vertices: readonly Vertex[], all: Instances): Vertex[] {
+  const shareOf = (vertex: Vertex): number =>
+    Math.max(0, ...Array.from(all.get(vertex)?.values() ?? [], ({ errorShare = 0 }) => errorShare));
+  const callers = vertices.filter((vertex) => vertex.wiring?.called.size && shareOf(vertex) > 0);
+  return [...callers.sort((a, b) => shareOf(a) - shareOf(b)), ...vertices];
 }
 
 function dependenciesFirst(vertices: readonly Vertex[]): Vertex[] {
@@ -164,7 +175,7 @@ function judge(subject: Subject, dependencies: readonly Dependency[], snapshot: 
   const isElecting = vertex.kind === 'database' && here.length > 0;
   const forChecks = firstOf(isElecting ? lost : [], whyChecksFail(instances, outages, behind));
   const explain = (one: Instance): readonly Cause[] => {
-    if (one.symptom === 'unhealthy' && vertex.wiring?.pools.length) return [];
+    if (one.symptom === 'unhealthy' && vertex.wiring?.pools.some(({ isCall }) => !isCall)) return [];
     return failsCheck(one) ? forChecks : forErrors;
   };
 

@@ -235,10 +235,11 @@ function describeInstances(
   all: readonly Instance[],
   alerts: readonly Notice[],
 ): Description {
-  const [symptom = 'unhealthy', predicate] =
+  const [symptom = 'unhealthy', usual] =
     predicates.find(([kind]) => sick.some((one) => one.symptom === kind)) ?? [];
   const worst = sick.filter((one) => one.symptom === symptom);
-  const { node = '', reason = '', seenBy = '' } = worst[0] ?? {};
+  const { node = '', reason = '', seenBy = '', unreachableFor } = worst[0] ?? {};
+  const predicate = unreachableFor ? `is unreachable for ${unreachableFor}` : usual;
   const nodes = listed(
     worst.map((one) => one.node),
     named,

@@ -180,6 +180,11 @@ export function backendsOf({ edges }: Vertex): Vertex[] {
   return [...edges].flatMap(([target, kind]) => (kind === 'needs' ? [] : target));
 }
 
+/** Whether an edge leads through a local proxy. */
+export function isCalled({ wiring }: Vertex, target: Vertex): boolean {
+  return target.wiring !== undefined && wiring?.called.has(target.name) === true;
+}
+
 function connect(from: Vertex, to: Vertex, kind: TopologyEdge['kind']): void {
   if (from !== to && !from.edges.has(to)) from.edges.set(to, kind);
 }

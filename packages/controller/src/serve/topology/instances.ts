@@ -3,6 +3,7 @@ import {
   addCounts,
   countBy,
   failingCount,
+  failingLinks,
   type RequestCounts,
 } from '../../observe/alerts/conditions/request-counts.js';
 import { checkWords, freshMs } from '../../observe/alerts/conditions/servers-down.js';
@@ -26,6 +27,10 @@ export interface Instance extends Pick<TopologyInstance, 'node' | 'state' | 'pri
   answersBadly?: boolean;
   /** A service that sends requests to it and has measured them. */
   seenBy?: string;
+  /** With the symptom `errors`: the share of its requests that fail. */
+  errorShare?: number;
+  /** With the symptom `unreachable`: it is the finding of this caller's proxy, not of a load balancer. */
+  unreachableFor?: string;
 }
 
 /** By vertex and node. Services outside the scope are absent. */
@@ -61,6 +66,7 @@ export function instancesOf(snapshot: Snapshot): Instances {
       'hanging',
       `The last ${row.figures.requests} requests from ${row.service} waited, and none succeeded`,
     );
+  markFailingLinks(instances, find, snapshot);
   for (const row of snapshot.slow) mark(find(row)?.[1], 'slow', 'It answers much more slowly than usual');
   return instances;
 }
@@ -193,6 +199,32 @@ function markFailing(counts: ReadonlyMap<Instance, RequestCounts>, limits: Snaps
     const most = Math.max(1, ...own.map(({ requests }) => requests));
     const minRequests = isFailing ? Math.min(most, limits.minRequests) : limits.minRequests;
     const count = failingCount(own, { ...limits, minRequests });
-    if (count) mark(instance, 'errors', `${percent(count.errors / count.requests)} of its requests fail`);
+    if (count === undefined) continue;
+    instance.errorShare = Math.max(instance.errorShare ?? 0, count.errors / count.requests);
+    mark(instance, 'errors', `${percent(count.errors / count.requests)} of its requests fail`);
+  }
+}
+
+/**
+ * A link can fail although no instance has a symptom: its calls reach none, or those of other callers dilute its errors.
+ * If the called service runs nowhere, the caller gets the symptom, and the diagnosis finds that cause.
+ */
+function markFailingLinks(instances: Instances, find: Finder, { graph, errors, linkErrors, limits }: Snapshot): void {
+  for (const { caller, service, by, count, nodes } of failingLinks(linkErrors, limits)) {
+    const vertex = graph.services.get(service);
+    const all = [...((vertex && instances.get(vertex))?.values() ?? [])];
+    const callers = nodes.flatMap((node) => find({ node, service: caller, backend: null })?.[1] ?? []);
+    if (!vertex || !instances.has(vertex) || callers.length === 0 || all.some(({ symptom }) => symptom)) continue;
+    const reason = `${percent(count.errors / count.requests)} of the ${by}s from ${caller} fail`;
+    const serving = all.filter(({ state }) => state === 'serving');
+    const failed = (errors.at(-1) ?? [])
+      .filter((row) => row.service === caller && row.backend !== null && row.figures.errors > 0)
+      .map((row) => find(row)?.[1]);
+    const answered = serving.filter((one) => failed.includes(one));
+    for (const one of serving.length === 0 ? callers : answered) mark(one, 'errors', reason);
+    for (const one of answered.length === 0 ? serving : []) {
+      mark(one, 'unreachable', reason);
+      Object.assign(one, { unreachableFor: caller, seenBy: caller });
+    }
   }
 }

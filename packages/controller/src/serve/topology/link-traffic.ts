@@ -1,14 +1,15 @@
-import { getOrAdd, type TrafficFigures } from '@shoal/common';
+import { getOrAdd, type TopologyEdge, type TrafficFigures } from '@shoal/common';
 import type { GroupsOf } from '../../observe/telemetry/storage.js';
 import { noRequests } from '../status/service-backends.js';
-import { backendsOf, type Graph, type Vertex } from './graph.js';
+import { backendsOf, type Graph, isCalled, type Vertex } from './graph.js';
 
 /** Undefined: nothing measures it. */
 export interface LinkTraffic {
   ofVertex(vertex: Vertex): TrafficFigures | undefined;
   /** Whether an entry's figures may lack errors with which its load balancer answered by itself. */
   mayLackErrors(entry: Vertex): boolean;
-  ofEdge(from: Vertex, to: Vertex): TrafficFigures | undefined;
+  /** With the edge's `kind` if only the traffic shows it. */
+  ofEdge(from: Vertex, to: Vertex): Partial<Pick<TopologyEdge, 'kind' | 'traffic' | 'connections'>>;
 }
 
 /** Agents name a limited number of backends. If more requests than this share have none, sums may be too low. */
@@ -23,27 +24,32 @@ export function linkTraffic(
   // The nodes of each service whose logs name backends, and the number of such names on each edge.
   const naming = new Map<Vertex, Set<string>>();
   const names = new Map<string, number>();
-  const sums = sum((node, service, backend) => {
+  const groupsOn = (sender: Vertex, target: Vertex) => {
+    const edge = edgeKey(sender, target);
+    const [entry] = entries.get(edge) ?? [];
+    return [edge, `to ${target.id}`, `from ${sender.id}`, ...(entry ? [entry.id] : [])];
+  };
+  const sums = sum((node, service, backend, link) => {
     const sender = graph.services.get(service);
     if (sender === undefined) return [];
     if (backend === null) return [sender.id];
-    getOrAdd(naming, sender, () => new Set()).add(node);
+    if (link !== undefined) {
+      const called = graph.services.get(backend);
+      if (called === undefined || !isCalled(sender, called)) return [];
+      return link === 'call' ? groupsOn(sender, called) : [`connections ${edgeKey(sender, called)}`];
+    }
     const target = backend === 'other' ? onlyBackend(sender) : graph.observe(sender, node, backend).vertex;
+    // Its link has these calls too, and those that found no instance.
+    if (target !== undefined && isCalled(sender, target)) return [];
+    getOrAdd(naming, sender, () => new Set()).add(node);
     if (target === undefined) return [`unnamed ${sender.id}`];
     const edge = edgeKey(sender, target);
     names.set(edge, (names.get(edge) ?? 0) + 1);
-    return [
-      edge,
-      `to ${target.id}`,
-      `from ${sender.id}`,
-      ...(entries
-        .get(edge)
-        ?.slice(0, 1)
-        .map(({ id }) => id) ?? []),
-    ];
+    return groupsOn(sender, target);
   });
   const requests = (key: string) => sums.get(key)?.requests ?? 0;
   const isComplete = (sender: Vertex, target: Vertex) => {
+    if (isCalled(sender, target)) return true;
     if (requests(`unnamed ${sender.id}`) <= requests(sender.id) * mostUnnamed) return true;
     const servers = target.wiring ? graph.nodesOf(target.wiring.spec).length : Number.POSITIVE_INFINITY;
     return (names.get(edgeKey(sender, target)) ?? 0) >= servers * (naming.get(sender)?.size ?? 1);
@@ -81,12 +87,25 @@ export function linkTraffic(
       return (own(balancer)?.errors ?? 0) > (sums.get(`from ${balancer.id}`)?.errors ?? 0);
     },
     ofEdge(from, to) {
-      if (from.kind === 'entry') return ofEntry(from);
+      const key = edgeKey(from, to);
+      const kind = from.edges.get(to);
+      if (isCalled(from, to)) return callFigures(kind, sums.get(key), sums.get(`connections ${key}`));
       // Logs have only a part of what is asked of a login proxy, and may name an outside server differently.
-      const isLogged = from.edges.get(to) === 'http' && (to.wiring || sums.has(edgeKey(from, to)));
-      return isLogged ? passedOn(from, [to], edgeKey(from, to)) : undefined;
+      const isLogged = kind === 'http' && (to.wiring || sums.has(key));
+      const traffic = from.kind === 'entry' ? ofEntry(from) : isLogged && passedOn(from, [to], key);
+      return traffic ? { traffic } : {};
     },
   };
+}
+
+/** Unless the spec names a link's protocol, only its traffic shows it. */
+function callFigures(
+  kind: TopologyEdge['kind'] | undefined,
+  traffic: TrafficFigures | undefined,
+  connections: TrafficFigures | undefined,
+): ReturnType<LinkTraffic['ofEdge']> {
+  if (traffic !== undefined) return { kind: 'http', traffic, ...(connections && { connections }) };
+  return connections || kind === 'tcp' ? { kind: 'tcp', connections: connections ?? noRequests } : { traffic: noRequests };
 }
 
 function edgeKey(from: Vertex, to: Vertex): string {

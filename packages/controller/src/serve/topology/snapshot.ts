@@ -35,6 +35,8 @@ export interface Snapshot {
   readonly samples: ReturnType<StatStorage['latest']>;
   /** The requests of services with errors in several periods, the shortest first. */
   readonly errors: readonly (readonly RecentCounts[])[];
+  /** The same for the links of callers. */
+  readonly linkErrors: readonly (readonly RecentCounts[])[];
   /** The last seconds of the requests to backends. */
   readonly latest: readonly RecentTraffic[];
   /** The instances and backends that are behind alerts about latency. */

@@ -69,7 +69,7 @@ export function topologyView(analysis: Analysis, traffic: LinkTraffic): Topology
   const edges = [...shown].flatMap((from) =>
     [...from.edges].flatMap(([to, kind]) => {
       const figures = isMisleading(from) ? undefined : traffic.ofEdge(from, to);
-      return shown.has(to) ? { from: from.id, to: to.id, kind, ...(figures && { traffic: figures }) } : [];
+      return shown.has(to) ? { from: from.id, to: to.id, kind, ...figures } : [];
     }),
   );
   return { vertices, edges, faults: faults.slice(0, mostFaults) };

@@ -7,6 +7,7 @@ import {
   type Scope,
   type ServiceStatusView,
   type Spec,
+  type SpecContent,
   servicesOn,
 } from '@shoal/common';
 import type { Test } from 'tap';
@@ -62,7 +63,8 @@ export class TestCluster {
     current: [],
     read: async () => undefined,
   };
-  readonly #traffic: OpenTrafficStorage;
+  readonly traffic: OpenTrafficStorage;
+  readonly content: SpecContent;
   #sequence = 0;
 
   static async open(t: Test, services: string, size = 6): Promise<TestCluster> {
@@ -73,7 +75,8 @@ export class TestCluster {
 
   constructor(spec: Spec, size: number, clock: { now: number }, traffic: OpenTrafficStorage) {
     this.clock = clock;
-    this.#traffic = traffic;
+    this.content = { spec, blueprints };
+    this.traffic = traffic;
     for (let n = 1; n <= size; n += 1) {
       const place = {
         name: `n${n}`,
@@ -131,7 +134,7 @@ export class TestCluster {
   /** Adds requests to the access log of a service. */
   log(service: string, name: string, count: number, request: TestRequest = {}): Promise<void> {
     this.#sequence += 1;
-    return this.#traffic.append(name, 'spool', [
+    return this.traffic.append(name, 'spool', [
       sampleOf(this.#sequence, this.clock.now, service, times(count, request)),
     ]);
   }

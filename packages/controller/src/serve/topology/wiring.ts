@@ -46,7 +46,10 @@ export interface Wiring {
   readonly forwardsRequests: boolean;
   readonly mainPort: number | undefined;
   readonly ports: readonly number[];
+  /** Those of its local proxy too. */
   readonly pools: readonly Pool[];
+  /** The services that it only reaches through its local proxy. */
+  readonly called: ReadonlySet<string>;
   readonly listeners: readonly Listener[];
   /** Of several links to one destination, the first has the most exact kind. */
   readonly links: readonly Link[];
@@ -74,14 +77,16 @@ function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: 
   const backends = blueprint ? serviceReferences(blueprint, spec) : [];
   const port = mainPort(content.spec, name, blueprints);
   const routed = listeners.flatMap(({ links }) => links);
+  const references = addressReferences(spec, blueprints);
+  const calls = pools.filter(({ isCall }) => isCall);
+  const balanced = new Set(pools.filter(({ isCall }) => !isCall).map(({ service }) => service));
   const links = [
     ...routed.filter(({ kind }) => kind === 'http'),
     ...routed,
     ...(routing.length > 0 ? [] : backends.map(({ service }) => linkTo(service, 'http'))),
-    ...addressReferences(spec, blueprints).map((one) =>
-      linkTo(one.name, isUpstream(one.path) ? 'http' : 'needs'),
-    ),
+    ...references.filter(({ path, via }) => isUpstream(path) || (via && path.at(-1) === 'service')).map((one) => linkTo(one.name, 'http')),
     ...(routing.length > 0 ? [] : layers.flatMap((params) => mentionedLinks(params, []))),
+    ...references.map((one) => linkTo(one.name, 'needs')),
     ...(spec.needs ?? []).map((service) => linkTo(service, 'needs')),
   ];
   return {
@@ -95,8 +100,14 @@ function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: 
       ...routing.flatMap(({ tcp = [] }) => tcp.map(({ listenPort }) => listenPort)),
     ],
     pools,
+    called: new Set(calls.map(({ service }) => service).filter((service) => !balanced.has(service))),
     listeners,
-    links,
+    // Calls alone don't make a service a gateway.
+    links: [
+      ...links.filter(({ kind }) => kind !== 'needs'),
+      ...calls.map(({ service, protocol }) => linkTo(service, protocol === 'tcp' ? 'tcp' : 'http')),
+      ...links.filter(({ kind }) => kind === 'needs'),
+    ],
   };
 }
 

@@ -96,3 +96,20 @@ t.test('the shortest period with enough requests decides', async (t) => {
     'an alert needs fewer requests to continue',
   );
 });
+
+t.test('a link that fails is named, also if its caller has no access log', async (t) => {
+  const link = (backend: string, by: 'call' | 'connection', errors: number) => [
+    [{ node: 'web2', service: 'web', backend, link: by, figures: { requests: 100, errors } }],
+  ];
+  const found = (links: ReturnType<typeof link>, own: RecentTraffic[] = []) =>
+    failingRequests({ traffic: [own], links, nodes }, limits, () => false).map((one) => `${one.text} [${one.nodes}]`);
+  t.same(found(link('api', 'call', 5)), []);
+  t.same(found(link('api', 'call', 40)), ['Service web: 40 % of calls to api fail [web2]']);
+  t.same(found(link('cache', 'connection', 100)), ['Service web: 100 % of connections to cache fail [web2]']);
+  t.same(found(link('api', 'call', 40), [traffic('web2 web', 100, 40)]), ['Service web: 40 % of calls to api fail [web2]']);
+  t.same(
+    found(link('api', 'call', 10), [traffic('web2 web', 100, 90)]),
+    ['Service web: 90 % of requests fail on node web2 [web2]'],
+    "it explains too few of the caller's errors",
+  );
+});

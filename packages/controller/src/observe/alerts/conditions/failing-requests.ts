@@ -10,6 +10,7 @@ import {
   byService,
   countBy,
   failingCount,
+  failingLinks,
   type RequestCount,
   type RequestCounts,
 } from './request-counts.js';
@@ -48,7 +49,7 @@ function failingAmong(servers: ReadonlyMap<string, RequestCounts>, limits: Limit
 
 function judgeService(
   service: string,
-  traffic: Facts['traffic'],
+  { traffic, links }: Required<Pick<Facts, 'traffic' | 'links'>>,
   limits: Limits,
   { isActive, nodeAt }: { readonly isActive: boolean; readonly nodeAt: NodeAt },
   backendServices: Facts['backendServices'],
@@ -71,7 +72,8 @@ function judgeService(
     text: `Service ${service}: ${percent(count.errors / count.requests)} of requests${where}`,
     nodes: names,
   });
-  const everywhere = [...nodes.keys()].sort();
+  const everywhere = [...countBy(traffic, (row) => row.node).keys()].sort();
+  const [link] = failingLinks(links, { ...limits, minRequests });
   if (explains(backend) && (!explains(node) || backend.errors >= node.errors)) {
     const names = backend.names.map((address) => backendName(address, nodeAt, backendServices));
     const where = ` to ${names.length === 1 ? 'backend' : 'backends'} ${listed(names, 3)} fail`;
@@ -81,24 +83,29 @@ function judgeService(
     const where = ` fail on ${node.names.length === 1 ? 'node' : 'nodes'} ${listed(node.names, 3)}`;
     return [condition(node.count, where, node.names)];
   }
+  if (link !== undefined && link.count.errors * 2 >= (total?.errors ?? 0)) {
+    const { count, by, service: called, nodes: names } = link;
+    const text = `Service ${service}: ${percent(count.errors / count.requests)} of ${by}s to ${called} fail`;
+    return [{ ...condition(count, '', names), text, ...behind(backend?.names ?? [], nodeAt) }];
+  }
   if (total === undefined) return [];
   const where = ` fail${everywhere.length === 1 ? ` on node ${everywhere[0]}` : ''}`;
   return [{ ...condition(total, where, everywhere), ...behind(backend?.names ?? [], nodeAt) }];
 }
 
 /**
- * Services that fail too many requests, on all nodes, some nodes, or at some of their backends: the narrowest
- * cause that explains most of the errors is named. `isActive`: whether there is an alert about the service.
+ * Services that fail too many requests, on all nodes, some nodes, at some of their backends, or on a link: the
+ * narrowest cause that explains most of the errors is named. `isActive`: whether there is an alert about the service.
  */
 export function failingRequests(
-  { traffic, nodes, backendServices }: Pick<Facts, 'backendServices' | 'traffic' | 'nodes'>,
+  { traffic, links = [], nodes, backendServices }: Pick<Facts, 'backendServices' | 'links' | 'traffic' | 'nodes'>,
   limits: Limits,
   isActive: (service: string) => boolean,
 ): readonly MeasuredCondition[] {
   const nodeAt = nodesByAddress(nodes);
-  return [...byService(traffic)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([service, own]) =>
-      judgeService(service, own, limits, { isActive: isActive(service), nodeAt }, backendServices),
-    );
+  const [requests, calls] = [byService(traffic), byService(links)];
+  return [...new Set([...requests.keys(), ...calls.keys()])].sort().flatMap((service) => {
+    const own = { traffic: requests.get(service) ?? [], links: calls.get(service) ?? [] };
+    return judgeService(service, own, limits, { isActive: isActive(service), nodeAt }, backendServices);
+  });
 }

@@ -1,5 +1,5 @@
-import { getOrAdd } from '@shoal/common';
-import type { RecentCounts } from '../../telemetry/storage.js';
+import { getOrAdd, groupBy } from '@shoal/common';
+import type { LinkDivision, RecentCounts } from '../../telemetry/storage.js';
 
 export interface RequestCount {
   readonly requests: number;
@@ -65,4 +65,31 @@ export function failingCount(
 ): RequestCount | undefined {
   const judged = counts.find(({ requests }) => requests >= minRequests);
   return judged !== undefined && judged.errors / judged.requests > errorRate ? judged : undefined;
+}
+
+/** A link on which too many calls or connections fail. */
+export interface FailingLink {
+  readonly caller: string;
+  readonly service: string;
+  readonly by: LinkDivision;
+  readonly count: RequestCount;
+  /** The caller's nodes that have counted errors. */
+  readonly nodes: readonly string[];
+}
+
+/** Judges each link by the calls from all nodes. The one with most errors comes first. */
+export function failingLinks(
+  links: readonly (readonly RecentCounts[])[],
+  limits: Parameters<typeof failingCount>[1],
+): FailingLink[] {
+  const keyOf = ({ service, backend, link }: RecentCounts) => `${service} ${backend} ${link}`;
+  const failed = groupBy(links.at(-1)?.filter(({ figures }) => figures.errors > 0) ?? [], keyOf);
+  return [...countBy(links, keyOf)]
+    .flatMap(([key, counts]): FailingLink | [] => {
+      const rows = failed.get(key) ?? [];
+      const [{ service: caller = '', backend: service, link: by } = {}] = rows;
+      const count = failingCount(counts, limits);
+      return count && service && by ? { caller, service, by, count, nodes: rows.map(({ node }) => node).sort() } : [];
+    })
+    .sort((a, b) => b.count.errors - a.count.errors);
 }

@@ -1,9 +1,19 @@
+import type { LinkDivision } from '../storage.js';
 import { getOrAdd } from '@shoal/common';
 import { type Counts, type ReadCounts, Tally } from './counts.js';
 import { mergedLatencies } from './latency-sum.js';
 
-/** What a service's requests are divided by. `all`: not divided; the name is empty. */
-export type Dimension = 'all' | 'backend' | 'client' | 'node' | 'route';
+/**
+ * What a service's requests are divided by. `all`: not divided; the name is empty. Its calls aren't among them: they are
+ * in the divisions of links by the called service, and in `backend` by instance.
+ */
+export type Dimension = 'all' | 'backend' | 'client' | 'node' | 'route' | LinkDivision;
+
+export const linkDivisions: readonly LinkDivision[] = ['call', 'connection'];
+
+export function isLinkDivision(by: string | undefined): by is LinkDivision {
+  return by === 'call' || by === 'connection';
+}
 
 /** Requests of one group, as stored. */
 export type CountRow = readonly [

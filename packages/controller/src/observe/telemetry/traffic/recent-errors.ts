@@ -1,15 +1,22 @@
 import { getOrAdd } from '@shoal/common';
 import type { RecentCounts } from '../storage.js';
+import { type Dimension, isLinkDivision } from './period-counts.js';
 import { type RecentSlots, slotMs } from './recent-slots.js';
 
 interface Place {
   readonly node: string;
   readonly service: string;
-  readonly by: 'all' | 'backend';
+  readonly by: Dimension;
+}
+
+/** `listed` divisions are returned, for the services that have rows in a `watched` one. */
+export interface ErrorDivisions {
+  readonly watched: readonly Dimension[];
+  readonly listed: readonly Dimension[];
 }
 
 /**
- * The latest requests of some services on each node, and of their backends, in several periods.
+ * The latest requests of some services on each node, or of their backends or links, in several periods.
  *
  * @param slots - with one table for each node
  * @param knownUntil - the time up to which a node's requests are known
@@ -17,6 +24,7 @@ interface Place {
 export function recentErrors(
   slots: RecentSlots,
   services: ReadonlySet<string>,
+  { watched, listed }: ErrorDivisions,
   periodsMs: readonly number[],
   knownUntil: (node: string) => number,
 ): readonly (readonly RecentCounts[])[] {
@@ -24,11 +32,11 @@ export function recentErrors(
   for (const node of services.size === 0 ? [] : slots.tables) {
     const starts = periodsMs.map((ms) => Math.ceil((knownUntil(node) - ms) / slotMs) * slotMs);
     const own = new Set<string>();
-    slots.each(node, Math.min(...starts), Number.POSITIVE_INFINITY, { by: 'all' }, (_at, service) => {
+    for (const by of watched) slots.each(node, Math.min(...starts), Number.POSITIVE_INFINITY, { by }, (_at, service) => {
       if (services.has(service)) own.add(service);
     });
     for (const service of own) {
-      for (const by of ['all', 'backend'] as const) addCounts(found, slots, { node, service, by }, starts);
+      for (const by of listed) addCounts(found, slots, { node, service, by }, starts);
     }
   }
   return found;
@@ -52,8 +60,9 @@ function addCounts(
   });
   for (const [name, sum] of sums) {
     const backend = by === 'all' ? null : name;
+    const link = isLinkDivision(by) && { link: by };
     sum.forEach((figures, period) => {
-      if (figures.requests > 0) found[period]?.push({ node, service, backend, figures });
+      if (figures.requests > 0) found[period]?.push({ node, service, backend, ...link, figures });
     });
   }
 }

@@ -1,7 +1,7 @@
 import { getOrAdd, type TrafficFigures } from '@shoal/common';
 import type { GroupsOf, RecentTraffic } from '../storage.js';
 import { type Counts, figuresOf } from './counts.js';
-import type { Selection } from './period-counts.js';
+import { isLinkDivision, linkDivisions, type Selection } from './period-counts.js';
 import { type RecentSlots, slotMs } from './recent-slots.js';
 import { RequestSum } from './request-sum.js';
 
@@ -9,6 +9,7 @@ interface Period {
   readonly ms: number;
   /** Default: all services. */
   readonly service?: string | undefined;
+  readonly withLinks?: boolean;
 }
 
 /**
@@ -36,10 +37,11 @@ export function recentSums(
   ms: number,
   knownUntil: (node: string) => number,
   groupsOf: GroupsOf,
+  withLinks = false,
 ): Map<string, TrafficFigures> {
   const groups = new Map<string, Row[]>();
-  for (const row of recentRows(slots, { ms }, knownUntil))
-    for (const name of groupsOf(row.node, row.service, row.backend))
+  for (const row of recentRows(slots, { ms, withLinks }, knownUntil))
+    for (const name of groupsOf(row.node, row.service, row.backend, row.link))
       getOrAdd(groups, name, () => []).push(row);
   const sum = new RequestSum();
   const figures = new Map<string, TrafficFigures>();
@@ -65,16 +67,17 @@ interface Row extends Omit<RecentTraffic, 'figures'> {
 
 function* recentRows(
   slots: RecentSlots,
-  { ms, service }: Period,
+  { ms, service, withLinks }: Period,
   knownUntil: (node: string) => number,
 ): Iterable<Row> {
   for (const node of slots.tables) {
     const until = knownUntil(node);
     const since = Math.ceil((until - ms) / slotMs) * slotMs;
     const seconds = Math.max(1000, until - since) / 1000;
-    for (const by of ['all', 'backend'] as const) {
+    for (const by of ['all', 'backend', ...(withLinks ? linkDivisions : [])] as const) {
+      const link = isLinkDivision(by) && { link: by };
       for (const { service: of, name, counts } of groupsIn(slots, node, since, { by, service }))
-        yield { node, service: of, backend: by === 'all' ? null : name, counts, seconds };
+        yield { node, service: of, backend: by === 'all' ? null : name, ...link, counts, seconds };
     }
   }
 }

@@ -1,5 +1,5 @@
-import { type OperationInput, type Scope, scopeListHas, sha256 } from '@shoal/common';
-import type { CountRow, Selection } from './period-counts.js';
+import { callName, type OperationInput, type Scope, scopeListHas, sha256 } from '@shoal/common';
+import { type CountRow, isLinkDivision, linkDivisions, type Selection } from './period-counts.js';
 import type { ReceivedTraffic } from './traffic-intake.js';
 
 /** The table of a site. Site names can contain any character, but tables are directories. */
@@ -26,7 +26,7 @@ export function clusterTables(
     ([service, , , ...counts]): CountRow => [service, 'node', node, ...counts],
   );
   return [
-    ...['all', 'route', 'backend', 'client'].map(of),
+    ...['all', 'route', 'backend', 'client', ...linkDivisions].map(of),
     { table: 'node', rows: byNode },
     { table: siteTable(site), rows },
   ];
@@ -50,6 +50,14 @@ export function placeOf(
   siteOf: (node: string) => string | undefined,
 ): Place {
   const isAsked = (of: string): boolean => site === undefined || siteOf(of) === site;
+  if (isLinkDivision(by)) {
+    const group: Place['group'] = (caller, called) =>
+      [undefined, caller, called].includes(service) && (node === undefined || isAsked(node))
+        ? callName(caller, called)
+        : undefined;
+    const table = node ?? (site === undefined ? by : siteTable(site));
+    return { archive: node === undefined ? 'cluster' : 'nodes', table, selection: { by }, group };
+  }
   if (node !== undefined) {
     const division = by === 'service' || by === 'node' ? 'all' : by;
     const nameOf = groupName(by === 'node' ? () => node : by);

@@ -111,6 +111,10 @@ export class TrafficArchive {
     return Math.max(0, ...(minutes?.tables ?? []).map((table) => minutes?.storedUpto(table) ?? 0));
   }
 
+  has(table: string): boolean {
+    return [this.slots, ...this.#stored].some(({ tables }) => [...tables].includes(table));
+  }
+
   /** Adds requests. `upto`: number of their sample. */
   add(table: string, upto: number, slot: PeriodRows, now: number): void {
     if (slot[1].length === 0) return;

@@ -12,8 +12,8 @@ import type { DiskIo } from '../segment-writer.js';
 import type { SequenceRanges } from '../sequence-ranges.js';
 import type { GroupsOf, RecentCounts, RecentTraffic, TrafficStorage } from '../storage.js';
 import { LastSamples } from './last-samples.js';
-import type { TakeCounts } from './period-counts.js';
-import { recentErrors } from './recent-errors.js';
+import { isLinkDivision, linkDivisions, type TakeCounts } from './period-counts.js';
+import { type ErrorDivisions, recentErrors } from './recent-errors.js';
 import { keptSlotsMs, slotMs } from './recent-slots.js';
 import { recentSums, recentTraffic } from './recent-traffic.js';
 import { ResentTraffic } from './resent-traffic.js';
@@ -137,7 +137,8 @@ class FileTrafficStorage implements OpenTrafficStorage {
   async query(query: OperationInput<'traffic.query'>, within?: Scope): Promise<TrafficView> {
     const question = resolveTrafficQuery(query, within, this.#options.now());
     const places = placesOf(question, this.#options.siteOf);
-    const whole = places[0]?.whole;
+    // Calls have backends, but are no part of all requests.
+    const whole = query.by === 'backend' && this.#cluster.has('call') ? undefined : places[0]?.whole;
     const { archive, stepMs, read } = this.#reader(places, question);
     return await answerTraffic(question, stepMs, this.knownUntil(question), async (groups, steps) => {
       await read(groups, steps);
@@ -186,9 +187,16 @@ class FileTrafficStorage implements OpenTrafficStorage {
   }
 
   /** The nodes that had such requests in the last minute. */
-  #nodesOf({ service, node, site }: OperationInput<'traffic.query'>, now: number): ReadonlySet<string> {
+  #nodesOf({ by, service, node, site }: OperationInput<'traffic.query'>, now: number): ReadonlySet<string> {
     if (node !== undefined) return new Set([node]);
     const nodes = new Set<string>();
+    if (isLinkDivision(by)) {
+      const { slots } = this.#nodes;
+      for (const name of slots.tables)
+        if (site === undefined || this.#options.siteOf(name) === site)
+          slots.each(name, now - 60_000, now, { by }, () => nodes.add(name));
+      return nodes;
+    }
     const selection = { by: 'node', service } as const;
     this.#cluster.slots.each('node', now - 60_000, now, selection, (_at, _service, name) => {
       if (site === undefined || this.#options.siteOf(name) === site) nodes.add(name);
@@ -208,21 +216,29 @@ class FileTrafficStorage implements OpenTrafficStorage {
     return traffic;
   }
 
-  recentSums(ms: number, groupsOf: GroupsOf): ReadonlyMap<string, TrafficFigures> {
+  recentSums(ms: number, groupsOf: GroupsOf, withLinks?: boolean): ReadonlyMap<string, TrafficFigures> {
     const now = this.#options.now();
-    return recentSums(this.#nodes.slots, ms, (node) => this.#last.knownUntil(node, now), groupsOf);
+    return recentSums(this.#nodes.slots, ms, (node) => this.#last.knownUntil(node, now), groupsOf, withLinks);
   }
 
   recentErrors(periodsMs: readonly number[]): readonly (readonly RecentCounts[])[] {
+    return this.#recentErrors(periodsMs, { watched: ['all', 'call'], listed: ['all', 'backend'] });
+  }
+
+  recentLinkErrors(periodsMs: readonly number[]): readonly (readonly RecentCounts[])[] {
+    return this.#recentErrors(periodsMs, { watched: linkDivisions, listed: linkDivisions });
+  }
+
+  #recentErrors(periodsMs: readonly number[], divisions: ErrorDivisions): readonly (readonly RecentCounts[])[] {
     const now = this.#options.now();
     // What is known of a node may end a little earlier.
     const since = now - 2 * Math.max(...periodsMs);
     const services = new Set<string>();
-    this.#cluster.slots.each('all', since, now + slotMs, { by: 'all' }, (_at, service, _name, { errors }) => {
+    for (const by of divisions.watched) this.#cluster.slots.each(by, since, now + slotMs, { by }, (_at, service, _name, { errors }) => {
       if (errors > 0) services.add(service);
     });
     const knownUntil = (node: string): number => this.#last.knownUntil(node, now);
-    return recentErrors(this.#nodes.slots, services, periodsMs, knownUntil);
+    return recentErrors(this.#nodes.slots, services, divisions, periodsMs, knownUntil);
   }
 
   maintain(): Promise<void> {
@@ -298,10 +314,10 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
   const cluster = await TrafficArchive.open({
     ...shared,
     dir: join(dir, 'cluster'),
-    slots: ['all', 'backend', 'client', 'node', 'route'],
+    slots: ['all', 'backend', 'client', 'node', 'route', ...linkDivisions],
   });
   // Slots of each node with all divisions would need too much memory in large clusters.
-  const nodes = await TrafficArchive.open({ ...shared, dir: join(dir, 'nodes'), slots: ['all', 'backend'] });
+  const nodes = await TrafficArchive.open({ ...shared, dir: join(dir, 'nodes'), slots: ['all', 'backend', ...linkDivisions] });
   Object.assign(archives, { cluster, nodes });
   await intake.replay(Math.max(cluster.storedUpto, nodes.storedUpto));
   const retention = { ageMs, bytes: options.retention.bytes * resentShare };

@@ -27,7 +27,7 @@ export const latencyBounds: readonly number[] = [
 
 const hourMs = 3_600_000;
 
-export type TotalsTable = 'requests' | 'backendRequests' | 'latencies' | 'backendLatencies';
+export type TotalsTable = 'requests' | 'backendRequests' | 'latencies' | 'backendLatencies' | 'calls' | 'callLatencies' | 'connections';
 
 interface Table {
   /** In the order in which `BoundedCounters` replaces them. */
@@ -42,6 +42,9 @@ const tables: Readonly<Record<TotalsTable, Table>> = {
   backendRequests: { labels: ['node', 'backend', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },
   latencies: { labels: ['service'], limits: [500], idleMs: 24 * hourMs },
   backendLatencies: { labels: ['backend', 'service'], limits: [500, 100], idleMs: hourMs },
+  calls: { labels: ['node', 'caller', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },
+  callLatencies: { labels: ['caller', 'service'], limits: [500, 100], idleMs: hourMs },
+  connections: { labels: ['node', 'caller', 'service'], limits: [2000, 2000, 500], idleMs: hourMs },
 };
 
 /** Counters, in the order of `statusClasses` or `latencyBounds`. */
@@ -71,6 +74,9 @@ export class TrafficTotals {
     backendRequests: new BoundedCounters(tables.backendRequests.limits, statusClasses.length),
     latencies: new BoundedCounters(tables.latencies.limits, latencyBounds.length + 1),
     backendLatencies: new BoundedCounters(tables.backendLatencies.limits, latencyBounds.length + 1),
+    calls: new BoundedCounters(tables.calls.limits, statusClasses.length),
+    callLatencies: new BoundedCounters(tables.callLatencies.limits, latencyBounds.length + 1),
+    connections: new BoundedCounters(tables.connections.limits, statusClasses.length),
   };
 
   constructor(options: TrafficTotalsOptions) {
@@ -79,18 +85,23 @@ export class TrafficTotals {
 
   /** Adds the requests of a sample. */
   add(node: string, traffic: StatSample__Output['traffic']): void {
-    const { requests, backendRequests, latencies, backendLatencies } = this.#counters;
+    const { requests, backendRequests, latencies, backendLatencies, calls, callLatencies, connections } = this.#counters;
     const now = this.#options.now();
     for (const slot of traffic) {
       const service = slot.service.slice(0, longestName);
       for (const sent of slot.counts) {
+        const name = sent.name === 'other' ? otherLabel : sent.name.slice(0, longestName);
         if (sent.by === 'all') {
           addStatuses(requests.countsOf([node, service], now), sent);
           addLatencies(latencies.countsOf([service], now), sent);
         } else if (sent.by === 'backend') {
-          const backend = sent.name === 'other' ? otherLabel : sent.name.slice(0, longestName);
-          addStatuses(backendRequests.countsOf([node, backend, service], now), sent);
-          addLatencies(backendLatencies.countsOf([backend, service], now), sent);
+          addStatuses(backendRequests.countsOf([node, name, service], now), sent);
+          addLatencies(backendLatencies.countsOf([name, service], now), sent);
+        } else if (sent.by === 'call') {
+          addStatuses(calls.countsOf([node, service, name], now), sent);
+          addLatencies(callLatencies.countsOf([service, name], now), sent);
+        } else if (sent.by === 'connection') {
+          addStatuses(connections.countsOf([node, service, name], now), sent);
         }
       }
     }

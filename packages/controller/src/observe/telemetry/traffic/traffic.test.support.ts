@@ -23,6 +23,9 @@ export interface TestRequest {
   readonly route?: string;
   readonly backend?: string;
   readonly client?: string;
+  /** It goes through a local proxy to this service, as an HTTP call or a TCP connection. */
+  readonly call?: string;
+  readonly connection?: string;
 }
 
 type Counts = StatSample__Output['traffic'][number]['counts'][number];
@@ -36,7 +39,8 @@ export function sampleOf(
 ): StatSample__Output {
   const groups = new Map<string, { by: string; name: string; requests: TestRequest[] }>();
   for (const request of requests) {
-    for (const by of ['all', 'route', 'backend', 'client'] as const) {
+    for (const by of ['all', 'route', 'backend', 'client', 'call', 'connection'] as const) {
+      if (by === 'all' && (request.call ?? request.connection)) continue;
       const name = by === 'all' ? '' : request[by];
       if (name === undefined) continue;
       const group = groups.get(`${by} ${name}`) ?? { by, name, requests: [] };
