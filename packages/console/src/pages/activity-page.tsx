@@ -84,7 +84,15 @@ export function ActivityPage({ user }: PageProps): JSX.Element {
       ) : (
         hasMap && (
           <TrafficPanel
-            divisions={['all', 'service', 'node', 'backend', 'route', 'client', ...(services?.some(({ hasCalls }) => hasCalls) ? linkDivisions : [])]}
+            divisions={[
+              'all',
+              'service',
+              'node',
+              'backend',
+              'route',
+              'client',
+              ...(services?.some(({ hasCalls }) => hasCalls) ? linkDivisions : []),
+            ]}
             empty={<WithoutRequests services={services ?? []} />}
           />
         )

@@ -110,7 +110,11 @@ function ServiceContent({ service }: { service: ServiceView }): JSX.Element {
       {hasTraffic || hasCalls ? (
         <TrafficPanel
           service={name}
-          divisions={hasTraffic ? ['all', 'node', 'backend', 'route', 'client', ...(hasCalls ? linkDivisions : [])] : linkDivisions}
+          divisions={
+            hasTraffic
+              ? ['all', 'node', 'backend', 'route', 'client', ...(hasCalls ? linkDivisions : [])]
+              : linkDivisions
+          }
           empty={<p>Charts appear with the first request.</p>}
         />
       ) : (

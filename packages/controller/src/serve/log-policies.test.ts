@@ -48,6 +48,21 @@ t.test('the setting "logs" of a service', async (t) => {
     }
   });
 
+  await t.test("the log of a caller's proxy is one of its sources", async (t) => {
+    const logs = { sample: {}, otlp: { url, sources: ['calls'] } };
+    const mistakesWith = (environment: object): Promise<unknown[]> => {
+      const params = { package: 'jobs', command: ['/bin/true'], environment };
+      const jobs = { blueprint: 'app', nodes: ['a'], logs, params };
+      const services = { web: { blueprint: 'nginx', nodes: ['a'] }, jobs };
+      return plan(JSON.stringify({ cluster: 'shoal', services })).then(
+        () => [],
+        ({ problems }: ShoalError) => problems.map(({ path }) => path),
+      );
+    };
+    t.same(await mistakesWith({}), ['/services/jobs/logs/otlp/sources/0']);
+    t.same(await mistakesWith({ WEB: { address: 'web', via: 'proxy' } }), []);
+  });
+
   await t.test('it adds one key to the manifest, and its secret counts as used', async (t) => {
     await roll();
     const [plain] = nodes.definitions('a');

@@ -5,6 +5,7 @@ import { createCluster } from '../../cluster/cluster.js';
 import { makeKrakendPackages, offerKrakend } from '../../cluster/krakend.js';
 import { describeLoad, type LoadReport, startLabLoad } from '../../cluster/load.js';
 import type { Host } from '../../machine/host.js';
+import { checkCountedCalls } from './counted-calls.js';
 
 // Load balancer, gateway, API and second API, once with KrakenD and once with nginx, each under 50 requests/s.
 
@@ -108,7 +109,7 @@ async function losesNothing(t: Test, hosts: Host[], work: () => Promise<unknown>
 }
 
 /** The API's proxy takes turns over the requests of both gateways, so its shares only add up for both. */
-async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise<void> {
+async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise<LoadReport[]> {
   const reports = await losesNothing(t, [a], () => delay(5000));
   const check = (some: LoadReport[], hop: number, nodes: string[]): void => {
     const all = some
@@ -120,6 +121,7 @@ async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise
   };
   for (const report of reports) check([report], 0, apis);
   check(reports, 1, stocks);
+  return reports;
 }
 
 async function survivesPowerCut(t: Test): Promise<void> {
@@ -138,9 +140,17 @@ async function survivesPowerCut(t: Test): Promise<void> {
   }
 }
 
+let firstLoads: LoadReport[] = [];
+
 t.test('calls are spread evenly', { bail: true }, async (t) => {
   await apply({});
-  await hasEvenShares(t, ['a', 'b'], ['a', 'b']);
+  firstLoads = await hasEvenShares(t, ['a', 'b'], ['a', 'b']);
+});
+
+t.test('they are counted on their links, and each request once', async (t) => {
+  const [krakend = 0, nginx = 0] = firstLoads.map(({ requests }) => requests);
+  const sent = { 'krakend>api': krakend, 'nginx>api': nginx, 'api>stock': krakend + nginx };
+  await checkCountedCalls(t, cluster, sent, krakend + nginx);
 });
 
 t.test('releases fail no request', async (t) => {

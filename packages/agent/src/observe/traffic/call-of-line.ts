@@ -13,6 +13,7 @@ export function callOfLine(line: string, fields: TrafficFields, readAt: number):
   if (line.includes(`"${fields.status}":`)) return requestOfLine('json', line, fields, readAt);
   const [service, ended, ...times] = connectionReader.read(line) ?? [];
   if (typeof service !== 'string' || typeof ended !== 'string') return undefined;
-  const status = /^[^Cc][CQ]/.test(ended) ? 502 : 200;
+  // HAProxy, not the client, ended it before the phase of data.
+  const status = /^[^Cc][RQC]/.test(ended) ? 502 : 200;
   return { at: timeOfMembers(times), status, isRefused: false, service, isConnection: true };
 }

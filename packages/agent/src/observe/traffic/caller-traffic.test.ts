@@ -71,7 +71,7 @@ t.test('a call is no request of its caller', async (t) => {
 
 t.test('TCP connections are no requests, and fail only if they reach no instance', async (t) => {
   const { write, ask, rows } = caller();
-  for (const ended of ['--', 'SD', 'cD', 'CC', 'SC', 'sC'])
+  for (const ended of ['--', 'SD', 'cD', 'CC', 'PR', 'sC'])
     write(connection('cache', '10.0.0.1:6379', ended));
   for (const line of ['', 'Proxy stopped', '{"ended":"--"}', '{"status":"200"}']) write(line);
   t.same(rows(), [['shop', 'connection', 'cache', 6, 2]]);

@@ -31,7 +31,16 @@ interface ShownTraffic extends TrafficView {
   readonly connections?: readonly TrafficGroup[];
 }
 
-const groupings: readonly TrafficGrouping[] = ['service', 'node', 'backend', 'route', 'client', 'call', 'connection', 'all'];
+const groupings: readonly TrafficGrouping[] = [
+  'service',
+  'node',
+  'backend',
+  'route',
+  'client',
+  'call',
+  'connection',
+  'all',
+];
 /** Time between two views with `--watch`, ms, and the period that they show by default. */
 const watchMs = 1000;
 const watchedPeriod = '1m';
@@ -58,11 +67,18 @@ async function ask(client: ControllerClient, flags: TrafficFlags): Promise<Shown
   if (view.groups.every(({ total }) => total.requests === 0) && flags.service !== undefined)
     await client.call('service.get', { name: flags.service });
   if (flags.by !== undefined || flags.entryOnly) return view;
-  const [calls, connections] = await Promise.all([links(client, flags, 'call'), links(client, flags, 'connection')]);
+  const [calls, connections] = await Promise.all([
+    links(client, flags, 'call'),
+    links(client, flags, 'connection'),
+  ]);
   return { ...view, ...(calls.length > 0 && { calls }), ...(connections.length > 0 && { connections }) };
 }
 
-async function links(client: ControllerClient, flags: TrafficFlags, by: TrafficGrouping): Promise<readonly TrafficGroup[]> {
+async function links(
+  client: ControllerClient,
+  flags: TrafficFlags,
+  by: TrafficGrouping,
+): Promise<readonly TrafficGroup[]> {
   try {
     return (await client.call('traffic.query', inputOf({ ...flags, by }))).groups;
   } catch (error) {
@@ -99,7 +115,12 @@ export function addTrafficCommand(program: Command): void {
   program
     .command('traffic')
     .description('Show requests, status classes, errors and latency, from access logs and local proxies')
-    .addOption(new Option('--by <what>', 'Group the requests by this. By default, services are followed by their calls and TCP connections').choices(groupings))
+    .addOption(
+      new Option(
+        '--by <what>',
+        'Group the requests by this. By default, services are followed by their calls and TCP connections',
+      ).choices(groupings),
+    )
     .option(
       '--entry-only',
       'Count a request only at the first service that it reaches, such as a load balancer, and not again at the backend (implied by --by all)',

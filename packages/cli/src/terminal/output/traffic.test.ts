@@ -37,6 +37,15 @@ t.test('text from log files cannot control the terminal', async (t) => {
   t.match(table, /\/\\x1b\[2J +600 +\? +10 +\? +\? +10% +12 ms +1\.23 s +-\n$/);
 });
 
+t.test('links have a caller and a service, and connections no status or latency', async (t) => {
+  const link = { name: 'shop>api', caller: 'shop', service: 'api', total: figures, points: [] };
+  t.match(trafficTable([link], 'call', paint), /^CALLER +SERVICE +CALLS .* P99\nshop +api +600 .* 12 ms/);
+  t.match(
+    trafficTable([link], 'connection', paint),
+    /^CALLER +SERVICE +CONNECTIONS +NOW\/S +AVERAGE\/S +ERRORS\nshop +api +600 +\? +10 +10%\n$/,
+  );
+});
+
 t.test('the current rate is shown beside the average, whose period is named', async (t) => {
   const group = { name: 'web', total: figures, points: [], currentPerSecond: 5000 };
   t.match(trafficTable([group], 'service', paint), /\nweb +600 +5000 +10 /);

@@ -47,7 +47,15 @@ export interface TrafficPoint extends TrafficFigures {
  * What traffic is divided by. `all`: not divided. `call`, `connection`: the HTTP calls or TCP connections through local
  * proxies, by link. A connection counts as a request without a latency, and as an error if it reached no instance.
  */
-export type TrafficGrouping = 'all' | 'backend' | 'client' | 'node' | 'route' | 'service' | 'call' | 'connection';
+export type TrafficGrouping =
+  | 'all'
+  | 'backend'
+  | 'client'
+  | 'node'
+  | 'route'
+  | 'service'
+  | 'call'
+  | 'connection';
 
 /** The traffic of one service, node, backend, route, network of clients or link. */
 export interface TrafficGroup {

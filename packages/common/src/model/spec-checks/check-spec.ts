@@ -122,7 +122,13 @@ export function checkSpec(
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
     checkSecrets(service, ['services', name], context, report);
     const sources = service.logs === undefined ? [] : logSourcesOf(name, spec, blueprints);
-    checkLogs(service, { name: blueprint.name, logs: sources }, ['services', name, 'logs'], hasController, report);
+    checkLogs(
+      service,
+      { name: blueprint.name, logs: sources },
+      ['services', name, 'logs'],
+      hasController,
+      report,
+    );
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
       ...taskMistakes(service, blueprint, spec),

@@ -131,7 +131,12 @@ function mergeEdges(edges: readonly TopologyEdge[], cardIds: ReadonlyMap<string,
     const connections = same.flatMap((one) => one.connections ?? []);
     const edge = same.find(({ kind }) => kind === 'http') ?? same[0];
     const isPartial = (measured.length || connections.length) < same.length;
-    return { ...edge, isPartial, ...(measured.length > 0 && { traffic: addTraffic(measured) }), ...(connections.length > 0 && { connections: addTraffic(connections) }) };
+    return {
+      ...edge,
+      isPartial,
+      ...(measured.length > 0 && { traffic: addTraffic(measured) }),
+      ...(connections.length > 0 && { connections: addTraffic(connections) }),
+    };
   });
 }
 

@@ -31,7 +31,11 @@ export function MapLink({ link, curve, leadsToCause, isPointedAt }: MapLinkProps
       </svg>
       {(traffic !== undefined || kind === 'auth') && (
         <div class="map-label" style={{ left: `${curve.label.x}px`, top: `${curve.label.y}px` }}>
-          {traffic === undefined ? 'login' : <LinkFigures traffic={traffic} isPartial={isPartial} isTcp={!link.traffic} />}
+          {traffic === undefined ? (
+            'login'
+          ) : (
+            <LinkFigures traffic={traffic} isPartial={isPartial} isTcp={!link.traffic} />
+          )}
         </div>
       )}
     </div>

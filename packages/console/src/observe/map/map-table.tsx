@@ -116,7 +116,11 @@ function Links({ edges, nameOf }: LinksProps): JSX.Element {
       {edges.slice(0, linksPerCell).map((edge) => (
         <div key={`${edge.from} ${edge.to} ${edge.kind}`}>
           {visibleText(nameOf(edge))}{' '}
-          <span class="hint">{edge.traffic !== undefined && <LinkFigures traffic={edge.traffic} />}{edge.traffic && edge.connections && ', '}{edge.connections !== undefined && <LinkFigures traffic={edge.connections} isTcp />}</span>
+          <span class="hint">
+            {edge.traffic !== undefined && <LinkFigures traffic={edge.traffic} />}
+            {edge.traffic && edge.connections && ', '}
+            {edge.connections !== undefined && <LinkFigures traffic={edge.connections} isTcp />}
+          </span>
         </div>
       ))}
       {edges.length > linksPerCell && (

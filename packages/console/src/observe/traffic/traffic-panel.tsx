@@ -71,7 +71,9 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
       {data !== undefined && data.view.missing === undefined && !hasRequests && (
         <div class="empty">
           <p>
-            <strong>No {isLink ? `${by}s` : 'requests'} in the last {periods[period].name}.</strong>
+            <strong>
+              No {isLink ? `${by}s` : 'requests'} in the last {periods[period].name}.
+            </strong>
           </p>
           {!isLink && empty}
         </div>
@@ -84,7 +86,10 @@ export function TrafficPanel({ service, divisions, empty }: TrafficPanelProps): 
         </p>
       )}
       {by === 'connection' && (
-        <p class="hint">A TCP connection through a local proxy counts when it ends, and as an error if it reached no instance.</p>
+        <p class="hint">
+          A TCP connection through a local proxy counts when it ends, and as an error if it reached no
+          instance.
+        </p>
       )}
     </Section>
   );

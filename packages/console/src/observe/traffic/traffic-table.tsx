@@ -48,21 +48,23 @@ export function trafficColumns<Row>(
     },
   });
   const perSecond: Column<Row> = {
-      heading: 'Requests',
-      title: 'Requests per second in the last minute',
-      ...rate,
-      kind: 'number',
-      cell: (row) => {
-        const found = figures(row);
-        return found === null ? none : formatRate(found.perSecond);
-      },
-    };
+    heading: 'Requests',
+    title: 'Requests per second in the last minute',
+    ...rate,
+    kind: 'number',
+    cell: (row) => {
+      const found = figures(row);
+      return found === null ? none : formatRate(found.perSecond);
+    },
+  };
   const errors: Column<Row> = {
-      heading: 'Errors',
-      title: isTcp ? 'Share of connections that reached no instance' : 'Share of requests that were answered with 5xx, or not at all',
-      kind: 'number',
-      cell: (row) => <ErrorRate figures={figures(row)} now={now?.(row)} />,
-    };
+    heading: 'Errors',
+    title: isTcp
+      ? 'Share of connections that reached no instance'
+      : 'Share of requests that were answered with 5xx, or not at all',
+    kind: 'number',
+    cell: (row) => <ErrorRate figures={figures(row)} now={now?.(row)} />,
+  };
   if (isTcp) return [perSecond, errors];
   return [
     perSecond,
@@ -150,7 +152,8 @@ export function TrafficTable({ by, view, colors, only, onOnly }: TrafficTablePro
           )}
           {caller !== undefined && service !== undefined ? (
             <span>
-              <Link to={servicePath(caller)}>{caller}</Link> → <Link to={servicePath(service)}>{service}</Link>
+              <Link to={servicePath(caller)}>{caller}</Link> →{' '}
+              <Link to={servicePath(service)}>{service}</Link>
             </span>
           ) : service === undefined || node === undefined ? (
             <GroupName by={by} name={name} />

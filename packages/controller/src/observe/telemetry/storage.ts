@@ -141,7 +141,12 @@ export interface RecentTraffic extends RecentCounts {
 }
 
 /** The groups in which these requests count. The arguments are those of `RecentCounts`. */
-export type GroupsOf = (node: string, service: string, backend: string | null, link?: LinkDivision) => readonly string[];
+export type GroupsOf = (
+  node: string,
+  service: string,
+  backend: string | null,
+  link?: LinkDivision,
+) => readonly string[];
 
 /** Traffic of all nodes over time. `StatStorage` passes on what nodes send. */
 export interface TrafficStorage {

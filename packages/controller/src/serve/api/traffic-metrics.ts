@@ -29,7 +29,11 @@ export function addTrafficMetrics(registry: Registry, totals: Pick<TrafficTotals
     'backendLatencies',
   );
   addCounter('shoal_traffic_calls_total', 'HTTP calls through local proxies, by status class.', 'calls');
-  addHistogram('shoal_traffic_call_seconds', 'Duration of HTTP calls through local proxies.', 'callLatencies');
+  addHistogram(
+    'shoal_traffic_call_seconds',
+    'Duration of HTTP calls through local proxies.',
+    'callLatencies',
+  );
   const help = 'TCP connections through local proxies that have ended, by whether they reached an instance.';
   addFamily(registry, { name: 'shoal_traffic_connections_total', help, type: 'counter' }, () =>
     totals.read('connections').flatMap(resultSeries),

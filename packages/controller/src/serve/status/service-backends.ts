@@ -82,7 +82,10 @@ export function backendsOf(sources: BackendSources): FoundBackend[] {
   const views = new Map(nodes.map((view) => [view.name, view]));
   const calls = callsByCaller(spec, blueprints);
   const targets = new Map(
-    Object.entries(spec.services).map(([name, service]) => [name, [...targetsOf(service, blueprints), ...(calls.get(name) ?? [])]]),
+    Object.entries(spec.services).map(([name, service]) => [
+      name,
+      [...targetsOf(service, blueprints), ...(calls.get(name) ?? [])],
+    ]),
   );
   return [...found].map(([key, { balancer, node: balancerNode, address }]) => {
     const of = figures.get(key) ?? noRequests;
@@ -142,8 +145,13 @@ const knownTargets = new WeakMap<ServiceSpec, { readonly blueprint: object; read
 const knownCalls = new WeakMap<Spec['services'], ReadonlyMap<string, readonly Call[]>>();
 
 /** It is computed once for each spec. */
-export function callsByCaller(spec: Pick<Spec, 'services'>, blueprints: BlueprintSet): ReadonlyMap<string, readonly Call[]> {
-  return getOrAdd(knownCalls, spec.services, () => groupBy(callsOf(spec, blueprints), ({ caller }) => caller));
+export function callsByCaller(
+  spec: Pick<Spec, 'services'>,
+  blueprints: BlueprintSet,
+): ReadonlyMap<string, readonly Call[]> {
+  return getOrAdd(knownCalls, spec.services, () =>
+    groupBy(callsOf(spec, blueprints), ({ caller }) => caller),
+  );
 }
 
 function targetsOf(service: ServiceSpec, blueprints: BlueprintSet): Target[] {

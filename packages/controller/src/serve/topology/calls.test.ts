@@ -92,14 +92,17 @@ test('links can be selected by either service, and by the place of the caller', 
   t.match(groups, [{ service: 'stock', node: 'n5', total: { requests: 60 } }]);
 });
 
-test("a link is in the scope of its caller", async (cluster, t) => {
+test('a link is in the scope of its caller', async (cluster, t) => {
   await passRequests(cluster);
   const scope = { services: ['api', 'stock'] };
   t.same(await linksOf(cluster, 'call', { service: 'api' }, scope), ['api > stock 60']);
   t.same(await linksOf(cluster, 'connection', {}, scope), []);
   t.same(await linksOf(cluster, 'call', {}, { services: ['stock'] }), []);
   const { edges } = await cluster.topology.view(cluster.scope(scope));
-  t.same(edges.map(({ to, traffic }) => [to, traffic?.requests]), [['service:stock', 60]]);
+  t.same(
+    edges.map(({ to, traffic }) => [to, traffic?.requests]),
+    [['service:stock', 60]],
+  );
 });
 
 test('totals count a request once, whoever calls', async (cluster, t) => {
@@ -111,7 +114,10 @@ test('totals count a request once, whoever calls', async (cluster, t) => {
   await cluster.log('jobs', 'n6', 2, { call: 'lb', backend: '10.0.0.1:80' });
   t.equal(await totalOf(cluster), 100, 'a few calls do not hide the load balancer');
   const { groups } = await cluster.topology.traffic({});
-  t.same(groups.map(({ name }) => name), ['api', 'lb']);
+  t.same(
+    groups.map(({ name }) => name),
+    ['api', 'lb'],
+  );
   await cluster.log('api', 'n3', 20_000);
   t.equal(await totalOf(cluster), 25_350, 'nor a service that clients use directly');
 });
@@ -130,7 +136,9 @@ test("a link's errors are found among the good calls of another caller", async (
   await cluster.log('shop', 'n2', 1, { ...toApi(3), failed: true });
   await cluster.log('jobs', 'n6', 30, { ...toApi(3), failed: true });
   const { faults } = await cluster.topology.view();
-  t.match(faults, [{ notice: { text: /api answers with errors on n3.*100 ?% of the calls from jobs fail/ } }]);
+  t.match(faults, [
+    { notice: { text: /api answers with errors on n3.*100 ?% of the calls from jobs fail/ } },
+  ]);
 });
 
 test('calls and connections that reach no instance blame the called service', async (cluster, t) => {
@@ -163,7 +171,10 @@ test("a called service has its callers' figures for each instance", async (clust
     backends
       .filter(({ services }) => services.includes('api'))
       .map(({ balancer, node, traffic }) => [balancer, node, traffic.requests]),
-    [['shop', 'n3', 100], ['shop', 'n4', 100]],
+    [
+      ['shop', 'n3', 100],
+      ['shop', 'n4', 100],
+    ],
   );
 });
 
@@ -172,13 +183,28 @@ const pair = `
   b: ${app('n2', 8080, `A: ${via('a')}`)}
 `;
 
-for (const [bad, badHost, other, otherHost] of [['a', 1, 'b', 2], ['b', 2, 'a', 1]] as const) {
-  test(`of two services that call each other, ${bad} is blamed if more of its calls fail`, async (cluster, t) => {
-    await cluster.log(other, `n${otherHost}`, 30, { call: bad, backend: `10.0.0.${badHost}:8080`, failed: true });
-    for (const failed of [true, false])
-      await cluster.log(bad, `n${badHost}`, 30, { call: other, backend: `10.0.0.${otherHost}:8080`, failed });
-    const { faults } = await cluster.topology.view();
-    t.match(faults, [{ vertices: [`service:${bad}`], affected: [`service:${other}`] }]);
-    t.equal(faults.length, 1);
-  }, pair);
+for (const [bad, badHost, other, otherHost] of [
+  ['a', 1, 'b', 2],
+  ['b', 2, 'a', 1],
+] as const) {
+  test(
+    `of two services that call each other, ${bad} is blamed if more of its calls fail`,
+    async (cluster, t) => {
+      await cluster.log(other, `n${otherHost}`, 30, {
+        call: bad,
+        backend: `10.0.0.${badHost}:8080`,
+        failed: true,
+      });
+      for (const failed of [true, false])
+        await cluster.log(bad, `n${badHost}`, 30, {
+          call: other,
+          backend: `10.0.0.${otherHost}:8080`,
+          failed,
+        });
+      const { faults } = await cluster.topology.view();
+      t.match(faults, [{ vertices: [`service:${bad}`], affected: [`service:${other}`] }]);
+      t.equal(faults.length, 1);
+    },
+    pair,
+  );
 }

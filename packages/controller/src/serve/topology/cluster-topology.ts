@@ -82,8 +82,11 @@ export class ClusterTopology {
   async #view(scope: ResolvedScope | undefined): Promise<TopologyView> {
     const snapshot = await this.#snapshot(scope);
     const traffic = linkTraffic(snapshot.graph, (groupsOf) =>
-      this.#deps.traffic.recentSums(minuteMs, (node, service, ...rest) =>
-        (scope?.has(node, service) ?? true) ? groupsOf(node, service, ...rest) : [], true,
+      this.#deps.traffic.recentSums(
+        minuteMs,
+        (node, service, ...rest) =>
+          (scope?.has(node, service) ?? true) ? groupsOf(node, service, ...rest) : [],
+        true,
       ),
     );
     return topologyView(this.#analyze(snapshot, scope), traffic);
@@ -118,9 +121,10 @@ export class ClusterTopology {
     scope?: ResolvedScope,
   ): Promise<TrafficView> {
     scope?.check(input);
-    const within = entryOnly && !isLinkDivision(input.by)
-      ? { ...scope?.scope, services: await this.#entries(input, scope) }
-      : scope?.scope;
+    const within =
+      entryOnly && !isLinkDivision(input.by)
+        ? { ...scope?.scope, services: await this.#entries(input, scope) }
+        : scope?.scope;
     const view = await withCurrentRates(input, (query) => this.#deps.traffic.query(query, within));
     if (isLinkDivision(input.by))
       return { ...view, groups: view.groups.map((group) => ({ ...group, ...linkOfCallName(group.name) })) };
@@ -141,14 +145,16 @@ export class ClusterTopology {
     scope: ResolvedScope | undefined,
   ): Promise<string[]> {
     const { traffic, nodes } = this.#deps;
-    const query = (by: 'service' | 'call') => traffic.query({ ...input, by, points: 6, limit: mostGroups }, scope?.scope);
+    const query = (by: 'service' | 'call') =>
+      traffic.query({ ...input, by, points: 6, limit: mostGroups }, scope?.scope);
     const requests = await query('service');
     const { groups } = requests;
     const graph = new Graph(wiringOf(await this.#content()), nodes.views());
     // Only the traffic shows where an adopted proxy sends its requests.
     traffic.recentSums(minuteMs, (node, service, backend) => {
       const sender = graph.services.get(service);
-      if (sender?.wiring.pools.every(({ isCall }) => isCall) && backend !== null) graph.observe(sender, node, backend);
+      if (sender?.wiring.pools.every(({ isCall }) => isCall) && backend !== null)
+        graph.observe(sender, node, backend);
       return [];
     });
     const busy = [

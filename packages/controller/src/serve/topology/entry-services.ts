@@ -26,7 +26,9 @@ export function entryServices({ services }: Graph, busy: readonly string[]): str
 /** A load balancer doesn't see the requests in a TCP connection. */
 function proxiedBy(vertex: Vertex): Vertex[] {
   return [...vertex.edges].flatMap(([target, kind]) =>
-    (kind === 'http' && !isCalled(vertex, target)) || (kind === 'auth' && vertex.kind === 'balancer') ? target : [],
+    (kind === 'http' && !isCalled(vertex, target)) || (kind === 'auth' && vertex.kind === 'balancer')
+      ? target
+      : [],
   );
 }
 

@@ -209,12 +209,17 @@ function markFailing(counts: ReadonlyMap<Instance, RequestCounts>, limits: Snaps
  * A link can fail although no instance has a symptom: its calls reach none, or those of other callers dilute its errors.
  * If the called service runs nowhere, the caller gets the symptom, and the diagnosis finds that cause.
  */
-function markFailingLinks(instances: Instances, find: Finder, { graph, errors, linkErrors, limits }: Snapshot): void {
+function markFailingLinks(
+  instances: Instances,
+  find: Finder,
+  { graph, errors, linkErrors, limits }: Snapshot,
+): void {
   for (const { caller, service, by, count, nodes } of failingLinks(linkErrors, limits)) {
     const vertex = graph.services.get(service);
     const all = [...((vertex && instances.get(vertex))?.values() ?? [])];
     const callers = nodes.flatMap((node) => find({ node, service: caller, backend: null })?.[1] ?? []);
-    if (!vertex || !instances.has(vertex) || callers.length === 0 || all.some(({ symptom }) => symptom)) continue;
+    if (!vertex || !instances.has(vertex) || callers.length === 0 || all.some(({ symptom }) => symptom))
+      continue;
     const reason = `${percent(count.errors / count.requests)} of the ${by}s from ${caller} fail`;
     const serving = all.filter(({ state }) => state === 'serving');
     const failed = (errors.at(-1) ?? [])

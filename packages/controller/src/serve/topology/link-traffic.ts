@@ -105,7 +105,9 @@ function callFigures(
   connections: TrafficFigures | undefined,
 ): ReturnType<LinkTraffic['ofEdge']> {
   if (traffic !== undefined) return { kind: 'http', traffic, ...(connections && { connections }) };
-  return connections || kind === 'tcp' ? { kind: 'tcp', connections: connections ?? noRequests } : { traffic: noRequests };
+  return connections || kind === 'tcp'
+    ? { kind: 'tcp', connections: connections ?? noRequests }
+    : { traffic: noRequests };
 }
 
 function edgeKey(from: Vertex, to: Vertex): string {

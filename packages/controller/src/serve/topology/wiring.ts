@@ -84,7 +84,9 @@ function wire(name: string, spec: ServiceSpec, pools: readonly Pool[], content: 
     ...routed.filter(({ kind }) => kind === 'http'),
     ...routed,
     ...(routing.length > 0 ? [] : backends.map(({ service }) => linkTo(service, 'http'))),
-    ...references.filter(({ path, via }) => isUpstream(path) || (via && path.at(-1) === 'service')).map((one) => linkTo(one.name, 'http')),
+    ...references
+      .filter(({ path, via }) => isUpstream(path) || (via && path.at(-1) === 'service'))
+      .map((one) => linkTo(one.name, 'http')),
     ...(routing.length > 0 ? [] : layers.flatMap((params) => mentionedLinks(params, []))),
     ...references.map((one) => linkTo(one.name, 'needs')),
     ...(spec.needs ?? []).map((service) => linkTo(service, 'needs')),

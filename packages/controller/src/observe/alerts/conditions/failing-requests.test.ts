@@ -102,11 +102,15 @@ t.test('a link that fails is named, also if its caller has no access log', async
     [{ node: 'web2', service: 'web', backend, link: by, figures: { requests: 100, errors } }],
   ];
   const found = (links: ReturnType<typeof link>, own: RecentTraffic[] = []) =>
-    failingRequests({ traffic: [own], links, nodes }, limits, () => false).map((one) => `${one.text} [${one.nodes}]`);
+    failingRequests({ traffic: [own], links, nodes }, limits, () => false).map(
+      (one) => `${one.text} [${one.nodes}]`,
+    );
   t.same(found(link('api', 'call', 5)), []);
   t.same(found(link('api', 'call', 40)), ['Service web: 40 % of calls to api fail [web2]']);
   t.same(found(link('cache', 'connection', 100)), ['Service web: 100 % of connections to cache fail [web2]']);
-  t.same(found(link('api', 'call', 40), [traffic('web2 web', 100, 40)]), ['Service web: 40 % of calls to api fail [web2]']);
+  t.same(found(link('api', 'call', 40), [traffic('web2 web', 100, 40)]), [
+    'Service web: 40 % of calls to api fail [web2]',
+  ]);
   t.same(
     found(link('api', 'call', 10), [traffic('web2 web', 100, 90)]),
     ['Service web: 90 % of requests fail on node web2 [web2]'],

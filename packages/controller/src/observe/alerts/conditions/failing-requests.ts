@@ -98,7 +98,12 @@ function judgeService(
  * narrowest cause that explains most of the errors is named. `isActive`: whether there is an alert about the service.
  */
 export function failingRequests(
-  { traffic, links = [], nodes, backendServices }: Pick<Facts, 'backendServices' | 'links' | 'traffic' | 'nodes'>,
+  {
+    traffic,
+    links = [],
+    nodes,
+    backendServices,
+  }: Pick<Facts, 'backendServices' | 'links' | 'traffic' | 'nodes'>,
   limits: Limits,
   isActive: (service: string) => boolean,
 ): readonly MeasuredCondition[] {

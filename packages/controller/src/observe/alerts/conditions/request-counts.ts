@@ -89,7 +89,9 @@ export function failingLinks(
       const rows = failed.get(key) ?? [];
       const [{ service: caller = '', backend: service, link: by } = {}] = rows;
       const count = failingCount(counts, limits);
-      return count && service && by ? { caller, service, by, count, nodes: rows.map(({ node }) => node).sort() } : [];
+      return count && service && by
+        ? { caller, service, by, count, nodes: rows.map(({ node }) => node).sort() }
+        : [];
     })
     .sort((a, b) => b.count.errors - a.count.errors);
 }

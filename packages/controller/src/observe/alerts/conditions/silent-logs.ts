@@ -46,7 +46,9 @@ type Round = Pick<Facts, 'now' | 'samples'> & Balancing & { readonly traffic: re
 /** The quiet logs after another round. `minRequests`: load balancers must have got this many answers. */
 export function trackLogs(before: readonly QuietLog[], round: Round, minRequests: number): QuietLog[] {
   const known = new Map(before.map((log) => [`${log.node} ${log.service}`, log]));
-  const logged = new Set(round.traffic.filter(({ backend }) => backend === null).map(({ node, service }) => `${node} ${service}`));
+  const logged = new Set(
+    round.traffic.filter(({ backend }) => backend === null).map(({ node, service }) => `${node} ${service}`),
+  );
   const passed = new Map<string, number>();
   for (const { node, services, traffic } of round.backends) {
     const key = `${node} ${services[0]}`;

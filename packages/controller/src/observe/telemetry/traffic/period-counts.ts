@@ -1,5 +1,5 @@
-import type { LinkDivision } from '../storage.js';
 import { getOrAdd } from '@shoal/common';
+import type { LinkDivision } from '../storage.js';
 import { type Counts, type ReadCounts, Tally } from './counts.js';
 import { mergedLatencies } from './latency-sum.js';
 

@@ -32,9 +32,10 @@ export function recentErrors(
   for (const node of services.size === 0 ? [] : slots.tables) {
     const starts = periodsMs.map((ms) => Math.ceil((knownUntil(node) - ms) / slotMs) * slotMs);
     const own = new Set<string>();
-    for (const by of watched) slots.each(node, Math.min(...starts), Number.POSITIVE_INFINITY, { by }, (_at, service) => {
-      if (services.has(service)) own.add(service);
-    });
+    for (const by of watched)
+      slots.each(node, Math.min(...starts), Number.POSITIVE_INFINITY, { by }, (_at, service) => {
+        if (services.has(service)) own.add(service);
+      });
     for (const service of own) {
       for (const by of listed) addCounts(found, slots, { node, service, by }, starts);
     }

@@ -229,14 +229,18 @@ class FileTrafficStorage implements OpenTrafficStorage {
     return this.#recentErrors(periodsMs, { watched: linkDivisions, listed: linkDivisions });
   }
 
-  #recentErrors(periodsMs: readonly number[], divisions: ErrorDivisions): readonly (readonly RecentCounts[])[] {
+  #recentErrors(
+    periodsMs: readonly number[],
+    divisions: ErrorDivisions,
+  ): readonly (readonly RecentCounts[])[] {
     const now = this.#options.now();
     // What is known of a node may end a little earlier.
     const since = now - 2 * Math.max(...periodsMs);
     const services = new Set<string>();
-    for (const by of divisions.watched) this.#cluster.slots.each(by, since, now + slotMs, { by }, (_at, service, _name, { errors }) => {
-      if (errors > 0) services.add(service);
-    });
+    for (const by of divisions.watched)
+      this.#cluster.slots.each(by, since, now + slotMs, { by }, (_at, service, _name, { errors }) => {
+        if (errors > 0) services.add(service);
+      });
     const knownUntil = (node: string): number => this.#last.knownUntil(node, now);
     return recentErrors(this.#nodes.slots, services, divisions, periodsMs, knownUntil);
   }
@@ -317,7 +321,11 @@ export async function openTrafficStorage(options: TrafficStorageOptions): Promis
     slots: ['all', 'backend', 'client', 'node', 'route', ...linkDivisions],
   });
   // Slots of each node with all divisions would need too much memory in large clusters.
-  const nodes = await TrafficArchive.open({ ...shared, dir: join(dir, 'nodes'), slots: ['all', 'backend', ...linkDivisions] });
+  const nodes = await TrafficArchive.open({
+    ...shared,
+    dir: join(dir, 'nodes'),
+    slots: ['all', 'backend', ...linkDivisions],
+  });
   Object.assign(archives, { cluster, nodes });
   await intake.replay(Math.max(cluster.storedUpto, nodes.storedUpto));
   const retention = { ageMs, bytes: options.retention.bytes * resentShare };

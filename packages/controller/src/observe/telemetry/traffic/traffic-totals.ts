@@ -27,7 +27,14 @@ export const latencyBounds: readonly number[] = [
 
 const hourMs = 3_600_000;
 
-export type TotalsTable = 'requests' | 'backendRequests' | 'latencies' | 'backendLatencies' | 'calls' | 'callLatencies' | 'connections';
+export type TotalsTable =
+  | 'requests'
+  | 'backendRequests'
+  | 'latencies'
+  | 'backendLatencies'
+  | 'calls'
+  | 'callLatencies'
+  | 'connections';
 
 interface Table {
   /** In the order in which `BoundedCounters` replaces them. */
@@ -85,7 +92,8 @@ export class TrafficTotals {
 
   /** Adds the requests of a sample. */
   add(node: string, traffic: StatSample__Output['traffic']): void {
-    const { requests, backendRequests, latencies, backendLatencies, calls, callLatencies, connections } = this.#counters;
+    const { requests, backendRequests, latencies, backendLatencies, calls, callLatencies, connections } =
+      this.#counters;
     const now = this.#options.now();
     for (const slot of traffic) {
       const service = slot.service.slice(0, longestName);

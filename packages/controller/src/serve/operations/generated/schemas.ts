@@ -4592,7 +4592,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     additionalProperties: false,
   },
   TrafficGroup: {
-    description: 'The traffic of one service, node, backend, route or network of clients.',
+    description: 'The traffic of one service, node, backend, route, network of clients or link.',
     type: 'object',
     properties: {
       name: {
@@ -4601,9 +4601,14 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       service: {
         type: 'string',
-        description: "The service at a backend's address. Absent: it is no backend, or none of the cluster.",
+        description:
+          "The service at a backend's address, or the called service of a link. Absent: none of the cluster.",
       },
-      node: { type: 'string', description: "The node at a backend's address. Absent like `service`." },
+      node: {
+        type: 'string',
+        description: "The node at a backend's address. Absent: it is no backend, or none of the cluster.",
+      },
+      caller: { type: 'string', description: 'Only for a link, whose name is `CALLER>SERVICE`.' },
       total: { $ref: '#/components/schemas/TrafficFigures', description: 'The whole period.' },
       points: {
         type: 'array',
@@ -4785,6 +4790,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: '`auth`: it asks for a login or an approval. `needs`: the protocol is unknown.',
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'Absent: nothing measures it.' },
+      connections: {
+        $ref: '#/components/schemas/TrafficFigures',
+        description:
+          'The TCP connections through a local proxy that have ended, as `requests`. `errors` reached no instance.',
+      },
     },
     required: ['from', 'to', 'kind'],
     additionalProperties: false,
@@ -4842,6 +4852,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         type: 'boolean',
         description: 'Its access log reports requests, so there are figures, and rollouts can judge them.',
       },
+      hasCalls: {
+        type: 'boolean',
+        description: "It calls services through a local proxy, or gets such calls. Absent: it doesn't.",
+      },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute, of all nodes.' },
       trafficSince: {
         type: 'integer',
@@ -4877,6 +4891,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       hasTraffic: {
         type: 'boolean',
         description: 'Its access log reports requests, so there are figures, and rollouts can judge them.',
+      },
+      hasCalls: {
+        type: 'boolean',
+        description: "It calls services through a local proxy, or gets such calls. Absent: it doesn't.",
       },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute, of all nodes.' },
       trafficSince: {
@@ -9322,11 +9340,16 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       properties: {
         by: {
           type: 'string',
-          enum: ['all', 'backend', 'client', 'node', 'route', 'service'],
+          enum: ['all', 'backend', 'client', 'node', 'route', 'service', 'call', 'connection'],
           description: 'What to divide the traffic by.',
           default: 'service',
         },
-        service: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this service.' },
+        service: {
+          type: 'string',
+          minLength: 1,
+          maxLength: 200,
+          description: 'Only this service, or the links from and to it.',
+        },
         node: { type: 'string', minLength: 1, maxLength: 200, description: 'Only this node.' },
         site: { type: 'string', minLength: 1, maxLength: 200, description: 'Only nodes of this location.' },
         since: {
@@ -9353,7 +9376,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         entryOnly: {
           type: 'boolean',
           description:
-            'Count each request once, where it enters: leave out the services behind a load balancer or gateway whose requests are counted. Default: a request counts in each service that it passes.',
+            'Count each request once, where it enters: leave out the services behind a load balancer or gateway whose requests are counted, and those that get little else than calls. Default: a request counts in each service that it passes.',
         },
       },
       additionalProperties: false,
