@@ -59,10 +59,11 @@ function withProxies(
   { members, enrolled }: TemplateFacts,
   supervisor: SupervisorKind,
 ): ManifestService {
-  return withProxySteps(service, ({ service: name, nodes }) => {
-    if (supervisor !== 'systemd') throw new StepError(coded('proxy-needs-systemd', {}));
-    return admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
-  });
+  const whole = withProxySteps(service, ({ service: name, nodes }) =>
+    admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled),
+  );
+  if (whole !== service && supervisor !== 'systemd') throw new StepError(coded('proxy-needs-systemd', {}));
+  return whole;
 }
 
 /** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */
