@@ -173,7 +173,7 @@ export * from './model/manifest/manifest-head.js';
 export * from './model/manifest/needed-secrets.js';
 export * from './model/manifest/node-list.js';
 export * from './model/manifest/node-ranks.js';
-export * from './model/manifest/pools.js';
+export * from './model/references/pools.js';
 export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
 export { compileTasks, taskOutputBytes } from './model/manifest/tasks.js';

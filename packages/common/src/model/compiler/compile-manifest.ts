@@ -15,7 +15,7 @@ import type {
   ManifestService,
 } from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
-import { speaksHttp } from '../manifest/speaks-http.js';
+import { speaksHttp } from '../references/speaks-http.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
 import { addressesAmong, isCall } from '../references/address-references.js';

@@ -2,7 +2,7 @@ import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestFirewall } from '../manifest/manifest.js';
-import { knownPoolsOf, type Pool } from '../manifest/pools.js';
+import { knownPoolsOf, type Pool } from '../references/pools.js';
 import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
 import type { Spec } from '../spec/spec.js';
