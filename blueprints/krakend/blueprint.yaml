@@ -1,5 +1,6 @@
 name: krakend
-version: 1.6.0
+version: 1.7.0
+kind: gateway
 description: KrakenD API gateway (Community Edition)
 
 parameters:
@@ -48,6 +49,12 @@ parameters:
             properties:
               urlPattern:
                 { type: string, pattern: "^/", description: "Path at the backend, such as /v1/users/{id}" }
+              service:
+                type: string
+                refersTo: call
+                description: >-
+                  Service of this cluster to call, instead of hosts. Calls are spread over its healthy instances.
+                  Default: the gateway's service or hosts
               hosts:
                 type: array
                 minItems: 1
@@ -56,8 +63,9 @@ parameters:
                     type: string,
                     pattern: '^(https?://)?[^\s/]+$',
                     expected: "an address such as http://10.0.0.5:8080",
+                    mappedBy: hostServices,
                   }
-                description: "Addresses of the backend's servers, used round robin. Default: the gateway's hosts"
+                description: "Addresses of servers outside the cluster, used round robin"
               method:
                 type: string
                 enum: [GET, POST, PUT, PATCH, DELETE]
@@ -141,6 +149,12 @@ parameters:
         extra:
           type: object
           description: Additional KrakenD settings for the endpoint's extra_config
+  service:
+    type: string
+    basic: true
+    refersTo: call
+    default: ""
+    description: Default service of this cluster to call, for backends that have no service or hosts of their own
   hosts:
     type: array
     basic: true
@@ -148,8 +162,37 @@ parameters:
       type: string
       pattern: '^(https?://)?[^\s/]+$'
       expected: an address such as http://10.0.0.5:8080
+      mappedBy: hostServices
     default: []
-    description: Default server addresses, for backends that have no hosts of their own
+    description: Default addresses of servers outside the cluster, instead of service
+  hostServices:
+    type: object
+    propertyNames:
+      pattern: "^[a-z0-9][a-z0-9._-]{0,252}(:[0-9]{1,5})?$"
+      expected: a host name in lower case, with or without a port, such as users.internal
+    additionalProperties:
+      type: object
+      required: [service]
+      additionalProperties: false
+      properties:
+        service: { type: string, description: Service of this cluster that gets the calls to this host }
+        port:
+          type: integer
+          minimum: 1
+          maximum: 65535
+          description: "Port of the service to call. Default: its listenPort or port"
+        ca:
+          type: string
+          pattern: "^(system|cluster|/[A-Za-z0-9/._@+-]+)$"
+          expected: system, cluster, or the path of a PEM file
+          description: >-
+            CA that issued the service's certificate, if the host is written with https://. system (default) is the
+            host's trust store, and cluster the cluster's CA
+    default: {}
+    examples: [{ users.internal: { service: users } }]
+    description: >-
+      Services by the host names that backends have in configuration or hosts. The service still gets that name as Host
+      header, and its certificate is verified for it
   configuration:
     type: object
     default: {}
@@ -161,6 +204,9 @@ parameters:
       version:
         anyOf: [{ const: 3 }]
         expected: 3 (migrate a configuration of KrakenD 1 before you use it)
+      host: &host
+        type: [array, "null"]
+        items: { type: string, mappedBy: hostServices }
       endpoints:
         type: array
         items:
@@ -182,6 +228,7 @@ parameters:
                     - { not: { const: blacklist }, expected: "`deny`, its name since KrakenD 2" }
                     - { not: { const: whitelist }, expected: "`allow`, its name since KrakenD 2" }
                 properties:
+                  host: *host
                   extra_config: &extra
                     type: object
                     propertyNames:

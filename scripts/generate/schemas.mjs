@@ -241,10 +241,15 @@ async function clusterSchema(converter) {
   defs.address.properties.via = {
     enum: ['proxy'],
     description:
-      'Use a local proxy that follows the primary. Its address never changes, so a failover restarts nothing.',
+      'Use a local proxy, which spreads calls over the healthy instances, or follows the primary. Its address never changes.',
   };
+  const { properties: options } = JSON.parse(
+    JSON.stringify(common.callOptionsSchema, (key, value) => (key === 'expected' ? undefined : value)),
+  );
+  Object.assign(defs.address.properties, options);
   Object.assign(defs.address, {
-    maxProperties: 2,
+    maxProperties: undefined,
+    dependentRequired: Object.fromEntries(Object.keys(options).map((key) => [key, ['via']])),
     oneOf: [{ required: ['address'] }, { required: ['host'] }],
   });
   const parts = { type: 'array', items: { anyOf: [{ type: 'string' }, ...refs('secret', 'address')] } };

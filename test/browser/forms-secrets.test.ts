@@ -6,7 +6,7 @@ import { twoSites } from '@shoal/controller/testing/two-sites';
 import { test } from 'tap';
 import { launchBrowser, openPage } from './browser.js';
 import { checkLooks } from './looks.js';
-import { button } from './story.js';
+import { button, section } from './story.js';
 
 const spec = `cluster: shoal
 services:
@@ -21,7 +21,10 @@ services:
   gw:
     blueprint: krakend
     count: 0
-    params: { configuration: { timeout: 3s } }
+    params:
+      configuration: { timeout: 3s }
+      endpoints: [{ path: /users, backends: [{ urlPattern: / }] }]
+      environment: { AUDIT: { address: box, via: proxy, hostHeader: box.internal } }
 `;
 
 test("an operator with a scope fills in a service's form", { skip: needs('chromium') }, async (t) => {
@@ -133,6 +136,36 @@ test("an operator with a scope fills in a service's form", { skip: needs('chromi
     await json.fill('{\n// Slow backends\n"timeout": "9s" }');
     await button(page, 'Review…').click();
     t.strictSame((await apply('gw')).configuration, { timeout: '9s' });
+  });
+
+  await t.test(
+    "a gateway's backend is chosen among the services, and a call keeps its options",
+    async (t) => {
+      await open('gw');
+      await page
+        .getByRole('group', { name: 'Endpoints' })
+        .getByLabel('Service', { exact: true })
+        .selectOption('api');
+      await button(page, 'Add to Environment').click();
+      await field('Name 2').fill('MODE');
+      await field('Value 2').fill('fast');
+      await checkLooks(t, page, 'form-gateway');
+      await button(page, 'Review…').click();
+      const { endpoints, environment } = await apply('gw');
+      t.strictSame(endpoints, [{ path: '/users', backends: [{ urlPattern: '/', service: 'api' }] }]);
+      t.strictSame(environment, {
+        AUDIT: { address: 'box', via: 'proxy', hostHeader: 'box.internal' },
+        MODE: 'fast',
+      });
+    },
+  );
+
+  await t.test("the gateway's recipe offers the services", async (t) => {
+    await page.goto(`${url}/catalog`);
+    await section(page, 'API gateway').click();
+    await page.getByLabel('Your API', { exact: true }).selectOption('api');
+    await page.getByLabel('Address of your API').waitFor({ state: 'detached' });
+    await checkLooks(t, page, 'recipe-gateway');
   });
   t.same(problems, []);
 });

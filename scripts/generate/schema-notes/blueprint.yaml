@@ -11,7 +11,8 @@ parameters: The values that a spec can set, by name. Templates read them as para
 parameters.*.type: The type of the value, as in JSON Schema.
 parameters.*.description: What the parameter means. It is also the hint in the console's form.
 parameters.*.secret: Marks the value as confidential. A plan warns if the spec has it as plain text.
-parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to. `certificate`: forms offer the stored certificates."
+parameters.*.refersTo: "`service`: the value names a service of the spec that requests go to. `call`: it names a service, and templates get the address of a local proxy to it. `certificate`: forms offer the stored certificates."
+parameters.*.mappedBy: The value is a URL. If this other parameter maps its host to a service, templates get the URL of a local proxy to that service.
 parameters.*.basic: Show this parameter when a form opens. If no parameter is marked, forms show the first five.
 parameters.*.certificateFor: For a certificate, the key next to it that lists the host names which it must cover.
 parameters.*.fallback: With certificateFor, the parameter whose certificate is used if this one isn't set.

@@ -42,7 +42,7 @@ services.*.drift:
   description: Whether configuration drift on a node is only reported, or also repaired.
   default: report
 services.*.reachableFrom:
-  description: Who may connect to the service's port. With `balancers`, its nodes refuse connections from all hosts except the service's load balancers.
+  description: Who may connect to the service's port. Its nodes refuse connections from all hosts except those of its load balancers, of the services that refer to its address, or of both.
   default: all
 services.*.logs: Which log lines of the service are collected, and where they are sent. By default, all go to the controller.
 services.*.logs.sample: Collect only errors, slow requests and a sample of the other lines of the access log. Traffic metrics still count all requests.

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { noticeText, renderSpecFolder, specDirectory } from '@shoal/common';
+import { readAnswers } from '@shoal/common/answers';
 import { type Recipe, recipes } from '@shoal/common/recipes';
 import t from 'tap';
 import { admin, ended } from '../controller.test.support.js';
@@ -46,6 +47,32 @@ t.test('recipes plan without a warning, have no fallback, and close the port whe
     t.equal(content.services['shop']?.reachableFrom, 'balancers');
     t.equal((await fromRecipe(recipe)).content.services['shop']?.reachableFrom, undefined);
   }
+});
+
+t.test("the gateway's recipe calls a chosen service, which then admits it", async (t) => {
+  const users = { blueprint: 'nginx', nodes: ['a', 'b'], reachableFrom: 'balancers' } as const;
+  const services = { users, db: { blueprint: 'postgresql', nodes: ['a'], params: { listenPort: 5433 } } };
+  const around = { spec: { services }, secrets: [], certificates: [], isOneMachine: false };
+  const recipe = recipes.find(({ id }) => id === 'api-gateway') as Recipe;
+  const questions = recipe.questions(around);
+  t.match(questions.find(({ key }) => key === 'service')?.choices, { length: 2, 1: { value: 'users' } });
+  const { texts, mistakes } = readAnswers(questions, { typed: { service: 'users', path: '/users' } });
+  t.strictSame([...mistakes], []);
+  const added = recipe.add({ name: 'api', nodes: ['c'], texts }, around).edits;
+  const edits = [{ op: 'set', path: ['services', 'users'], value: users } as const, ...added];
+  const { spec, content } = await call(admin, 'spec.edit', { edits });
+  t.match(content.services, {
+    api: { params: { service: 'users', hosts: undefined } },
+    users: { reachableFrom: 'balancers-and-callers' },
+  });
+  t.strictSame(await warningsOf(spec), []);
+});
+
+t.test('a plan suggests the proxy for an address with several instances', async (t) => {
+  const front = { blueprint: 'nginx', nodes: ['c'], params: { upstreams: [{ address: 'web' }] } };
+  t.match(await warningsOf(specOf({ web: { blueprint: 'nginx', nodes: ['a', 'b'] }, front })), [
+    /^services.front.params.upstreams\[0\]: .*add "via: proxy"/,
+  ]);
 });
 
 t.test('the examples plan without a warning', async (t) => {

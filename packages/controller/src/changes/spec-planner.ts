@@ -1,6 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import {
+  admissionWarnings,
   balancersOf,
+  callWarnings,
   changedBalancers,
   drainedWords,
   type FailureView,
@@ -14,6 +16,7 @@ import {
   type SpecAttachments,
   sharedUserWarnings,
   unknownServiceWarnings,
+  withAdmissionOrder,
 } from '@shoal/common';
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
@@ -169,6 +172,38 @@ export class SpecPlanner {
     );
     const changed = new Set(planned.flatMap(({ services }) => services));
     const rehearsals = await this.#deps.watcher.rehearsals(from, content, changed);
+    const rollout = planRollout(
+      {
+        ...content.spec,
+        services: withAdmissionOrder(running, content, nodes.places()),
+        rollout: rolloutSettings(spec, owned),
+      },
+      next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
+        const measured = nodes.measured(place.name);
+        const changed = planned[index]?.services ?? [];
+        const services = changed.filter((name) => manifest.services.some((service) => service.name === name));
+        return {
+          place,
+          hash,
+          running: runningHash,
+          healthy: isHealthy(measured),
+          services,
+        };
+      }),
+      {
+        before: running?.spec.services,
+        dormant: running?.dormant,
+        blueprints,
+        rehearsals,
+        intended: running ? intendedChanges(changedBalancers(running, content, nodes.places())) : [],
+        tasks: plannedTasks(running, content, this.#deps.taskRuns),
+        changed: () =>
+          touchedServices(next.map(({ place }) => [manifests.at(place, from), compiler.compile(place)])),
+      },
+    );
+    const hosts = nodes
+      .places()
+      .map((place) => ({ ...place, lacksSystemd: nodes.facts(place.name)['supervisor'] === 'process' }));
     return {
       basedOn: latest,
       against:
@@ -190,33 +225,7 @@ export class SpecPlanner {
       ),
       nodes: this.#addressed(planned),
       ...(places.placement && { placement: places.views }),
-      rollout: planRollout(
-        { ...content.spec, rollout: rolloutSettings(spec, owned) },
-        next.map(({ place, next: { hash, manifest }, runningHash }, index) => {
-          const measured = nodes.measured(place.name);
-          const changed = planned[index]?.services ?? [];
-          const services = changed.filter((name) =>
-            manifest.services.some((service) => service.name === name),
-          );
-          return {
-            place,
-            hash,
-            running: runningHash,
-            healthy: isHealthy(measured),
-            services,
-          };
-        }),
-        {
-          before: running?.spec.services,
-          dormant: running?.dormant,
-          blueprints,
-          rehearsals,
-          intended: running ? intendedChanges(changedBalancers(running, content, nodes.places())) : [],
-          tasks: plannedTasks(running, content, this.#deps.taskRuns),
-          changed: () =>
-            touchedServices(next.map(({ place }) => [manifests.at(place, from), compiler.compile(place)])),
-        },
-      ),
+      rollout,
       ...(creation.missing && { create: creation.missing }),
       secrets: forSecrets.secrets,
       ...(losses.length === 0 ? {} : { losses }),
@@ -232,6 +241,8 @@ export class SpecPlanner {
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
+        ...(await callWarnings(content, hosts, changed)),
+        ...admissionWarnings(running, content, hosts, rollout.batches),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))
           .map((name) => `rollout.rehearsal.paths: unknown service "${name}"`),

@@ -82,7 +82,9 @@ const placeholders: Partial<Record<string, string>> = {
 /** Such as `cache=yes|no`. */
 function usageOf({ key, kind = 'lines', choices }: Question): string {
   if (key === 'name' || key === 'nodes') return `--${key} ${key.toUpperCase()}`;
-  const values = choices?.flatMap(({ value }) => (value === 'new' ? [value, 'SERVICE'] : value));
+  const values = choices?.flatMap(({ value }) =>
+    ['new', 'outside'].includes(value) ? [value, 'SERVICE'] : value,
+  );
   return `${key}=${values?.join('|') ?? placeholders[kind] ?? 'VALUE'}`;
 }
 

@@ -2,7 +2,7 @@
 
 import { paramLayers, runsOn } from '../../model/manifest/resolve-params.js';
 import type { NodeSelector, ServiceSpec } from '../../model/spec/spec.js';
-import { blueprintName } from './ports.js';
+import { blueprintName, defaultPorts } from './ports.js';
 import type { Choice } from './question.js';
 import type { RecipeContext } from './recipe.js';
 
@@ -11,6 +11,9 @@ export type NamedService = ServiceSpec & { readonly name: string };
 
 /** The answer that asks for a service of the recipe's own. */
 export const newService = 'new';
+
+/** The answer for a backend that is no service of the cluster. */
+export const outside = 'outside';
 
 function mayOverlap(a: NodeSelector, b: NodeSelector, { nodes = [] }: RecipeContext): boolean {
   if (a === 'all' || b === 'all') return true;
@@ -44,6 +47,20 @@ export function unitOwner(
   return neighbors(around, nodes).find(
     (service) => blueprints.includes(blueprintName(service)) && service.params?.['ownUnit'] !== true,
   )?.name;
+}
+
+/** The web servers and applications that a new service on these nodes can call. Its local proxy needs systemd. */
+export function callable(around: RecipeContext, nodes: NodeSelector): NamedService[] {
+  const own = (around.nodes ?? []).filter((node) => runsOn({ nodes }, node));
+  if (own.some(({ facts }) => facts['supervisor'] === 'process')) return [];
+  return neighbors(around, 'all').filter((service) => {
+    const { port, listenPort } = service.params ?? {};
+    const blueprint = blueprintName(service);
+    const isServer = Object.hasOwn(defaultPorts, blueprint)
+      ? blueprint === 'nginx'
+      : Boolean(port ?? listenPort);
+    return isServer && service.name !== outside;
+  });
 }
 
 /**

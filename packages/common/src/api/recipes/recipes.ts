@@ -3,7 +3,7 @@
 import { application } from './application.js';
 import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
 import { identityCluster } from './identity-cluster.js';
-import { unitOwner } from './neighbors.js';
+import { callable, outside, unitOwner } from './neighbors.js';
 import { type Recipe, words } from './recipe.js';
 import { RecipeBuilder } from './recipe-builder.js';
 
@@ -69,9 +69,21 @@ const apiGateway: Recipe = {
   questions: (around, { nodes = 'all' } = {}) => [
     hostQuestion(around, nodes),
     {
+      key: 'service',
+      label: 'Your API',
+      kind: 'choice',
+      choices: [
+        { value: outside, label: 'Outside this cluster' },
+        ...callable(around, nodes).map(({ name }) => ({ value: name, label: `The service ${name}` })),
+      ],
+      hint: 'Calls to a service of this cluster are spread over its healthy instances.',
+      at: /\/params\/service$/,
+    },
+    {
       key: 'backend',
       label: 'Address of your API',
       hint: 'Such as http://10.0.0.5:8080.',
+      when: ({ service }) => service === outside,
       isRequired: true,
       at: /\/params\/hosts/,
     },
@@ -101,7 +113,8 @@ const apiGateway: Recipe = {
     ...balancerQuestions(around, nodes),
   ],
   add(answers, around) {
-    const { backend = '', path = '', methods, headers } = answers.texts;
+    const { service = '', backend = '', path = '', methods, headers } = answers.texts;
+    const called = callable(around, answers.nodes).find(({ name }) => name === service);
     const builder = new RecipeBuilder(answers, around);
     const [entrance, port] = [chooseEntrance(builder), builder.port(8081)];
     const endpoints = [...new Set(words(methods?.toUpperCase() || 'GET'))].map((method) => ({
@@ -117,9 +130,15 @@ const apiGateway: Recipe = {
       listenPort: port,
       listenOn: 'node',
       ...(unitOwner(around, answers.nodes, 'krakend') && { ownUnit: true }),
-      hosts: [backend.replace(/\/$/, '')],
+      ...(called ? { service } : { hosts: [backend.replace(/\/$/, '')] }),
       endpoints,
     });
+    if (called?.reachableFrom === 'balancers') {
+      builder.set(['services', service, 'reachableFrom'], 'balancers-and-callers');
+      builder.notes.push(
+        `So far, only load balancers reach ${service}. It will also admit the gateway’s nodes.`,
+      );
+    }
     expose(builder, entrance, { port });
     return builder.addition;
   },

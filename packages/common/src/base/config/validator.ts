@@ -22,7 +22,8 @@ export interface Validator<T> {
 export const ownKeywords = {
   expected: { schemaType: 'string' },
   secret: { schemaType: 'boolean' },
-  refersTo: { schemaType: 'string', metaSchema: { enum: ['service', 'certificate'] } },
+  refersTo: { schemaType: 'string', metaSchema: { enum: ['service', 'call', 'certificate'] } },
+  mappedBy: { schemaType: 'string' },
   basic: { schemaType: 'boolean' },
   certificateFor: { schemaType: 'string' },
   fallback: { schemaType: 'string' },

@@ -64,6 +64,21 @@ export function ruleBypasses(balancers: readonly Balancer[]): RuleBypass[] {
   return [...new Map(found.map((one) => [one.text, one])).values()];
 }
 
+/** The access rules that guard a service, each with its load balancer. Logins come first. */
+export function guardsOfService(
+  service: string,
+  balancers: readonly Balancer[],
+): { readonly balancer: string; readonly text: string }[] {
+  return balancers
+    .flatMap(accessPathsOf)
+    .filter(({ rules, targets }) => rules.length > 0 && targets.some(({ name }) => name === service))
+    .toSorted((a, b) => +b.rules.includes('login') - +a.rules.includes('login'))
+    .map(({ balancer, name, route, rules }) => ({
+      balancer: balancer.service,
+      text: `the rule ${rules.includes('login') ? 'login' : rules.at(-1)} of ${name}${route.path ?? '/'} on ${balancer.service}`,
+    }));
+}
+
 /** Where an access path begins at its backend. */
 function startOf({ route }: AccessPath): string {
   return route.rewrite ?? route.path ?? '/';

@@ -15,10 +15,16 @@ export interface ParameterSchema {
   /** The value is secret: a plan warns if the spec contains it as plain text. Default: false. */
   readonly secret?: boolean;
   /**
-   * `service`: the value is the name of a service in the spec that receives requests. `certificate`: forms
-   * offer the stored certificates. Also allowed in schemas of items and properties.
+   * `service`: the value is the name of a service in the spec that receives requests. `call`: it is short for
+   * `{ address: VALUE, via: proxy }`. `certificate`: forms offer the stored certificates. Also allowed in schemas of
+   * items and properties.
    */
-  readonly refersTo?: 'service' | 'certificate';
+  readonly refersTo?: 'service' | 'call' | 'certificate';
+  /**
+   * The value is a URL. If this other parameter has its host as a key, with `{ service, port, ca }`, it becomes the URL of
+   * a local proxy to that service. Also allowed in schemas of items and properties.
+   */
+  readonly mappedBy?: string;
   /** Forms show it from the start. Default: the first five are basic, unless another one has this keyword. */
   readonly basic?: boolean;
   /**

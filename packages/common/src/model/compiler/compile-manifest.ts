@@ -21,6 +21,7 @@ import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
 import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
+import { withImpliedCalls } from '../references/implied-calls.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
@@ -73,7 +74,8 @@ export function compileManifest(sources: ManifestSources): Manifest {
       problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });
       continue;
     }
-    const params = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
+    const resolved = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
+    const params = withImpliedCalls(blueprint, resolved);
     problems.push(...paramProblems(name, blueprint, params));
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;

@@ -1,5 +1,7 @@
 import { listed } from '../../base/text/listed.js';
+import type { SpecContent } from '../balancers/balancers.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { kindOf } from '../blueprint/kind.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestFirewall } from '../manifest/manifest.js';
 import { knownPoolsOf, type Pool } from '../manifest/pools.js';
@@ -14,31 +16,80 @@ export interface ReachabilityMistake {
   readonly message: string;
 }
 
-function poolsFor(service: string, spec: Spec, blueprints: BlueprintSet): Pool[] {
+/** A service that connects to another one itself. */
+interface Use {
+  readonly caller: string;
+  readonly service: string;
+  /** Undefined: the spec doesn't say. */
+  readonly port: number | undefined;
+}
+
+type Services = Pick<Spec, 'services'>;
+
+/** Each node's manifest asks for them. */
+const knownUses = new WeakMap<Spec['services'], readonly Use[]>();
+
+function poolsFor(service: string, spec: Services, blueprints: BlueprintSet): Pool[] {
   const pools = knownPoolsOf(spec, blueprints);
   return pools.filter((pool) => pool.service === service && pool.balancer !== service && !pool.isCall);
 }
 
-function closedServices({ services }: Spec): string[] {
-  return Object.keys(services).filter((name) => services[name]?.reachableFrom === 'balancers');
+function usesOf(service: string, spec: Services, blueprints: BlueprintSet): Use[] {
+  const uses =
+    knownUses.get(spec.services) ??
+    Object.entries(spec.services).flatMap(([caller, one]): Use[] => {
+      const referred = addressReferences(one, blueprints).map(({ name, key, via, options }) => {
+        const port =
+          key === 'address' || via ? (options?.port ?? mainPort(spec, name, blueprints)) : undefined;
+        return { caller, service: name, port };
+      });
+      const isClient = ['key-value-client', 'directory-client'].includes(
+        kindOf(blueprints.get(one.blueprint)),
+      );
+      const named = isClient ? paramLayers(one).map(({ params }) => String(params['service'])) : [];
+      return [...referred, ...named.map((name) => ({ caller, service: name, port: undefined }))];
+    });
+  knownUses.set(spec.services, uses);
+  return uses.filter((use) => use.service === service);
 }
 
-/** What `reachableFrom: balancers` means for the nodes of a service. Undefined: it doesn't have that setting. */
+function closedServices({ services }: Spec): string[] {
+  return Object.keys(services).filter((name) => (services[name]?.reachableFrom ?? 'all') !== 'all');
+}
+
+function admits({ services }: Services, service: string, who: 'balancers' | 'callers'): boolean {
+  return [who, 'balancers-and-callers'].includes(services[service]?.reachableFrom ?? '');
+}
+
+/** The callers that a service's `reachableFrom` admits. `isOpen`: all of them, whatever it says. */
+export function admittedCallers(
+  service: string,
+  { spec, blueprints }: SpecContent,
+  isOpen = false,
+): string[] {
+  const uses = isOpen || admits(spec, service, 'callers') ? usesOf(service, spec, blueprints) : [];
+  return [...new Set(uses.map(({ caller }) => caller))];
+}
+
+/** What `reachableFrom` means for the nodes of a service. Undefined: its ports are open. */
 export function firewallOf(
   service: string,
-  spec: Spec,
+  spec: Services,
   blueprints: BlueprintSet,
 ): ManifestFirewall | undefined {
   const own = spec.services[service];
-  if (own?.reachableFrom !== 'balancers') return undefined;
-  const pools = poolsFor(service, spec, blueprints);
-  // The main port stays closed after the last load balancer is gone.
-  const ports = new Set([mainPort(spec, service, blueprints) ?? [], pools.map(({ port }) => port)].flat());
+  if (own === undefined || (own.reachableFrom ?? 'all') === 'all') return undefined;
+  const pools = admits(spec, service, 'balancers') ? poolsFor(service, spec, blueprints) : [];
+  const uses = admits(spec, service, 'callers') ? usesOf(service, spec, blueprints) : [];
+  // The main port stays closed after the last load balancer or caller is gone.
+  const main = { port: mainPort(spec, service, blueprints) };
+  const ports = new Set([main, ...pools, ...uses].flatMap(({ port }) => port ?? []));
   for (const { params } of paramLayers(own))
     if (Number(params['surgePort']) > 0) ports.add(Number(params['surgePort']));
   // Peers may replicate through the port that clients use.
   const peers = blueprints.get(own.blueprint)?.peers === undefined ? [] : [service];
-  const services = [...new Set([...pools.map(({ balancer }) => balancer), ...peers])].sort();
+  const clients = [...pools.map(({ balancer }) => balancer), ...uses.map(({ caller }) => caller)];
+  const services = [...new Set([...clients, ...peers])].sort();
   return {
     ports: [...ports].sort((a, b) => a - b),
     services,
@@ -62,26 +113,26 @@ export function reachabilityMistakes(
   return closedServices(spec).flatMap((service) => {
     const { ports = [], services: admitted = [] } = firewallOf(service, spec, blueprints) ?? {};
     const lacking = unable.filter((node) => runsOn({ nodes: spec.services[service]?.nodes ?? [] }, node));
-    const clients = Object.entries(spec.services)
-      .filter(([name]) => !admitted.includes(name))
-      .filter(([, other]) =>
-        addressReferences(other, blueprints).some(
-          ({ key, name, via }) => (key === 'address' || via) && name === service,
-        ),
-      );
+    const lockedOut = (clients: readonly (readonly [name: string, port: number | undefined])[]) => {
+      const refused = clients.filter(([name, port = 0]) => !admitted.includes(name) && ports.includes(port));
+      return listed([...new Set(refused.map(([name]) => name))], 5);
+    };
+    const callers = lockedOut(usesOf(service, spec, blueprints).map(({ caller, port }) => [caller, port]));
+    const balancers = lockedOut(
+      poolsFor(service, spec, blueprints).map(({ balancer, port }) => [balancer, port]),
+    );
     const messages = [
       ports.length === 0 &&
-        'the service has no parameter listenPort or port, and no load balancer names a port of it',
+        'the service has no parameter listenPort or port, and no load balancer or call names a port of it',
       lacking.length > 0 &&
         `${listed(
           lacking.map(({ name }) => name),
           5,
         )} can't enforce this. It needs an agent of 0.3.0 or newer, systemd, and the right to change the firewall (CAP_NET_ADMIN)`,
-      clients.length > 0 &&
-        `this would lock out ${listed(
-          clients.map(([name]) => name),
-          5,
-        )}, which uses { address: ${service} }. Send its requests through a load balancer, or remove this setting`,
+      callers !== '' &&
+        `this would lock out ${callers}, which uses { address: ${service} }. To admit callers too, write "reachableFrom: balancers-and-callers"`,
+      balancers !== '' &&
+        `this would lock out the load balancer ${balancers}. To admit it too, write "reachableFrom: balancers-and-callers"`,
     ];
     return messages.flatMap((message) => (message ? { service, message } : []));
   });

@@ -54,6 +54,15 @@ t.test(
   },
 );
 
+t.test("callers need the port that they call, and the second copy's", async (t) => {
+  const caller = (options: string) =>
+    `front: { blueprint: nginx, nodes: [n2], params: { upstreams: [{ address: shop, via: proxy${options} }] } }`;
+  t.strictSame(await inbound(`${shop}, ${caller('')}`), [{ 2: '8080 8081' }, { '234?': '8080 8081' }]);
+  t.strictSame((await inbound(`${shop}, ${caller(', port: 9090')}`))[0], { 2: '9090' });
+  const closed = 'shop: { blueprint: nginx, nodes: [n1], reachableFrom: callers }';
+  t.strictSame(await inbound(`${closed}, ${caller('')}`), Array(2).fill({ 2: '80' }));
+});
+
 t.test("a database's internal ports are only for its own nodes", async (t) => {
   const db = `db: { blueprint: postgresql, nodes: [n1, n2, n3], params: { ${certificate} } }`;
   const pool = 'backends: { db: { service: db, port: 5432, checkPort: 8009 } }';

@@ -5,6 +5,7 @@ import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
 import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
 import { resolveEachLayer, resolveParams, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
+import { callsOf } from '../references/calls.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { type InboundPort, inboundPorts } from './inbound-ports.js';
@@ -42,8 +43,11 @@ function targetsOf(client: ServiceSpec, spec: Spec, blueprints: BlueprintSet): T
   return [
     ...layers.flatMap(({ params }) => targetsIn(params, keys)),
     // `{ host: NAME }` alone doesn't say which port is used.
-    ...addressReferences(client, blueprints).flatMap(({ name, key, via }) => [
-      { service: name, port: key === 'address' || via ? mainPort(spec, name, blueprints) : 0 },
+    ...addressReferences(client, blueprints).flatMap(({ name, key, via, options }) => [
+      {
+        service: name,
+        port: key === 'address' || via ? (options?.port ?? mainPort(spec, name, blueprints)) : 0,
+      },
       { service: name, port: via && proxyTarget(spec, name, blueprints)?.checkPort },
     ]),
   ];
@@ -71,17 +75,24 @@ export function specInbound(
       );
       return [...new Set(ports)].map((port) => ({ port, from: addresses, fromEach: true }));
     });
+  const calls = callsOf(spec, blueprints);
   return async (host) => {
     const found: InboundPort[] = [];
     for (const { name, service, blueprint, addresses, ports } of services) {
       // A container's published ports are forwarded, so the rules for input don't apply.
       if (!runsOn(service, host) || isBridged(blueprint, resolveParams(blueprint, service, host))) continue;
       const peers = blueprint.peers === undefined ? [] : addresses;
+      const declared = await ports.on(host, 'systemd');
+      // A program may listen on more ports than its blueprint knows.
+      const called = new Set(calls.flatMap((call) => (call.service === name ? call.port : [])));
+      const others = [...called]
+        .filter((port) => !declared.some((one) => one.port === port))
+        .map((port) => ({ name: 'calls', protocol: 'tcp', port, address: '' }) as const);
       found.push(
         ...inboundPorts({
           name,
           kind: kindOf(blueprint),
-          ports: await ports.on(host, 'systemd'),
+          ports: [...declared, ...others],
           peers,
           clients: clientsOf(name),
         }),

@@ -7,6 +7,7 @@ import type { CallOptions } from '../manifest/manifest.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import { dependsOn } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { impliedCalls } from './implied-calls.js';
 import { joinedTextsAmong } from './joined-texts.js';
 
 /** `{ address: SERVICE }` for host and port, or `{ host: SERVICE }`. */
@@ -18,6 +19,8 @@ export interface AddressReference {
   readonly via?: string;
   /** The other keys beside `via`. Only `addressMistakes` checks them. */
   readonly options?: CallOptions;
+  /** The spec only has the service's name at `path`. See `impliedCalls`. */
+  readonly isImplied?: true;
 }
 
 /** The reference that a value is, if its place allows one. */
@@ -27,7 +30,7 @@ export function addressReference(value: unknown, path: DocumentPath): AddressRef
   const name = address ?? host;
   const hasOptions = Object.keys(options).length > 0;
   const isAmbiguous = address !== undefined && host !== undefined;
-  if (typeof name !== 'string' || isAmbiguous || (hasOptions && via === undefined)) return undefined;
+  if (typeof name !== 'string' || isAmbiguous) return undefined;
   return {
     path,
     name,
@@ -62,14 +65,29 @@ export function addressesAmong(places: readonly SchemaPlace[]): AddressReference
 /** The references of a service, once each, with their paths within the service: `['perNode', 'n1', 'url']`. */
 export function addressReferences(
   service: ServiceSpec,
-  blueprints: { get(reference: string): Blueprint | undefined },
+  blueprints: { get(name: string): Pick<Blueprint, 'parameters'> | undefined },
 ): AddressReference[] {
+  const found = addressReferencesByLayer(service, blueprints).flat();
+  return [...new Map(found.map((one) => [JSON.stringify([one.path, one.options]), one])).values()];
+}
+
+/** The references that a node can have together: with `params` alone, and with each override. */
+export function addressReferencesByLayer(
+  service: ServiceSpec,
+  blueprints: Parameters<typeof addressReferences>[1],
+): AddressReference[][] {
   const blueprint = blueprints.get(service.blueprint);
   if (blueprint === undefined) return [];
-  const found = resolveEachLayer(blueprint, service).flatMap(({ params, sourceOf }) =>
-    addressesAmong(parameterPlaces(blueprint, params)).map((one) => ({ ...one, path: sourceOf(one.path) })),
-  );
-  return [...new Map(found.map((one) => [JSON.stringify(one.path), one])).values()];
+  return resolveEachLayer(blueprint, service).map(({ params, sourceOf }) => {
+    const places = parameterPlaces(blueprint, params);
+    const implied = impliedCalls(places, params).map(
+      ({ path, name, options }): AddressReference => ({
+        ...{ path, name, key: 'address', via: 'proxy', isImplied: true },
+        ...(options && { options }),
+      }),
+    );
+    return [...addressesAmong(places), ...implied].map((one) => ({ ...one, path: sourceOf(one.path) }));
+  });
 }
 
 /**

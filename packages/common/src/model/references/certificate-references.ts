@@ -96,8 +96,9 @@ export function replaceCertificates<T, Reference extends Pick<PlacedReference, '
   return references.reduce((copy, one) => replaceAt(copy, one.path, textOf(one)) as T, value);
 }
 
-function replaceAt(value: unknown, [key, ...rest]: DocumentPath, text: string): unknown {
-  if (key === undefined) return text;
-  if (Array.isArray(value)) return value.with(Number(key), replaceAt(value[Number(key)], rest, text));
-  return isMapping(value) ? { ...value, [key]: replaceAt(value[key], rest, text) } : value;
+/** A copy of the value with another part at this path. */
+export function replaceAt(value: unknown, [key, ...rest]: DocumentPath, part: unknown): unknown {
+  if (key === undefined) return part;
+  if (Array.isArray(value)) return value.with(Number(key), replaceAt(value[Number(key)], rest, part));
+  return isMapping(value) ? { ...value, [key]: replaceAt(value[key], rest, part) } : value;
 }

@@ -6,13 +6,8 @@ import { paramLayers } from '../manifest/resolve-params.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { addressReferences } from './address-references.js';
 import { callOf } from './calls.js';
+import { callMistakes, optionMistakes, type ReferenceFinding } from './check-calls.js';
 import { proxyTarget } from './local-proxy.js';
-
-/** A problem at a path within a service. */
-export interface ReferenceFinding {
-  readonly path: DocumentPath;
-  readonly message: string;
-}
 
 /** References to addresses that can't be resolved. */
 export function addressMistakes(
@@ -20,9 +15,11 @@ export function addressMistakes(
   spec: Spec,
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
-  return addressReferences(service, blueprints).flatMap((reference) => {
-    const { path, name, key, via } = reference;
-    const found = (message: string, at: string = key) => [{ path: [...path, at], message }];
+  const mistakes = addressReferences(service, blueprints).flatMap((reference) => {
+    const { path, name, key, via, isImplied } = reference;
+    const found = (message: string, at: string = key) => [
+      { path: isImplied ? path : [...path, at], message },
+    ];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);
     const pinned = spec.services[name]?.blueprint ?? '';
@@ -31,13 +28,18 @@ export function addressMistakes(
       return found(
         `${pinned} doesn't report its primary; give service "${name}" the blueprint ${newest.name}@${newest.version}`,
       );
+    if (via !== undefined && via !== 'proxy')
+      return found(`expected "via: proxy", found "via: ${via}"`, 'via');
+    const hasPrimary = blueprints.get(pinned)?.health?.primary !== undefined;
+    if (isImplied && hasPrimary)
+      return found(`service "${name}" has a primary, so calls can't be spread over its instances`);
+    const inOptions = optionMistakes(reference, hasPrimary);
+    if (inOptions.length > 0) return inOptions;
     if (via !== undefined) {
-      if (via !== 'proxy') return found(`expected "via: proxy", found "via: ${via}"`, 'via');
       if (proxyTarget(spec, name, blueprints) ?? callOf(reference, spec, blueprints)) return [];
-      const message =
-        blueprints.get(pinned)?.health?.primary === undefined
-          ? `service "${name}" has no parameter listenPort or port that is the same on all its nodes; add "port: NUMBER" beside "via"`
-          : `a proxy needs service "${name}" to have the same port on all its nodes, and the same http://HOST:PORT/PATH in health.primary; remove the overrides of its ports, or "via"`;
+      const message = !hasPrimary
+        ? `service "${name}" has no parameter listenPort or port that is the same on all its nodes; name the port, as in { address: ${name}, via: proxy, port: 8080 }`
+        : `a proxy needs service "${name}" to have the same port on all its nodes, and the same http://HOST:PORT/PATH in health.primary; remove the overrides of its ports, or "via"`;
       return found(message, 'via');
     }
     if (key === 'host' || mainPort(spec, name, blueprints) !== undefined) return [];
@@ -45,9 +47,11 @@ export function addressMistakes(
       `service "${name}" has no parameter listenPort or port that is the same on all its nodes; use { host: ${name} }, and add the port`,
     );
   });
+  return mistakes.length > 0 ? mistakes : callMistakes(service, spec, blueprints);
 }
 
-const referenceInText = /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63})(, ?via: ?proxy)? ?\}/g;
+const referenceInText =
+  /\{ ?(secret|address|host): ?([a-z0-9._-]{1,63})(, ?via: ?proxy(?:,(?:[^{}]|\{[^{}]*\})*?)?)? ?\}/g;
 
 /** Texts that look as if they referred to one of these secrets or services. They are passed on as they are. */
 export function literalReferences(
@@ -64,7 +68,7 @@ export function literalReferences(
         known[kind === 'secret' ? kind : 'address'].includes(name),
       ) ?? [];
     if (text === undefined) return [];
-    const advice = `write the text in parts: { url: ["before", { ${key}: ${found}${via ? ', via: proxy' : ''} }, "after"] }, or with "text" for no encoding`;
+    const advice = `write the text in parts: { url: ["before", { ${key}: ${found}${via ?? ''} }, "after"] }, or with "text" for no encoding`;
     return [{ path, message: `"${text}" is inside a text, so it isn't replaced; ${advice}` }];
   };
   return paramLayers(service).flatMap(({ params, path }) => search(params, path));

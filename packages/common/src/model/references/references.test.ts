@@ -91,7 +91,7 @@ t.test(
   },
 );
 
-t.test('a local proxy gets the ports of the service, which must have a primary', async (t) => {
+t.test('a local proxy gets the ports of a service with a primary', async (t) => {
   const { app, order } = await checked('url: { via: proxy, host: db }', 'params: { healthPort: 9009 }');
   const proxy = { port: 5432, checkPort: 9009, checkPath: '/primary' };
   t.strictSame(app?.addresses, [{ path: ['url'], service: 'db', nodes: ['n1'], proxy }]);
@@ -99,14 +99,14 @@ t.test('a local proxy gets the ports of the service, which must have a primary',
   for (const [reference, message, ofDatabase] of [
     ['{ address: db, via: lb }', /^s.yaml:3:73: expected "via: proxy", found "via: lb"/],
     ['{ url: [{ address: db, via: [proxy] }] }', /expected "via: proxy"/],
-    ['{ host: worker, via: proxy }', /"worker" has no primary/],
+    ['{ host: worker, via: proxy }', /"worker" has no parameter listenPort or port.*name the port/],
+    ['{ address: db, via: proxy, port: 1 }', /"port" is only for calls .* "db" has a primary/],
     ['{ host: db, via: proxy }', /the same port on all/, 'perNode: { n1: { healthPort: 1 } }'],
     ['{ host: db, via: proxy }', /would lock out app/, 'reachableFrom: balancers'],
   ] as const)
     await t.rejects(checked(`url: ${reference}`, ofDatabase), { message }, reference);
-  t.match((await checked('free: { a: "x{ address: db, via: proxy }" }')).warnings, [
-    /"before", { address: db, via: proxy },/,
-  ]);
+  for (const text of ['{ address: db, via: proxy }', '{ host: db, via: proxy, tls: { serverName: a } }'])
+    t.match((await checked(`free: { a: "x${text}" }`)).warnings, [`"before", ${text},`]);
 });
 
 t.test('where a mapping was allowed before, it keeps its meaning', async (t) => {

@@ -96,7 +96,7 @@ const service: JsonSchema = {
     count: { type: 'integer', minimum: 0, maximum: 10_000 },
     placement,
     needs: { type: 'array', items: serviceName, uniqueItems: true },
-    reachableFrom: { type: 'string', enum: ['all', 'balancers'] },
+    reachableFrom: { type: 'string', enum: ['all', 'balancers', 'callers', 'balancers-and-callers'] },
     drift: { type: 'string', enum: ['report', 'repair'] },
     restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
     rollout: serviceRolloutSchema,

@@ -72,8 +72,8 @@ export interface ServiceSpec {
   readonly drift?: DriftPolicy;
   /** Default: as in `rollout`. */
   readonly restartAfterUpdates?: RestartAfterUpdates;
-  /** `balancers`: its nodes refuse connections to its port from all hosts except its load balancers. Default `all`. */
-  readonly reachableFrom?: 'all' | 'balancers';
+  /** Its nodes refuse connections to its port from all hosts except those of these services. Default `all`. */
+  readonly reachableFrom?: 'all' | 'balancers' | 'callers' | 'balancers-and-callers';
   /** Default: all lines go to the controller. */
   readonly logs?: LogPolicy;
   /** Values of the blueprint's parameters on all nodes. */

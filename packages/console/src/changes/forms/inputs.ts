@@ -195,7 +195,7 @@ export function pickerFor(schema: JsonSchema, key: string): Reference['kind'] | 
   if (refersTo === 'certificate' || certificateFor !== undefined || example?.certificate)
     return 'certificate';
   if (secret === true) return 'secret';
-  return refersTo === 'service' || key === 'service' ? 'service' : undefined;
+  return refersTo === 'service' || refersTo === 'call' || key === 'service' ? 'service' : undefined;
 }
 
 /** The members that a new mapping starts with: a new secret or certificate wherever it needs one. */

@@ -40,7 +40,9 @@ function holdsSecret(schema: JsonSchema, value: unknown, path: string): boolean 
   if (value === undefined || value === null || value === '' || typeof value === 'boolean') return false;
   if (typeof value !== 'object')
     return schema['secret'] === true || isSecretName(path) || looksSecret(`${path} ${value}`);
-  const isReference = /^(secret|certificate|signingKey|address|host)(,via)?$/.test(Object.keys(value).join());
+  const isReference = /^(secret|certificate|signingKey|address|host)(,via(,.*)?)?$/.test(
+    Object.keys(value).join(),
+  );
   if (isReference && schema['type'] !== 'object') return false;
   return Object.entries(value).some(([key, part]) =>
     holdsSecret(partSchema(schema, key), part, `${path} ${key}`),

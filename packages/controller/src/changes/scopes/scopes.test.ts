@@ -1,4 +1,4 @@
-import { createBlueprintSet, parseSpec, type Spec } from '@shoal/common';
+import { createBlueprintSet, type ParamValue, parseSpec, type Spec } from '@shoal/common';
 import t from 'tap';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { Scopes, type ScopesDeps } from './scopes.js';
@@ -52,6 +52,20 @@ t.test("the caller who set a secret can't start to use it while only others do",
     reason: 'outside-scope',
     message: /the change uses secret key$/,
   });
+});
+
+t.test("a service can't admit itself to another team's closed service by calling it", async (t) => {
+  const withKey = (key: ParamValue, reachableFrom: 'all' | 'callers') =>
+    content([], {
+      services: {
+        db: { blueprint: 'plain', nodes: ['b1'], reachableFrom, params: { key: '', port: 80 } },
+        web: { blueprint: 'plain', nodes: ['b1'], params: { key } },
+      },
+    });
+  const change = (reachableFrom: 'all' | 'callers') =>
+    running(withKey('', reachableFrom)).admit(withKey({ address: 'db', via: 'proxy' }, reachableFrom), wim);
+  await t.resolves(change('all'));
+  await t.rejects(change('callers'), { reason: 'outside-scope', message: /callers .* to service db/ });
 });
 
 t.test("a caller with a scope can't add, change or remove the cluster's signing keys", async (t) => {

@@ -1,9 +1,9 @@
 import {
   addressReferences,
+  admittedCallers,
   blueprintHash,
   callOf,
   canonicalJson,
-  firewallOf,
   getOrAdd,
   inScope,
   mainPort,
@@ -115,6 +115,7 @@ const aspectTexts = {
   secrets: 'the value of a secret of ',
   proxies: 'the load balancers in front of ',
   addresses: 'an address in ',
+  callers: 'the callers that are admitted to ',
 } as const;
 const aspects = Object.keys(aspectTexts) as (keyof typeof aspectTexts)[];
 
@@ -136,7 +137,7 @@ function effectsOf(content: RevisionContent, name: string): (place: NodePlace) =
     addresses: ports.join(),
     settings: hashOf(settings),
     blueprint: blueprintHash(withKind(blueprint)),
-    firewall: JSON.stringify(firewallOf(name, content.spec, content.blueprints)) ?? '',
+    callers: admittedCallers(name, content).sort().join(),
     proxies: usesProxies(blueprint) ? hashOf(proxiesOf(name, content.spec, content.blueprints)) : '',
   };
   return byPlacement(service, (place) => {

@@ -1,4 +1,11 @@
-import { changeRanks, holdersFirst, ShoalError, type Spec, serviceHash } from '@shoal/common';
+import {
+  changeRanks,
+  holdersFirst,
+  ShoalError,
+  type Spec,
+  serviceHash,
+  withAdmissionOrder,
+} from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace } from '../../records/manifests/manifests.js';
 import type { InstanceChange } from '../nodes/observed-node.js';
@@ -53,7 +60,7 @@ export function summarizeChange(options: {
   /** Default: all that differ. */
   readonly services?: readonly string[] | undefined;
   readonly places: readonly NodePlace[];
-  readonly manifests: Pick<Manifests, 'at' | 'spec' | 'dormant'>;
+  readonly manifests: Pick<Manifests, 'at' | 'spec' | 'prepared' | 'dormant'>;
 }): ChangeSummary {
   const { key, revision, from, places, manifests, services } = options;
   const isOwn = (name: string): boolean => services?.includes(name) ?? true;
@@ -67,7 +74,9 @@ export function summarizeChange(options: {
   };
   const servicesAt = (number: number): Spec['services'] => manifests.spec(number)?.services ?? {};
   const own = Object.fromEntries(Object.entries(servicesAt(revision)).filter(([name]) => isOwn(name)));
-  const ranks = changeRanks(servicesAt(from), servicesAt(revision), places, touched);
+  const next = manifests.prepared(revision);
+  const ordered = next ? withAdmissionOrder(manifests.prepared(from), next, places) : servicesAt(revision);
+  const ranks = changeRanks(servicesAt(from), ordered, places, touched);
   return {
     key,
     ranks: holdersFirst(ranks, manifests.dormant(from), servicesAt(revision), places),

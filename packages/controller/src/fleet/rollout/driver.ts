@@ -39,7 +39,7 @@ const retryMs = 2000;
 
 export interface DriverDeps extends RolloutQueueDeps {
   readonly revisions: Pick<Revisions, 'record'>;
-  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'mixed' | 'spec' | 'dormant'>;
+  readonly manifests: Pick<Manifests, 'prepare' | 'at' | 'mixed' | 'spec' | 'prepared' | 'dormant'>;
   readonly targets: Targets;
   readonly nodes: Pick<Nodes, 'places' | 'place' | 'measured' | 'observe' | 'onChange'>;
   /** The driver runs in it, so that commits, observations and removals never overlap. */

@@ -75,6 +75,7 @@ class Controller {
       content: () => assert.fail('nothing is committed'),
       compiler: () => assert.fail('nothing is committed'),
       spec: () => undefined,
+      prepared: () => undefined,
       dormant: () => undefined,
     };
     const revisions = {

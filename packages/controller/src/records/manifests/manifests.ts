@@ -263,6 +263,11 @@ export class Manifests {
     return this.#contents.get(revision)?.spec;
   }
 
+  /** The content of a prepared revision. */
+  prepared(revision: number): RevisionContent | undefined {
+    return this.#contents.get(revision);
+  }
+
   /** Those of a prepared revision. */
   dormant(revision: number): DormantServices | undefined {
     return this.#contents.get(revision)?.dormant;
