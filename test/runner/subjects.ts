@@ -407,6 +407,14 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      agent('converge/render/firewall. converge/proxy/'),
+      common('model/compiler/reachability. model/compiler/admissions. model/references/'),
+      blueprints('krakend/'),
+    ],
+    [lab('calls/calls-gateway.')],
+  ),
+  subject(
+    [
       agent('converge/proxy/ converge/attempt/await-proxy.'),
       controller('serve/link/expired-certificates. people/enroll/readmissions.'),
       ['test/lab/subjects/outage/outage-shop.py'],
