@@ -12,5 +12,5 @@ export const guidesOnHosts = {
   controller: 'restore move-controller recover-controller reverse-proxy signed-packages',
   monitoring: 'doctor full-disk alerts prometheus log-collector',
   sites: 'https bans dns-failover containers',
-  python: 'python second-application recipes',
+  python: 'python second-application recipes calls',
 } as const;
