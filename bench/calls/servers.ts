@@ -53,25 +53,31 @@ export function shoalProxy(count: number): Definition {
   return { files: { ...files, members }, command: haproxy, url: `http://${links[0]?.host}:${proxyPort}/` };
 }
 
-/** What an operator would write for one HTTP service, with the same fields in its log. */
+/** What an operator would write for one HTTP service, with the same fields in its log, and the same room for headers. */
 export function proxyByHand(): Definition {
   const address = `${nextHost()}:${proxyPort}`;
   const config = `global
     nbthread 1
     maxconn 8000
     no strict-limits
+    tune.bufsize 32768
 
-listen api
+defaults
     mode http
-    bind ${address}
     timeout connect 1s
     timeout client 1h
     timeout server 1h
+
+frontend calls
+    bind ${address}
     log stdout format raw local0 info
     option dontlognull
     capture response header Content-Type len 40
     capture response header Content-Length len 20
     log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","service":"api-0","upstream":"%si:%sp","duration":"%Ta%[str(e-3)]","bytes":"%B","retries":"%rc","ended":"%ts","status":"%ST","method":"%HM","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]"}'
+    default_backend api
+
+backend api
     balance roundrobin
     retries 2
     option redispatch 1

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { StatusView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
@@ -32,8 +31,9 @@ const application = (nodes: string[], port: number, program: string, environment
   nodes,
   params: { package: 'base-files', command: ['/usr/lib/shoal/node', '-e', program], port, environment },
 });
-const api = (VERSION: string, ...nodes: string[]) =>
-  application(nodes, 8001, 'http.createServer((_, r) => r.end(os.hostname())).listen(8001)', { VERSION });
+const server = `http.createServer((_, response) => response.end(os.hostname())).listen(8001);
+net.createServer((socket) => socket.on('error', () => {}).resume()).listen(8003)`;
+const api = (VERSION: string, ...nodes: string[]) => application(nodes, 8001, server, { VERSION });
 const relay = `http.createServer(async ({ method }, response) => {
   const next = await fetch('http://' + process.env.NEXT, { method }).catch(() => undefined);
   response.writeHead(next?.status ?? 500).end(await next?.text());
@@ -54,7 +54,7 @@ const services: Record<string, object | undefined> = {
     params: {
       ...{ image, registry: { username, password, ca }, network: 'bridge', port: 8080 },
       ...{ entrypoint: ['/bin/busybox'], command: ['sh', '-c', 'exec /bin/web'] },
-      environment: { API_HOST: { host: 'api', via: 'proxy' } },
+      environment: { API_HOST: { host: 'api', via: 'proxy' }, SINK_HOST: { host: 'api', via: 'proxy', port: 8003 } },
     },
     tasks: { migrate: { command: ['sh', '-c', get], beforeRollout: true } },
   },
@@ -141,13 +141,11 @@ t.test('it needs no agent after a reboot or a crash, and its log continues', asy
 });
 
 t.test('a TCP session with a lost host is closed, although it has data to send', async (t) => {
-  const host = await inContainer('echo $API_HOST');
-  const client = `const socket = net.connect(9893, '${host}').on('error', () => {}).on('close', () => process.exit());
-setTimeout(() => { socket.write('GET / HTTP/1.1\\r\\n'); setInterval(() => socket.write('A: b\\r\\n'), 200); }, 1000);
-socket.resume();`;
+  const client = `const socket = net.connect(9893, '${await inContainer('echo $SINK_HOST')}');
+socket.on('error', () => {}).on('close', () => process.exit()).resume();
+setInterval(() => socket.write(Buffer.of(0)), 100);`;
   const session = shell(box, ['/usr/lib/shoal/node', '-e', client]);
-  await until('the session', () => shell(b, 'ss -Htn state established sport = 8001 | grep -c . | grep -vx 0'));
-  await delay(3000);
+  await until('the session', () => shell(b, 'ss -Htin sport = 8003 | grep -E "bytes_received:[0-9]{2}"'));
   const cutAt = Date.now();
   await b.powerCut();
   await session;

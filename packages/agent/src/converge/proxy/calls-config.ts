@@ -28,7 +28,7 @@ export interface CallsConfig {
 /** How long a client may stay silent before the server is expected to speak first, in milliseconds. */
 const silenceMs = 250;
 
-const isUpload = '{ req.hdr(Transfer-Encoding) -m found } || { req.hdr(Content-Length),add(0) gt 16384 }';
+const isUpload = '{ req.hdr(Transfer-Encoding) -m found } || { var(txn.size) -m int gt 16384 }';
 
 /** The start of the names of a link's backends. */
 export const poolOf = ({ name, bridged }: CallLink): string => (bridged ? `${name}:bridge` : name);
@@ -104,7 +104,7 @@ function logFormat({ service, protocol }: CallLink): string {
   if (protocol === 'tcp') return `{${common},"protocol":"TCP"}`;
   // A frontend has one format. The prefix keeps a TCP connection from having a field "status".
   const prefix = protocol === undefined ? '%{-M}[var(txn.prefix)]' : '';
-  return `{${common},"${prefix}status":"%ST","method":"%[capture.req.method,json(utf8s)]","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]"}`;
+  return `{${common},"${prefix}status":"%ST","method":"%[capture.req.method]","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]"}`;
 }
 
 function frontendOf(link: ConfiguredLink): string {
@@ -127,11 +127,10 @@ function frontendOf(link: ConfiguredLink): string {
     // After a reload, an idle connection gets one more answer, instead of closing under a request.
     'option idle-close-on-response',
     'timeout http-keep-alive 1h',
-    'declare capture response len 40',
-    'declare capture response len 20',
-    'http-response capture res.fhdr(Content-Type) id 0',
-    'http-response capture res.fhdr(Content-Length) id 1',
+    'capture response header Content-Type len 40',
+    'capture response header Content-Length len 20',
     `http-request ${began}`,
+    'http-request set-var(txn.size) req.hdr(Content-Length),add(0)',
     ...(protocol === undefined ? [`use_backend ${pool}.tcp unless is_http`] : []),
     `use_backend ${pool}.h2 if { fc_http_major 2 }`,
     `use_backend ${pool}.stream if { req.hdr(Upgrade) -m found } || ${isUpload}`,
@@ -142,8 +141,6 @@ function frontendOf(link: ConfiguredLink): string {
     'log stdout len 32768 format raw local0 info',
     `log-format '${logFormat(link)}'`,
     'option dontlognull',
-    // A container that is killed may close nothing.
-    'option clitcpka',
     ...(clients ? [`tcp-request connection reject unless { src ${host} ${clients.join(' ')} }`] : []),
     ...(protocol === 'tcp' ? tcp : protocol === 'http' ? http : [...detect, ...http]),
     `default_backend ${pool}.${protocol ?? 'http'}`,
@@ -171,7 +168,8 @@ function backendsOf(link: ConfiguredLink): string {
 /** While no server is up, the program holds a request, or chooses a member anyway. */
 function unavailableRules(directive: string, link: CallLink, refusals: readonly string[]): string[] {
   return [
-    `${directive} lua.await-member ${poolOf(link)} if { nbsrv eq 0 }`,
+    `${directive} ${directive === 'http-request' ? 'allow' : 'accept'} if { nbsrv gt 0 }`,
+    `${directive} lua.await-member ${poolOf(link)}`,
     ...refusals,
     `${directive} set-dst var(txn.host)`,
     `${directive} set-dst-port var(txn.port)`,
@@ -193,7 +191,7 @@ function httpRules(link: CallLink, kind: Kind): string[] {
   const failure = `no instance of ${service} accepts a connection${tls ? ` with a valid certificate for ${tls.serverName}` : ''}`;
   // Sending these twice may mean more than sending them once. A large body isn't kept for a second attempt.
   const isWrite = '{ method POST PATCH CONNECT LOCK }';
-  const hasUnknownSize = '{ method PUT } !{ req.hdr(Content-Length) -m found }';
+  const hasUnknownSize = '{ method PUT } !{ var(txn.size) -m found }';
   const once = kind === 'http' ? isWrite : `${isWrite} || ${isUpload} || ${hasUnknownSize}`;
   return [
     'mode http',
@@ -201,15 +199,14 @@ function httpRules(link: CallLink, kind: Kind): string[] {
     'option abortonclose',
     'retry-on conn-failure empty-response junk-response',
     `http-error status 503 content-type text/plain string "${failure}\\n"`,
+    ...(hostHeader === undefined ? [] : [`http-request set-header Host ${hostHeader}`]),
+    `http-request set-var(txn.once) bool(true) if ${once}`,
+    'http-request disable-l7-retry if { var(txn.once) -m found }',
+    kind === 'http' ? unansweredRules : unansweredStreamRules,
     ...unavailableRules('http-request', link, [
       'http-request return status 499 if { var(txn.refusal) -m str abandoned }',
       `http-request return status 503 content-type text/plain string "no node serves ${service}\\n" hdr Retry-After 5 if { var(txn.refusal) -m found }`,
     ]),
-    ...(hostHeader === undefined ? [] : [`http-request set-header Host ${hostHeader}`]),
-    ...(kind === 'http' ? ['http-request set-var(txn.size) req.hdr(Content-Length),add(0)'] : []),
-    `http-request set-var(txn.once) bool(true) if ${once}`,
-    'http-request disable-l7-retry if { var(txn.once) -m found }',
-    kind === 'http' ? unansweredRules : unansweredStreamRules,
   ];
 }
 
