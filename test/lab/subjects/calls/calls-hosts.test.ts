@@ -151,6 +151,7 @@ setInterval(() => socket.write(Buffer.of(0)), 100);`;
   await session;
   const ms = Date.now() - cutAt;
   t.ok(ms > 2000 && ms < 15_000, `closed after ${ms} ms`);
+  await answers('no instance of api can be reached');
 });
 
 t.test('the status shows a stopped proxy, and a service that calls nobody has none', async (t) => {

@@ -14,7 +14,8 @@ const cluster = await createCluster({ nodes: ['front', 'a', 'b', 'c'], binds: ma
 const { lab, controller } = cluster;
 const [front, a, b, c] = cluster.nodes as [Host, Host, Host, Host];
 t.teardown(async () => {
-  if (!t.passing()) t.comment(await cluster.journals());
+  const journal = 'journalctl -u "shoal-*" -o short-precise | grep -v " via " | tail -n 60';
+  for (const host of t.passing() ? [] : [front, a]) t.comment((await host.exec(journal)).stdout);
   await cluster.destroy();
 });
 await offerKrakend(front);
@@ -75,7 +76,7 @@ async function apply(changes: typeof services): Promise<string> {
 /** The processes of the gateways and their proxies, with nginx's workers, and those of the API on these hosts. */
 function processes(...hosts: Host[]): Promise<unknown[]> {
   return Promise.all([
-    front.exec('pgrep -a "krakend|nginx|haproxy"').then(({ stdout }) => stdout),
+    front.exec('pgrep -af "^(nginx:|haproxy .*-Ws)"').then(({ stdout }) => stdout),
     front.mainPid('krakend'),
     ...hosts.flatMap((host) => [host.mainPid('shoal-app-api'), host.mainPid('shoal-proxy-api.calls')]),
   ]);
@@ -127,6 +128,8 @@ async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise
 async function survivesPowerCut(t: Test): Promise<void> {
   let cutAt = 0;
   const reports = await underLoad(t, [a], async () => {
+    // An API that has just started is slow, so its first requests would still be open.
+    await delay(3000);
     cutAt = Date.now();
     await b.powerCut();
     await delay(15_000);
@@ -195,7 +198,9 @@ t.test('also after the leases have ended', async (t) => {
   await controller.powerCut();
   // KrakenD restarts for the free tier's limit.
   const hasEnded = async (host: Host): Promise<boolean> => {
-    const { stdout } = await host.exec('shoal status --local', { check: false });
+    const status = 'shoal status --local';
+    // One update follows another.
+    const { stdout } = await host.exec(host === front ? `${status}; sleep 3; ${status}` : status, { check: false });
     return /lease +degraded/.test(stdout) && !stdout.includes('converging');
   };
   await delay((termMs * 8) / 7);

@@ -205,7 +205,8 @@ function httpRules(link: CallLink, kind: Kind): string[] {
     kind === 'http' ? unansweredRules : unansweredStreamRules,
     ...unavailableRules('http-request', link, [
       'http-request return status 499 if { var(txn.refusal) -m str abandoned }',
-      `http-request return status 503 content-type text/plain string "no node serves ${service}\\n" hdr Retry-After 5 if { var(txn.refusal) -m found }`,
+      `http-request return status 503 content-type text/plain string "no node serves ${service}\\n" hdr Retry-After 5 if { var(txn.refusal) -m str empty }`,
+      `http-request return status 503 content-type text/plain string "no instance of ${service} can be reached\\n" hdr Retry-After 5 if { var(txn.refusal) -m found }`,
     ]),
   ];
 }

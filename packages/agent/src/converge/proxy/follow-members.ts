@@ -98,8 +98,9 @@ end
 
 -- A place is checked until its last connection has ended. Clients of a lost host would otherwise wait for minutes.
 local function watch(place)
-    local check = place[1]:get_stats().check_status or ""
-    if check:find("OK") then place.timeouts = 0 end
+    local stats = place[1]:get_stats()
+    local check = stats.check_status or ""
+    if check:find("OK") or (stats.last_chk or ""):find("refused") then place.timeouts = 0 end
     if check:find("L4TOUT") then place.timeouts = place.timeouts + 1 end
     if place.timeouts >= 4 then
         for _, server in ipairs(place.unlimited) do server:shut_sess() end
@@ -143,6 +144,18 @@ end)
 
 core.register_action("read-members", { "http-req" }, read_members)
 
+-- If an attempt times out, haproxy closes a reused connection without an answer. So none is made at a lost host.
+local function reachable(pool)
+    local lost, members = {}, {}
+    for _, place in ipairs(pool.places) do
+        if place.member then lost[place.member] = place.timeouts > 0 end
+    end
+    for _, member in ipairs(pool.members) do
+        if not lost[member] then table.insert(members, member) end
+    end
+    return members
+end
+
 -- For a pool without a server that is up, and for every call in a process that was reloaded away.
 core.register_action("await-member", { "http-req", "tcp-req" }, function(txn, name)
     local pool, began = pools[name], now()
@@ -155,10 +168,12 @@ core.register_action("await-member", { "http-req", "tcp-req" }, function(txn, na
         core.msleep(150)
         txn:set_var("txn.held", ("%.3f"):format(now() - began))
     end
-    if #pool.members == 0 then return txn:set_var("txn.refusal", "empty") end
+    -- A process that was reloaded away checks nothing any more.
+    local members = txn.sf:stopping() == "1" and pool.members or reachable(pool)
+    if #members == 0 then return txn:set_var("txn.refusal", #pool.members == 0 and "empty" or "lost") end
     txn:unset_var("txn.refusal")
-    pool.turn = pool.turn % #pool.members + 1
-    local host, port = host_and_port(pool.members[pool.turn])
+    pool.turn = pool.turn % #members + 1
+    local host, port = host_and_port(members[pool.turn])
     txn:set_var("txn.host", host)
     txn:set_var("txn.port", port)
 end, 1)
