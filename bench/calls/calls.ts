@@ -21,7 +21,11 @@ const kinds = {
 };
 
 /** What a call through the local proxy costs, beside a hand-written HAProxy. */
-export async function compareCalls({ trials = 12, seconds = 1, progress }: BenchOptions): Promise<Measurement> {
+export async function compareCalls({
+  trials = 12,
+  seconds = 1,
+  progress,
+}: BenchOptions): Promise<Measurement> {
   const cores = chooseCores();
   const started: Server[] = [];
   const start = async (definition: Definition, core = cores.balancer): Promise<Server> => {
@@ -81,15 +85,26 @@ function memoryFigures(...servers: Server[]): Figure[] {
 /** The server's processor time for each call, and the median latency, both in microseconds. Throws if a call fails. */
 async function measure(server: Server, script: string, open: number, seconds: number, core: string) {
   const file = join(server.directory, 'calls.lua');
-  const report = 'function done(summary, latency) print("result", summary.requests, latency:percentile(50)) end';
+  const report =
+    'function done(summary, latency) print("result", summary.requests, latency:percentile(50)) end';
   writeFileSync(file, `${script}\n${report}\n`);
   const used = (): number => server.pids.reduce((sum, pid) => sum + exactProcessorSeconds(pid), 0);
   const [before, logged] = [used(), statSync(server.log).size];
-  const wrk = ['wrk', '-t1', `-c${open}`, `-d${Math.ceil(seconds)}s`, '--timeout=30s', '-s', file, server.url];
+  const wrk = [
+    'wrk',
+    '-t1',
+    `-c${open}`,
+    `-d${Math.ceil(seconds)}s`,
+    '--timeout=30s',
+    '-s',
+    file,
+    server.url,
+  ];
   const { stdout } = await run('taskset', ['-c', core, ...wrk]);
   const [calls = 0, latency = 0] = /result\s+(\d+)\s+(\d+)/.exec(stdout)?.slice(1).map(Number) ?? [];
   if (calls === 0 || /Socket errors|Non-2xx/.test(stdout)) throw new Error(`calls failed:\n${stdout}`);
   const isProxy = server.pids.length > 1;
-  if (isProxy && statSync(server.log).size - logged < calls * 200) throw new Error("the calls weren't logged");
+  if (isProxy && statSync(server.log).size - logged < calls * 200)
+    throw new Error("the calls weren't logged");
   return { processor: ((used() - before) / calls) * 1e6, latency };
 }

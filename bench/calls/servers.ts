@@ -30,7 +30,9 @@ export interface Definition {
 /** Two instances of a service with a short answer. */
 export function backends(): Definition {
   const listen = instances.map(({ host, port }) => `listen ${host}:${port};`).join(' ');
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path .;`);
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path .;`,
+  );
   const config = `daemon off; master_process off; pid nginx.pid; events {}
 http {
   access_log off; keepalive_requests 1000000; default_type application/json; ${temporary.join(' ')}
@@ -49,7 +51,9 @@ export function shoalProxy(count: number): Definition {
     return { name, service: name, host: nextHost(), port: 18_080, places: 4 };
   });
   const { files } = callsConfig(links, `${nextHost()}:${proxyPort}`, '.');
-  const members = callMembersFile(links.map(({ name }) => ({ pool: name, heldUntil: 0, servers: instances })));
+  const members = callMembersFile(
+    links.map(({ name }) => ({ pool: name, heldUntil: 0, servers: instances })),
+  );
   return { files: { ...files, members }, command: haproxy, url: `http://${links[0]?.host}:${proxyPort}/` };
 }
 

@@ -2,7 +2,10 @@ import { type Figure, median } from '../shared/report.js';
 import type { Round } from './contender.js';
 
 /** Runs each measurement once per round, forwards and backwards in turn. Returns the rounds of each. */
-export async function interleaved<T>(measurements: readonly (() => Promise<T>)[], rounds: number): Promise<T[][]> {
+export async function interleaved<T>(
+  measurements: readonly (() => Promise<T>)[],
+  rounds: number,
+): Promise<T[][]> {
   const all = measurements.map((measurement) => ({ measurement, results: [] as T[] }));
   for (let round = 0; round < rounds; round++) {
     for (const { measurement, results } of round % 2 === 0 ? all : all.toReversed())

@@ -54,7 +54,10 @@ const services: Record<string, object | undefined> = {
     params: {
       ...{ image, registry: { username, password, ca }, network: 'bridge', port: 8080 },
       ...{ entrypoint: ['/bin/busybox'], command: ['sh', '-c', 'exec /bin/web'] },
-      environment: { API_HOST: { host: 'api', via: 'proxy' }, SINK_HOST: { host: 'api', via: 'proxy', port: 8003 } },
+      environment: {
+        API_HOST: { host: 'api', via: 'proxy' },
+        SINK_HOST: { host: 'api', via: 'proxy', port: 8003 },
+      },
     },
     tasks: { migrate: { command: ['sh', '-c', get], beforeRollout: true } },
   },

@@ -116,7 +116,9 @@ async function hasEvenShares(t: Test, apis: string[], stocks: string[]): Promise
     const all = some
       .flatMap(({ bodies }) => Object.entries(bodies))
       .flatMap(([body, { answers }]) => Array(answers).fill(body.split(' ')[hop]));
-    const shares = nodes.map((node) => (all.filter((one) => one === node).length / all.length) * nodes.length);
+    const shares = nodes.map(
+      (node) => (all.filter((one) => one === node).length / all.length) * nodes.length,
+    );
     const isEven = shares.every((share) => Math.abs(share - 1) <= 0.2);
     t.ok(isEven, `shares of ${nodes}: ${shares.map((share) => share.toFixed(2))}`);
   };
@@ -163,7 +165,9 @@ t.test('releases fail no request', async (t) => {
   t.comment(output.match(/drained after .*/g)?.join(', ') ?? output);
   t.notMatch(output, /drain is not verified|not verified that it gets requests|continuing anyway/);
   for (const host of [front, a, b]) {
-    const { stdout } = await host.exec(`cat /var/log/shoal-proxy-*/calls.log | grep . | grep -v '"retries":"0"' | head`);
+    const { stdout } = await host.exec(
+      `cat /var/log/shoal-proxy-*/calls.log | grep . | grep -v '"retries":"0"' | head`,
+    );
     t.equal(stdout, '', `no call from ${host.name} needed a retry`);
   }
 });
@@ -200,7 +204,9 @@ t.test('also after the leases have ended', async (t) => {
   const hasEnded = async (host: Host): Promise<boolean> => {
     const status = 'shoal status --local';
     // One update follows another.
-    const { stdout } = await host.exec(host === front ? `${status}; sleep 3; ${status}` : status, { check: false });
+    const { stdout } = await host.exec(host === front ? `${status}; sleep 3; ${status}` : status, {
+      check: false,
+    });
     return /lease +degraded/.test(stdout) && !stdout.includes('converging');
   };
   await delay((termMs * 8) / 7);

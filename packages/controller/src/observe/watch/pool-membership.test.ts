@@ -29,7 +29,10 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
         state,
         draining,
         convergingHash,
-        services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }, ...(calls ? [{ service: 'shop' }] : [])],
+        services: [
+          { service: name === 'web1' ? 'web' : 'lb', stopped },
+          ...(calls ? [{ service: 'shop' }] : []),
+        ],
       };
     },
     connection(name: string) {
