@@ -221,6 +221,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     queue,
     strictness,
+    brokenCallers: config.apply.brokenCallers ?? cluster.brokenCallers ?? 'warn',
     restoresApplications: config.apply.restoreApplications ?? cluster.restoreApplications ?? false,
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),

@@ -160,7 +160,7 @@ rollout.gate.maxLatencyIncrease:
 rollout.gate.minRequests:
   description: Number of requests that the gate needs to judge a change. With fewer, the change counts as not verified.
   default: 20
-rollout.gate.accept: Paths whose HTTP status may change from 2xx to 3xx or 4xx, such as pages that you remove on purpose. Each includes all paths below it.
+rollout.gate.accept: Paths whose HTTP status may change from 2xx to 3xx or 4xx, such as pages that you remove on purpose. Each includes all paths below it. `/` also accepts that the service's callers get worse.
 rollout.gate.unverified:
   description: "What happens if a node gets too few requests from clients to verify its change: `warn` continues, and `fail` fails the node."
   default: warn

@@ -41,6 +41,7 @@ apply.unconfirmed: "What happens if a change removes running services or reverts
 apply.parallelRollouts: "How many rollouts of different services change nodes at once. Others wait in a queue. Default: 20 in clusters created with version 0.4 or later, otherwise 1."
 apply.restoreApplications: "Whether Shoal looks for the data of an `app` or `container` that goes bad after its rollout, and restores the previous version if there is none. With `false`, every `app` counts as having data, and a `container` only if it has a volume. Default: `true`, but `false` in clusters that were created before this setting existed."
 apply.brokenAnswers: "What happens if a change makes responses unusable although their status is 2xx, as with an empty page. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
+apply.brokenCallers: "What happens if the callers of a service get worse when its new version answers them. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
 apply.changedAnswers: "What happens if a change turns 2xx responses into 3xx or 4xx. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
 images: Restrictions on container images.
 images.allowedRegistries:

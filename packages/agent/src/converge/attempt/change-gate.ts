@@ -28,6 +28,9 @@ export class ChangeGate implements BetweenChecks {
   readonly #evidence: TrafficEvidence;
   /** What was known when the service passed its health check. */
   #healthy: (Omit<HealthyChange, 'evidence'> & { readonly wasDrained: boolean }) | undefined;
+  /** By `Clock.elapsed`. */
+  readonly #begunAt: number;
+  #preparedMs: number | undefined;
   #rehearsal: RehearsalResult | undefined;
   #observed: ObservedTraffic | undefined;
   /**
@@ -39,6 +42,7 @@ export class ChangeGate implements BetweenChecks {
   constructor(latest: () => RenderedService, attempt: AttemptContext) {
     this.#latest = latest;
     this.#attempt = attempt;
+    this.#begunAt = attempt.host.clock.elapsed();
     this.#compares = hasPhase(attempt.trigger, 'observe');
     this.#evidence = new TrafficEvidence(latest(), attempt);
   }
@@ -66,6 +70,10 @@ export class ChangeGate implements BetweenChecks {
 
   /** Records how the old version works. Call it before each step that may change that. */
   async baseline(step: RenderedStep): Promise<void> {
+    const { journal, host } = this.#attempt;
+    // An earlier agent may have made the change.
+    const isFirst = !journal.hasBegunProcess(this.#service.name);
+    this.#preparedMs ??= isFirst ? Math.floor(host.clock.elapsed() - this.#begunAt) : 0;
     await this.#noteProcess(step);
     await this.#noteTraffic();
     if (this.#compares) await noteOldAnswers(this.#service, this.#attempt);
@@ -184,6 +192,7 @@ export class ChangeGate implements BetweenChecks {
       isRestarted: this.#healthy?.isRestarted ?? false,
       rehearsal: this.#rehearsal ?? {},
       observed: this.#observed,
+      preparedMs: this.#preparedMs,
     };
     return gateSummaryOf(this.#service, seen, this.#attempt);
   }

@@ -10,12 +10,14 @@ export interface GateSummary {
   readonly isRestarted: boolean;
   readonly rehearsal: RehearsalResult;
   readonly observed: ObservedTraffic | undefined;
+  /** See `ServiceEvidence`. Default: 0. */
+  readonly preparedMs?: number | undefined;
 }
 
 /** The evidence for the controller. */
 export function gateSummaryOf(
   service: RenderedService,
-  { isRestarted, rehearsal, observed }: GateSummary,
+  { isRestarted, rehearsal, observed, preparedMs }: GateSummary,
   { journal, drains }: Pick<AttemptContext, 'journal' | 'drains'>,
 ): ServiceEvidence__Output {
   const { name, health } = service;
@@ -29,8 +31,8 @@ export function gateSummaryOf(
   const texts = (all: readonly (string | undefined)[]): string[] => all.filter((text) => text !== undefined);
   const watched = observed === undefined ? '' : observed.isEnough ? 'enough' : 'few';
   const hasFiles = journal.trafficBefore(name)?.routes?.some((route) => isFileRoute(route.name));
-  const needsReview =
-    watched === 'enough' && journal.begin.gate?.pooled?.includes(name) && (isRestarted || hasFiles);
+  const isPooled = journal.begin.gate?.pooled?.includes(name);
+  const needsReview = watched === 'enough' && isPooled && (isRestarted || hasFiles);
   return {
     service: name,
     found: texts(own.found),
@@ -40,6 +42,7 @@ export function gateSummaryOf(
     restarted: isRestarted,
     lastingSteps: journal.lastingSteps(name),
     ...(needsReview && { reviewMs: observed?.ms ?? 0 }),
+    ...(isPooled && preparedMs && { preparedMs }),
   };
 }
 

@@ -23,11 +23,12 @@ t.test('each backend gets its own requests, also those that were tried again on 
     start + 3000,
   );
   t.match(all, { ms: 3000, requests: 4, errors: 0 });
+  t.strictSame(all?.requestsBySecond, [1, 1, 2]);
   t.match(a, { requests: 2, errors: 1 });
   t.match(b, { ms: 1000, requests: 2 });
   t.strictSame(
     b?.routes,
-    [{ name: 'GET /', served: 0, refused: 1, failed: 0, status: 403 }],
+    [{ name: 'GET /', served: 0, refused: 1, failed: 0, status: 403, unusableBySecond: [1] }],
     'no guessed path',
   );
   t.match(none, { requests: 0 });

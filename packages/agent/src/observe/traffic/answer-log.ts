@@ -147,6 +147,7 @@ type RouteCounts = Record<'served' | 'refused' | 'failed' | 'status', number> & 
   bodies?: Record<string, number>;
   waits?: number[];
   errorsBySecond?: number[];
+  unusableBySecond?: number[];
   /** Waits, by second. */
   unanswered?: Map<number, number[]>;
 };
@@ -158,6 +159,7 @@ class Sum {
   readonly #counts = { requests: 0, errors: 0, latency: noLatencies() };
   readonly #routes = new Map<number, RouteCounts>();
   readonly #errorsBySecond: number[] = [];
+  readonly #requestsBySecond: number[] = [];
   #missingFiles = 0;
 
   /** Seconds since the epoch. */
@@ -173,12 +175,13 @@ class Sum {
     const body = bodyKinds[(answer >>> 12) & 0xf];
     const bucket = answer & 0xfff;
     const outcome = outcomeOf(status);
+    const offset = Math.floor(second - this.#since);
     counts.requests += 1;
+    countAt(this.#requestsBySecond, offset);
     if (outcome === 'failed') counts.errors += 1;
     if (bucket < bucketCount) counts.latency[bucket] = (counts.latency[bucket] ?? 0) + 1;
     if (answer & missing) this.#missingFiles += 1;
     if (answer & stalled) return;
-    const offset = Math.floor(second - this.#since);
     if (outcome === 'failed') countAt(this.#errorsBySecond, offset);
     if (route === 0 || (outcome ?? body) === undefined) return;
     const answers = this.#routes.get(route) ?? { served: 0, refused: 0, failed: 0, status: 0 };
@@ -192,6 +195,9 @@ class Sum {
     if (outcome === 'failed') {
       answers.errorsBySecond ??= [];
       countAt(answers.errorsBySecond, offset);
+    } else if (outcome === 'refused' || body === 'empty' || body === 'truncated') {
+      answers.unusableBySecond ??= [];
+      countAt(answers.unusableBySecond, offset);
     }
     if (bucket === bucketCount || !showsWait(status)) return;
     answers.waits ??= [];
@@ -221,6 +227,7 @@ class Sum {
       ms,
       ...this.#counts,
       routes,
+      ...(this.#requestsBySecond.length > 0 && { requestsBySecond: this.#requestsBySecond }),
       ...(this.#errorsBySecond.length > 0 && { errorsBySecond: this.#errorsBySecond }),
       ...(this.#missingFiles > 0 && { missingFiles: this.#missingFiles }),
     };

@@ -28,6 +28,7 @@ export const failureTexts = {
   'became-unhealthy': 'it is unhealthy: {detail}',
   'not-verified': 'not verified: {detail}',
   'seen-by-balancers': '{balancers} saw: {cause}',
+  'caller-broken': 'the new version of {service} broke its caller {caller}: {detail}',
   'cause-unclear': '{cause}; but {detail}',
 
   // Guards and tasks

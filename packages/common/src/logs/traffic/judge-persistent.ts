@@ -8,8 +8,10 @@ import { countAt, hungStep, stepSeconds } from './waits.js';
 import type { TrafficWindow } from './window.js';
 
 /** Bad requests of one kind, before and after a change. */
-interface Symptom {
-  readonly kind: 'failed' | 'hung';
+export interface Symptom {
+  readonly kind: 'failed' | 'hung' | 'unusable';
+  /** Absent: it is about all requests. */
+  readonly route?: string;
   readonly before: Sample;
   /** The bad ones after the change, by the second in which they began. */
   readonly bySecond: readonly number[];
@@ -21,6 +23,9 @@ interface Symptom {
   readonly leastRise: number;
   /** See `riseOf`. */
   readonly leastCertainty: number;
+}
+
+interface DescribedSymptom extends Symptom {
   readonly failure: CodedText;
 }
 
@@ -35,7 +40,7 @@ export interface PersistentFaults {
 }
 
 /** A slow start or one disturbance may last this long, seconds. */
-const burstSeconds = 10;
+export const burstSeconds: number = 10;
 /** Outside of the worst burst: so many bad requests, over so many seconds, with this share of the certainty. */
 const beyondBurst = { bad: 3, seconds: 5, certainty: 0.5 } as const;
 /** The share of a route's requests that must hang. */
@@ -54,13 +59,7 @@ export function persistentFaults(
   after: TrafficWindow,
   rules: GateRules,
 ): PersistentFaults {
-  const pairs = pairsOf(before, after);
-  const symptoms = [
-    // An operator who allows that many errors doesn't expect single routes to be held to less.
-    ...(rules.maxErrorRateIncrease < leastRise ? pairs.flatMap(routeErrors) : []),
-    ...pairs.flatMap((pair) => routeHangs(pair, rules)),
-    ...(before === undefined ? [] : serviceErrors(before, after, rules)),
-  ].filter((one) => hasRisen(one, { bad: total(one.bySecond), all: one.all }));
+  const symptoms = symptomsOf(before, after, rules).filter((one) => hasRisen(one));
   const stops = ({ kind }: Symptom): boolean => kind === 'failed' || rules.brokenAnswers === 'stop';
   const found = symptoms.filter((one) => isPersistent(one, after.ms / 1000));
   return {
@@ -68,6 +67,21 @@ export function persistentFaults(
     warning: found.find((one) => !stops(one))?.failure.message,
     isSuspected: symptoms.some((one) => isSuspected(one, after.ms / 1000)),
   };
+}
+
+/** The requests that failed or hung after a change, whether or not they have become more. */
+export function symptomsOf(
+  before: TrafficWindow | undefined,
+  after: TrafficWindow,
+  rules: GateRules,
+): DescribedSymptom[] {
+  const pairs = pairsOf(before, after);
+  return [
+    // An operator who allows that many errors doesn't expect single routes to be held to less.
+    ...(rules.maxErrorRateIncrease < leastRise ? pairs.flatMap(routeErrors) : []),
+    ...pairs.flatMap((pair) => routeHangs(pair, rules)),
+    ...(before === undefined ? [] : serviceErrors(before, after, rules)),
+  ];
 }
 
 /** How many requests hung, by the times that their routes had before the change. */
@@ -80,11 +94,12 @@ export function hungRequests(
   return total(symptoms.map(({ bySecond }) => total(bySecond)));
 }
 
-function routeErrors({ before, after }: Pair): Symptom[] {
+function routeErrors({ before, after }: Pair): DescribedSymptom[] {
   if (!after.errorsBySecond?.length) return [];
   return [
     {
       kind: 'failed',
+      route: after.name,
       before: { bad: before.failed, all: count(before) },
       bySecond: after.errorsBySecond,
       all: count(after),
@@ -98,7 +113,7 @@ function routeErrors({ before, after }: Pair): Symptom[] {
 }
 
 /** This includes routes that had no requests before. */
-function serviceErrors(before: TrafficWindow, after: TrafficWindow, rules: GateRules): Symptom[] {
+function serviceErrors(before: TrafficWindow, after: TrafficWindow, rules: GateRules): DescribedSymptom[] {
   if (!after.errorsBySecond?.length || after.requests < rules.minRequests) return [];
   return [
     {
@@ -115,7 +130,7 @@ function serviceErrors(before: TrafficWindow, after: TrafficWindow, rules: GateR
   ];
 }
 
-function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): Symptom[] {
+function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): DescribedSymptom[] {
   const { waits: usual = [] } = pair.before;
   const { name, waits = [], unanswered = [] } = pair.after;
   if (unanswered.length === 0 || total(usual) < leastBad || isBelowAny(accepted, pathOf(pair))) return [];
@@ -127,6 +142,7 @@ function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): 
   return [
     {
       kind: 'hung',
+      route: name,
       before,
       bySecond,
       loggedAfter: stepSeconds(waits.length - 1),
@@ -146,13 +162,19 @@ function routeHangs(pair: Pair, { accepted, maxErrorRateIncrease }: GateRules): 
   ];
 }
 
-function hasRisen({ before, leastRise }: Symptom, { bad, all }: Sample): boolean {
+/** Whether bad requests have become frequent enough to count. Default: among all of the symptom's requests. */
+export function hasRisen(
+  symptom: Symptom,
+  { bad, all }: Sample = { bad: total(symptom.bySecond), all: symptom.all },
+): boolean {
+  const { before, leastRise } = symptom;
   if (bad === 0 || before.all === 0) return false;
   const usual = before.bad / before.all;
   return bad / all >= Math.max(usual + leastRise, leastFactor * usual);
 }
 
-function certaintyOf({ before, bySecond, all }: Symptom): number {
+/** See `riseOf`. */
+export function certaintyOf({ before, bySecond, all }: Symptom): number {
   return riseOf(before, { bad: total(bySecond), all });
 }
 
@@ -164,7 +186,8 @@ function isSuspected(symptom: Symptom, seconds: number): boolean {
   return quiet < 2 + (4 * bySecond.length) / total(bySecond);
 }
 
-function isPersistent(symptom: Symptom, seconds: number): boolean {
+/** Whether a symptom is certain, and is more than one burst in a period of so many seconds. */
+export function isPersistent(symptom: Symptom, seconds: number): boolean {
   const { before, bySecond, all, leastCertainty } = symptom;
   if (total(bySecond) < leastBad || certaintyOf(symptom) < leastCertainty) return false;
   const others = withoutWorstBurst(bySecond);

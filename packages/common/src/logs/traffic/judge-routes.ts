@@ -107,7 +107,7 @@ export function together(name: string, pairs: readonly Pair[]): Pair {
 }
 
 /** It stands for one path, so nobody can guess wrong ones. */
-function isExact({ before }: Pair): boolean {
+export function isExact({ before }: Pair): boolean {
   return !before.name.includes('{');
 }
 

@@ -83,7 +83,7 @@ const leastCertainty = 11;
  * If more requests than this share failed before a change, its latency isn't compared: errors are often answered
  * faster than requests that succeed, so a repair would seem to be slow.
  */
-const mostFailing = 0.05;
+export const mostFailing: number = 0.05;
 /** A program that starts slowly is watched for up to this long, milliseconds, to see if it stays slow. */
 const warmUpMs = 15_000;
 /** The same after first signs that requests keep failing or hanging. */

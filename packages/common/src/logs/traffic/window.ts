@@ -1,5 +1,5 @@
 import { type LatencyCounts, merge, noLatencies } from './latency-buckets.js';
-import { countAt, type Waits } from './waits.js';
+import type { Waits } from './waits.js';
 
 /** The media types that the gate distinguishes. */
 export const typeKinds = ['html', 'json', 'xml', 'text', 'other'] as const;
@@ -32,6 +32,8 @@ export interface RouteAnswers {
   readonly unanswered?: readonly Unanswered[];
   /** See `TrafficWindow`. */
   readonly errorsBySecond?: readonly number[];
+  /** The same for requests that were refused, or whose answer was empty or broke off. */
+  readonly unusableBySecond?: readonly number[];
 }
 
 /** The requests that a service answered in a period. Plain data. */
@@ -43,6 +45,8 @@ export interface TrafficWindow {
   readonly errors: number;
   /** When those began, from the start of the period. Absent or empty: none, or unknown. */
   readonly errorsBySecond?: readonly number[];
+  /** The same for all requests. */
+  readonly requestsBySecond?: readonly number[];
   /** Requests for files with hashed names that got a 404 or a page instead. */
   readonly missingFiles?: number;
   /** Latencies of the requests that have one. */
@@ -91,8 +95,10 @@ export function sumOfWindows(
   }
   const missingFiles = windows.reduce((count, window) => count + (window.missingFiles ?? 0), 0);
   const errorsBySecond = sumOfCounts(windows.map((window) => window.errorsBySecond));
+  const requestsBySecond = sumOfCounts(windows.map((window) => window.requestsBySecond));
   return {
     ...sum,
+    ...(requestsBySecond.length > 0 && { requestsBySecond }),
     ...(errorsBySecond.length > 0 && { errorsBySecond }),
     ...(missingFiles > 0 && { missingFiles }),
     ...(routes.size > 0 && { routes: [...routes.values()] }),
@@ -118,17 +124,21 @@ function sumWithTimes(name: string, routes: readonly RouteAnswers[]): RouteAnswe
   const waits = sumOfCounts(routes.map((route) => route.waits));
   const unanswered = routes.flatMap((route) => route.unanswered ?? []);
   const errorsBySecond = sumOfCounts(routes.map((route) => route.errorsBySecond));
+  const unusableBySecond = sumOfCounts(routes.map((route) => route.unusableBySecond));
   return {
     ...sumOfRoutes(name, routes),
+    ...(unusableBySecond.length > 0 && { unusableBySecond }),
     ...(waits.length > 0 && { waits }),
     ...(unanswered.length > 0 && { unanswered }),
     ...(errorsBySecond.length > 0 && { errorsBySecond }),
   };
 }
 
-function sumOfCounts(lists: readonly (readonly number[] | undefined)[]): number[] {
+/** Adds up lists of counts, place by place. */
+export function sumOfCounts(lists: readonly (readonly number[] | undefined)[]): number[] {
   const sum: number[] = [];
   for (const counts of lists)
-    for (const [index, count] of counts?.entries() ?? []) countAt(sum, index, count);
+    for (let index = 0; index < (counts?.length ?? 0); index += 1)
+      sum[index] = (sum[index] ?? 0) + (counts?.[index] ?? 0);
   return sum;
 }

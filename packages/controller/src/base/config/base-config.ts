@@ -62,6 +62,7 @@ export interface BaseConfig {
     readonly unconfirmed?: 'stop' | 'warn';
     readonly changedAnswers?: 'stop' | 'warn';
     readonly brokenAnswers?: 'stop' | 'warn';
+    readonly brokenCallers?: 'stop' | 'warn';
     readonly restoreApplications?: boolean;
     readonly parallelRollouts?: number;
   };
@@ -164,6 +165,7 @@ const schema = {
     unconfirmed: { enum: ['stop', 'warn'] },
     changedAnswers: { enum: ['stop', 'warn'] },
     brokenAnswers: { enum: ['stop', 'warn'] },
+    brokenCallers: { enum: ['stop', 'warn'] },
     restoreApplications: { type: 'boolean' },
     parallelRollouts: { type: 'integer', minimum: 1, maximum: 100 },
   }),

@@ -24,7 +24,9 @@ export function offerNext(state: RolloutState, observation: Observation): Advanc
   const offered = state.nodes.filter(({ status }) => status === 'offered');
   const { doubt } = observation.verdicts ?? {};
   if (doubt !== undefined) {
-    const waits = `Waiting, because ${doubt.service} on ${doubt.node} answers worse than before the change`;
+    const { service, node, caller } = doubt;
+    const who = caller === undefined ? `${service} on ${node}` : `${caller}, which calls ${service},`;
+    const waits = `Waiting, because ${who} answers worse than before the change`;
     return {
       state: waiting(state.canaryAt === null ? state : { ...state, canaryAt: null }, waits),
       targets: [],

@@ -114,8 +114,8 @@ export type NodeVerdict =
 export interface Verdicts {
   /** A node in progress that has none succeeds as soon as it runs the revision. */
   readonly nodes: ReadonlyMap<string, NodeVerdict>;
-  /** A changed service that looks bad, although its change isn't proved to be the cause. Absent: none. */
-  readonly doubt?: { readonly node: string; readonly service: string };
+  /** A changed service that looks bad, or whose `caller` does, although its change isn't proved to be the cause. Absent: none. */
+  readonly doubt?: { readonly node: string; readonly service: string; readonly caller?: string };
 }
 
 /** All nodes of the cluster at one time (ms since the epoch). */

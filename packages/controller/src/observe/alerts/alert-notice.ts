@@ -28,8 +28,10 @@ export function alertNotice(alert: Alert, codes: AlertCodes): Notice {
   });
 }
 
-function causeOf({ switchover, revision, since, details = '' }: Alert): string {
+function causeOf({ switchover, release, revision, since, details = '' }: Alert): string {
   if (switchover !== undefined) return `Likely cause: ${switchover}`;
+  if (release !== undefined)
+    return `Likely cause: revision ${release.revision} of ${release.service}, which broke its caller ${release.caller}`;
   if (revision === null) return details;
   if (revision.at > since) return `It began again after revision ${revision.revision} was rolled out there`;
   return `Revision ${revision.revision} was rolled out there ${lengthOfTime(since - revision.at)} before`;
@@ -63,7 +65,8 @@ function actionsOf({
   code,
   subject,
   nodes,
-  revision,
+  revision: recent,
+  release,
   switchover,
   undo,
   undoCommand,
@@ -87,6 +90,7 @@ function actionsOf({
     kind === 'node'
       ? seeAction(`shoal node show ${name}`, `/nodes/${name}`)
       : seeAction(`shoal logs --service ${name}${on}`, `/services/${name}`);
+  const revision = release ?? recent;
   if (revision === null || revision.from === 0 || switchover !== undefined) return [see];
   const change: NoticeAction = {
     code: 'revision-diff',

@@ -6,6 +6,7 @@ import { certificateProblems } from '../../edge/certificates/problems.js';
 import { certificate } from '../../serve/operations/fake-certificates.test.support.js';
 import { rollout } from '../../serve/operations/fake-views.test.support.js';
 import type { RecentTraffic } from '../telemetry/storage.js';
+import type { HarmfulRelease } from '../watch/watcher.js';
 import { alertCodes } from './alert-codes.js';
 import { Alerts } from './alerts.js';
 import type { AlertMessage } from './delivery/receiver.js';
@@ -29,6 +30,7 @@ function createWorld() {
     checks: 0,
     newerRollouts: [] as (typeof rollout)[],
     store: new MemoryStore(),
+    harmful: undefined as HarmfulRelease | undefined,
   };
   const times = { startedAt: begin - 120_000, endedAt: begin - 60_000 };
   const nodes = rollout.nodes.map((node) => ({ ...node, ...times, node: 'web2' }));
@@ -66,6 +68,7 @@ function createWorld() {
       nodes: { views: () => world.nodes },
       rollouts: { list: async () => [...world.newerRollouts, { ...rollout, nodes }] },
       store: world.store,
+      watcher: { switchover: async () => undefined, harmfulRelease: () => world.harmful },
       timeline: { add: (event) => world.events.push(event) },
       logger: createLogger({ name: 'test', level: 'silent' }),
       now: () => world.now,
@@ -124,6 +127,21 @@ t.test('an alert is shown, sent after 30 s, and followed by "resolved", also aft
     { kind: 'alert', severity: 'critical', service: 'web', node: null, at: begin, parts: notice?.parts },
     { kind: 'alert-resolved', severity: 'info', service: 'web', text: /^Resolved: Service web: 20 %/ },
   ]);
+});
+
+t.test("a caller's alert names the release that broke it, unless its errors outlast that", async (t) => {
+  const { world, start, checked } = createWorld();
+  const alerts = await start(t);
+  world.rows = failing;
+  world.harmful = { revision: 7, from: 6, service: 'stock', caller: 'web', at: begin };
+  await checked();
+  t.match(
+    alerts.notices().map(noticeText).join(),
+    /Likely cause: revision 7 of stock, which broke its caller web\..*shoal revision diff 6 7$/,
+  );
+  world.harmful = undefined;
+  await checked();
+  t.match(alerts.notices().map(noticeText).join(), /Revision 2 was rolled out there/);
 });
 
 t.test('errors that return after a newer revision point to that one', async (t) => {

@@ -68,7 +68,7 @@ export interface AlertsDeps {
   /** What load balancers did with this traffic. Default: there are none. */
   readonly balancing?: (traffic: readonly RecentTraffic[]) => Promise<Balancing | undefined>;
   readonly rollouts: Pick<Rollouts, 'list'> & Partial<Pick<Rollouts, 'current'>>;
-  readonly watcher?: Pick<Watcher, 'switchover'>;
+  readonly watcher?: Pick<Watcher, 'switchover' | 'harmfulRelease'>;
   readonly store: Store;
   /** While true, nothing is checked or sent. Default: never. */
   readonly isMuted?: () => boolean;
@@ -209,7 +209,7 @@ export class Alerts {
       const before = this.#alerts;
       const after = trackAlerts(before, conditions, { now: facts.now, afterMs: settings.afterMs });
       this.#alerts = await Promise.all(
-        (await this.#withRevisions(before, after)).map((alert) => this.#withSwitchover(alert, facts)),
+        (await this.#withRevisions(before, after)).map((alert) => this.#withLikelyCause(alert, facts)),
       );
       this.#checkedAt = facts.now;
       this.#record(before);
@@ -269,14 +269,17 @@ export class Alerts {
     );
   }
 
-  /** Asked at each check, because requests fail before a failover is known. */
-  async #withSwitchover(alert: Alert, { nodes }: Facts): Promise<Alert> {
+  /** Asked at each check, because requests fail before a failover or a harmful release is known. */
+  async #withLikelyCause(alert: Alert, { nodes, now }: Facts): Promise<Alert> {
     if (!isActive(alert) || !switchoverSymptoms.includes(alert.code)) return alert;
     const { kind, name } = alert.subject;
     const onNode = kind === 'node' ? nodes.find((node) => node.name === name)?.services : undefined;
     const service = onNode?.find(({ health }) => health === 'unhealthy')?.service ?? name;
     const switchover = await this.#deps.watcher?.switchover(service, alert.since).catch(() => undefined);
-    return switchover === undefined ? alert : { ...alert, switchover };
+    // A release no longer explains a problem that has outlasted it.
+    const release =
+      this.#deps.watcher?.harmfulRelease(service) ?? (alert.seenAt < now ? alert.release : undefined);
+    return { ...alert, ...((release ?? alert.release) && { release }), ...(switchover && { switchover }) };
   }
 
   /** Adds alerts that began or ended to the log and the timeline. */

@@ -1,5 +1,6 @@
 import { doubledWait } from '@shoal/common';
 import { type Condition, keyOf } from '../../records/feature/condition.js';
+import type { HarmfulRelease } from '../watch/watcher.js';
 import type { AlertCode } from './alert-codes.js';
 import { consequencesIn } from './conditions/consequences.js';
 
@@ -28,6 +29,8 @@ export interface Alert extends Condition {
   readonly revision: RecentRevision | null;
   /** The switchover that explains it better than `revision` does. */
   readonly switchover?: string;
+  /** The same for the release of a service that it calls. */
+  readonly release?: HarmfulRelease | undefined;
 }
 
 /** An alert ends when its condition hasn't held for this long, ms. */

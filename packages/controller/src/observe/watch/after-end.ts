@@ -11,6 +11,8 @@ export interface WatchedInstance {
   readonly hasBaseline: boolean;
   /** It has requests now. */
   readonly isBusy: boolean;
+  /** See `InstanceFacts`. */
+  readonly callerWarning?: string | undefined;
 }
 
 /** What a rollout has changed on one node. */
@@ -92,8 +94,8 @@ export function nextWatch(
   if (worst === undefined) {
     if (at < watch.until + (isSuspected ? overtimeMs : 0)) return watch;
     if (watch.status === 'alerted') return isSuspected ? watch : { ...watch, status: 'recovered' };
-    const text = all.some(({ isBusy }) => isBusy) ? '' : 'there were too few requests to judge';
-    return { ...watch, status: 'passed', text };
+    const idle = all.some(({ isBusy }) => isBusy) ? '' : 'there were too few requests to judge';
+    return { ...watch, status: 'passed', text: all.find((one) => one.callerWarning)?.callerWarning ?? idle };
   }
   const { node, service, finding } = worst;
   // Idle nodes can't show a fault of requests, but they would show one that needs none.

@@ -1,6 +1,8 @@
 import {
   type AnswersResult__Output,
+  callName,
   formatAddress,
+  groupBy,
   listed,
   type PopularPath__Output,
   parseAddress,
@@ -29,12 +31,18 @@ export interface Reading {
   readonly gap: string;
 }
 
+/** What one node of a load balancer or a caller has seen. */
+export interface SenderReading extends Reading {
+  readonly sender: string;
+  readonly node: string;
+}
+
 export interface NodeQuestionsDeps {
   readonly nodes: Pick<Nodes, 'places' | 'connection' | 'reportedAddress'>;
   readonly now: () => number;
 }
 
-/** So many nodes of a load balancer stand for all. */
+/** So many nodes of a load balancer or a caller stand for all. */
 const mostBalancers = 8;
 
 /** Asks agents how services have answered. Agents keep that, so a new controller can go on where another one stopped. */
@@ -45,26 +53,39 @@ export class NodeQuestions {
     this.#deps = deps;
   }
 
-  /** From the logs of the service's load balancers. Undefined if it has none. */
+  /** From the logs of the service's load balancers, and of its callers' local proxies. Undefined if it has neither. */
   async atBalancers(
     topology: Topology,
     service: string,
     periods: readonly Period[],
     paths = false,
   ): Promise<Reading | undefined> {
-    const pools = topology.httpPools(service);
-    if (pools.length === 0) return undefined;
-    const asked = [...new Set(pools.map(({ balancer }) => balancer))].flatMap((balancer) => {
-      const ports = [...new Set(pools.filter((pool) => pool.balancer === balancer).map(({ port }) => port))];
+    if (topology.httpPools(service).length === 0) return undefined;
+    return joined(await this.bySender(topology, service, periods, paths));
+  }
+
+  /** The same for each node of those. */
+  async bySender(
+    topology: Topology,
+    service: string,
+    periods: readonly Period[],
+    paths = false,
+  ): Promise<SenderReading[]> {
+    const logs = groupBy(topology.httpPools(service), ({ balancer, isCall }) =>
+      isCall ? callName(balancer, service) : balancer,
+    );
+    const asked = [...logs].flatMap(([log, pools]) => {
+      const sender = pools[0]?.balancer ?? '';
+      const ports = [...new Set(pools.map(({ port }) => port))];
       const backends = periods.flatMap((period) =>
         ports.flatMap((port) => this.#backend(period.node, port).map((backend) => ({ ...period, backend }))),
       );
-      return this.#chosen(topology, balancer).map(async (node) => {
-        const reading = await this.#ask(node, balancer, backends, paths);
-        return { ...reading, paths: reading.paths.filter(({ port }) => ports.includes(port)) };
+      return this.chosen(topology, sender).map(async (node) => {
+        const reading = await this.#ask(node, sender, backends, paths, log);
+        return { ...reading, sender, node, paths: reading.paths.filter(({ port }) => ports.includes(port)) };
       });
     });
-    return joined(await Promise.all(asked));
+    return Promise.all(asked);
   }
 
   /** From the service's own logs. */
@@ -80,10 +101,10 @@ export class NodeQuestions {
     return (await session.ask.request('answers', {}).catch(() => undefined)) !== undefined;
   }
 
-  /** Connected nodes first. */
-  #chosen(topology: Topology, balancer: string): string[] {
+  /** The nodes that stand for all of a service: connected ones first. */
+  chosen(topology: Topology, service: string): string[] {
     const { nodes } = this.#deps;
-    const all = topology.nodesOf(balancer, nodes.places()).map(({ name }) => name);
+    const all = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
     const able = all.filter((name) => nodes.connection(name)?.can('givesEvidence'));
     return (able.length > 0 ? able : all).slice(0, mostBalancers);
   }
@@ -100,6 +121,7 @@ export class NodeQuestions {
     service: string,
     periods: readonly (Period & { readonly backend: string })[],
     paths: boolean,
+    log = service,
   ): Promise<Reading> {
     const session = this.#deps.nodes.connection(node);
     const nothing = (gap: string): Reading => ({ windows: new Map(), paths: [], seenBy: '', gap });
@@ -110,10 +132,11 @@ export class NodeQuestions {
     const ago = (at: number): number => Math.min(Math.max(0, Math.round(now - at)), 3_600_000);
     const asked = periods.map((one) => ({ ...one, sinceMsAgo: ago(one.since), untilMsAgo: ago(one.until) }));
     const result = await session.ask
-      .request('answers', { service, periods: asked, paths })
+      .request('answers', { service: log, periods: asked, paths })
       .catch(() => undefined);
     if (result === undefined) return nothing(`${node}, which runs ${service}, didn't answer`);
-    if (result.windows.length < periods.length) return nothing(`${service} has no access log on ${node}`);
+    if (result.windows.length < periods.length)
+      return nothing(`${service} has no ${log === service ? 'access log' : 'log of its calls'} on ${node}`);
     const windows = result.windows.map(
       (window, index) => [periods[index]?.node ?? '', windowOf(window)] as const,
     );

@@ -2,6 +2,7 @@ import type { GateRules, NodeView, TrafficWindow } from '@shoal/common';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { NodeQuestions } from './ask-nodes.js';
 import { trafficProblem } from './finding.js';
+import { findSwitchover } from './switchover.js';
 import type { Topology } from './topology.js';
 
 export interface CausesDeps {
@@ -11,13 +12,23 @@ export interface CausesDeps {
   readonly now: () => number;
 }
 
-/** A changed service on one node that has a problem. */
-export interface FailingInstance {
-  readonly node: string;
+export interface CallerCausesDeps extends CausesDeps {
+  readonly nodes: Pick<Nodes, 'places' | 'place' | 'view' | 'primaries'>;
+  /** Whether a rollout of a service was in progress at any time since then, ms since the epoch. */
+  readonly isChanging: (service: string, since: number) => boolean;
+}
+
+/** A service that has a problem. */
+interface Trouble {
   readonly service: string;
   readonly since: number;
   readonly before: TrafficWindow | undefined;
   readonly rules: GateRules;
+}
+
+/** A changed service on one node that has a problem. */
+export interface FailingInstance extends Trouble {
+  readonly node: string;
   /** Whether the rollout hasn't touched a node's services yet. */
   readonly isUnchanged: (node: string) => boolean;
 }
@@ -28,17 +39,58 @@ const mostAsked = 5;
 /** What else than its change could cause a service's problem; undefined: nothing is known. */
 export async function findCause(trouble: FailingInstance, deps: CausesDeps): Promise<string | undefined> {
   const { nodes, questions, topology } = deps;
-  const { node, service, since, rules } = trouble;
+  const { node, service } = trouble;
   if (!(await questions.answers(node))) return `${node} doesn't answer`;
-  for (const needed of topology.needs(service)) {
+  const needed = await faultInNeeds(trouble, service, deps);
+  if (needed !== undefined) return needed;
+  const peers = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
+  const verdicts = await judgeOthers(service, peers.filter(trouble.isUnchanged), trouble, deps);
+  const isShared = verdicts.filter((verdict) => verdict === 'bad').length > verdicts.length / 2;
+  return isShared ? 'its unchanged nodes answer badly too' : undefined;
+}
+
+/** What else than the change of `changed` could cause the problem of its caller; undefined: nothing is known. */
+export async function findCallerCause(
+  trouble: Trouble & { readonly nodes: readonly string[]; readonly isAiling: boolean },
+  changed: string,
+  deps: CallerCausesDeps,
+): Promise<string | undefined> {
+  const { nodes, questions, topology, isChanging, now } = deps;
+  const { service, since, isAiling } = trouble;
+  if (isChanging(service, since)) return 'it is being changed too';
+  const needs = topology.needs(service);
+  const senders = topology.httpPools(service).map(({ balancer }) => balancer);
+  const other = [...needs, ...senders].find((name) => name !== changed && isChanging(name, since));
+  if (other !== undefined) return `${other} is being changed too`;
+  const answers = await Promise.all(trouble.nodes.map((node) => questions.answers(node)));
+  for (const [index, node] of trouble.nodes.entries()) {
+    if (!answers[index]) return `${node} doesn't answer`;
+    const fault = isAiling ? undefined : faultOf(nodes.view(node), service, since);
+    if (fault !== undefined) return `it ${fault} on ${node}`;
+  }
+  return findSwitchover(needs, nodes, now(), now()) ?? faultInNeeds(trouble, changed, deps);
+}
+
+/** What is wrong with the services that one needs. Those that depend on `changed` may only show its fault. */
+async function faultInNeeds(
+  trouble: Trouble,
+  changed: string,
+  deps: CausesDeps,
+): Promise<string | undefined> {
+  const { nodes, questions, topology } = deps;
+  const { service, since, rules } = trouble;
+  for (const needed of topology.needs(service).filter((name) => name !== changed)) {
     const names = topology.nodesOf(needed, nodes.places()).map(({ name }) => name);
     const silent = await Promise.all(
       names.slice(0, mostAsked).map(async (name) => !(await questions.answers(name))),
     );
+    const isAffected = topology.needs(needed).includes(changed);
     for (const [index, name] of names.entries()) {
+      if (isAffected && !silent[index]) continue;
       const fault = silent[index] ? "doesn't answer" : faultOf(nodes.view(name), needed, since);
       if (fault !== undefined) return `${needed} on ${name}, which it needs, ${fault}`;
     }
+    if (isAffected) continue;
     // Other answers of what it needs may well come from other requests.
     const others = await judgeOthers(
       needed,
@@ -48,10 +100,7 @@ export async function findCause(trouble: FailingInstance, deps: CausesDeps): Pro
     );
     if (others.includes('bad')) return `${needed}, which it needs, answers badly too`;
   }
-  const peers = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
-  const verdicts = await judgeOthers(service, peers.filter(trouble.isUnchanged), trouble, deps);
-  const isShared = verdicts.filter((verdict) => verdict === 'bad').length > verdicts.length / 2;
-  return isShared ? 'its unchanged nodes answer badly too' : undefined;
+  return undefined;
 }
 
 function faultOf({ connected, services }: NodeView, name: string, since: number): string | undefined {
@@ -66,7 +115,7 @@ function faultOf({ connected, services }: NodeView, name: string, since: number)
 async function judgeOthers(
   service: string,
   names: readonly string[],
-  { since, before, rules }: FailingInstance,
+  { since, before, rules }: Trouble,
   { questions, topology, now }: CausesDeps,
 ): Promise<('good' | 'bad')[]> {
   const periods = names.slice(0, mostAsked).map((node) => ({ node, since, until: now() }));

@@ -7,6 +7,7 @@ import {
   type FailureView,
   type GatePolicy,
   gateRules,
+  getOrAdd,
   intendedAnswers,
   isRolloutEnded,
   type ManifestService,
@@ -19,6 +20,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import {
+  hasFailed,
   type NodeVerdict,
   type RolloutNode,
   type RolloutState,
@@ -29,12 +31,15 @@ import type { Manifests } from '../../records/manifests/manifests.js';
 import { type NodeChange, restoreObstacle, type WatchedInstance } from './after-end.js';
 import { type DataSources, dataObstacle } from './application-data.js';
 import type { NodeQuestions } from './ask-nodes.js';
-import { type Instance, inspectInstance, restartsOf } from './instances.js';
+import { CallerWatch, type CallerWatchDeps, type InstanceTurn } from './caller-watch.js';
+import { type InspectDeps, type Instance, inspectInstance, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
 import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membership.js';
 import type { Topology } from './topology.js';
 
-export interface ChangeWatchDeps {
+export interface ChangeWatchDeps
+  extends Pick<CallerWatchDeps, 'isChanging' | 'onBroken'>,
+    Pick<InspectDeps, 'calledRelease'> {
   readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly rollouts: Pick<Rollouts, 'newest'>;
@@ -47,6 +52,7 @@ export interface ChangeWatchDeps {
   /** Where access rules and maintenance pages differ from those in the traffic that is compared with. */
   readonly intended: readonly ChangedBalancer[];
   readonly strictness: Strictness;
+  readonly brokenCallers: 'stop' | 'warn';
   readonly restoresApplications: boolean;
   /** When nodes last ran a good revision, if that was before their turn. */
   readonly goodUntil: ReadonlyMap<string, number>;
@@ -61,6 +67,8 @@ export class ChangeWatch {
   readonly revision: number;
   readonly #deps: ChangeWatchDeps;
   readonly #joins = new PoolJoins();
+  /** By the changed service. */
+  readonly #callers = new Map<string, CallerWatch>();
   readonly #watched = new Map<
     string,
     { readonly attempt: number; readonly instances: readonly Instance[] }
@@ -102,7 +110,9 @@ export class ChangeWatch {
 
   /** Whether a node is waiting for its result, or the rollout for a suspicion to be cleared. */
   get isAwaited(): boolean {
-    return this.#instances().some(({ isFresh, finding }) => isFresh || finding.state !== 'fine');
+    return this.#instances()
+      .map((one) => this.#withCallers(one))
+      .some(({ isFresh, finding }) => isFresh || finding.state !== 'fine');
   }
 
   /** What the rollout has to know now. */
@@ -115,8 +125,12 @@ export class ChangeWatch {
       if (seen === undefined || !runs(seen, seen.hash)) continue;
       nodes.set(node.node, this.#verdict(state, node, isActive && node.status === 'offered'));
     }
+    // A retry starts afresh.
+    if (state.status === 'undoing' || hasFailed(state)) this.#callers.clear();
     if (!isActive) return { nodes };
-    const troubled = this.#instances().filter(({ finding }) => finding.state !== 'fine');
+    const troubled = this.#instances()
+      .map((one) => this.#withCallers(one))
+      .filter(({ finding }) => finding.state !== 'fine');
     const { nodeDeadlineMs } = state.policy;
     const now = this.#deps.now();
     const bad = troubled.find(
@@ -129,7 +143,9 @@ export class ChangeWatch {
       nodes.set(node.node, { failure: this.#failure(node, bad.service, { message, parts }) });
     }
     const [first] = troubled;
-    return first === undefined ? { nodes } : { nodes, doubt: { node: first.node, service: first.service } };
+    if (first === undefined) return { nodes };
+    const { caller } = first.finding;
+    return { nodes, doubt: { node: first.node, service: first.service, ...(caller && { caller }) } };
   }
 
   #verdict(state: RolloutState, node: RolloutNode, isWatched: boolean): NodeVerdict {
@@ -142,7 +158,11 @@ export class ChangeWatch {
     const evidence: EvidenceView[] = [];
     for (const one of instances) {
       const pooled = isAsked && topology.httpPools(one.service).length > 0 && (one.pooled ?? unasked);
-      const found = evidenceOf({ ...one, pooled: pooled || undefined, ms: now() - one.changedAt });
+      const found = evidenceOf({
+        ...this.#withCallers(one),
+        pooled: pooled || undefined,
+        ms: now() - one.changedAt,
+      });
       if (found === undefined) return 'watch';
       evidence.push(found);
     }
@@ -169,12 +189,46 @@ export class ChangeWatch {
     const parts = { ...this.#deps, isUnchanged: (node: string) => !changed.has(node) };
     const services = [...new Set(all.map(({ service }) => service))];
     const instancesOf = (name: string): Instance[] => all.filter(({ service }) => service === name);
-    await Promise.all(
-      services.flatMap((service) => [
+    await Promise.all([
+      ...services.flatMap((service) => [
         inspectInstance(service, instancesOf(service), parts),
         this.#checkPools(service, instancesOf(service)),
       ]),
-    );
+      ...[...this.#deps.changed].map((service) => this.#checkCallers(state, service, instancesOf(service))),
+    ]);
+  }
+
+  /** Nodes count from the start of their turn, so that nothing has to be asked when they report. */
+  async #checkCallers(state: RolloutState, service: string, instances: readonly Instance[]): Promise<void> {
+    const { nodes, topology, goodUntil, brokenCallers } = this.#deps;
+    const watch = getOrAdd(this.#callers, service, () => {
+      const rules = gateRules(this.gate(state, '', 1), true);
+      return new CallerWatch(service, rules, brokenCallers, this.#deps);
+    });
+    if (!watch.hasCallers) return;
+    const own = new Set(topology.nodesOf(service, nodes.places()).map(({ name }) => name));
+    const turns = state.nodes.flatMap(({ node, status, startedAt }): InstanceTurn[] => {
+      const done = instances.find((one) => one.node === node);
+      if (startedAt === null || !own.has(node) || (done === undefined && status !== 'offered')) return [];
+      const servedAt = done && done.changedAt - (done.own?.reviewMs ?? 0);
+      return [
+        {
+          node,
+          startedAt,
+          preparedMs: done?.own?.preparedMs,
+          servedAt,
+          goodUntil: goodUntil.get(node) ?? startedAt,
+        },
+      ];
+    });
+    await watch.look(turns);
+  }
+
+  /** An instance with what the callers of its service show, where that is worse than what it shows itself. */
+  #withCallers(one: Instance): Instance & { readonly callerWarning: string | undefined } {
+    const { finding, warning } = this.#callers.get(one.service) ?? {};
+    const isWorse = one.finding.state === 'fine' || (one.finding.state !== 'bad' && finding?.state === 'bad');
+    return { ...one, callerWarning: warning, ...(finding && isWorse && { finding }) };
   }
 
   /** Load balancers learn of a new backend by gossip, seconds after its node is done. */
@@ -198,14 +252,19 @@ export class ChangeWatch {
 
   /** For the decision after the end. */
   watched(): WatchedInstance[] {
-    return this.#instances().map(({ node, service, finding, before, after, rules, own }) => ({
-      node,
-      service,
-      finding,
-      hasBaseline:
-        (before?.requests ?? 0) >= rules.minRequests || (after?.requests === 0 && !!own?.found.length),
-      isBusy: (after?.requests ?? 0) >= rules.minRequests,
-    }));
+    return this.#instances()
+      .map((one) => this.#withCallers(one))
+      .map(({ node, service, finding, callerWarning, before, after, rules, own }) => ({
+        node,
+        service,
+        finding,
+        callerWarning,
+        hasBaseline:
+          finding.caller !== undefined ||
+          (before?.requests ?? 0) >= rules.minRequests ||
+          (after?.requests === 0 && !!own?.found.length),
+        isBusy: (after?.requests ?? 0) >= rules.minRequests,
+      }));
   }
 
   /** Why the revision before must not be restored without a person; undefined: it may. */

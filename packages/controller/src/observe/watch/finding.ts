@@ -26,8 +26,10 @@ export interface Finding {
   readonly parts?: FailurePart[];
   /** Since when it hasn't been fine. */
   readonly troubleAt?: number;
-  /** The cause of a `doubt`, if it is a switchover, whose effects will pass. */
+  /** The cause of a `doubt`, if its effects will pass: a switchover, or the release of a service that it calls. */
   readonly switchover?: string;
+  /** The problem isn't in the service's own answers, but in those of this caller. */
+  readonly caller?: string;
 }
 
 /** One look at it. */
@@ -37,7 +39,7 @@ export interface InstanceSnapshot {
   readonly problem: CodedText | undefined;
   /** What else could cause that problem; undefined: nothing. */
   readonly cause: string | undefined;
-  /** See `findSwitchover`. */
+  /** See `Finding`. */
   readonly switchover?: string | undefined;
   /** Its requests since `Finding.since`; undefined: unknown. */
   readonly after: TrafficWindow | undefined;

@@ -221,7 +221,8 @@ function record(
   };
 }
 
-function poisson(random: () => number, mean: number): number {
+/** A random count with this mean. */
+export function poisson(random: () => number, mean: number): number {
   if (mean <= 0) return 0;
   if (mean > 20) {
     const normal = Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());

@@ -23,6 +23,7 @@ async function look(
   primary?: Primary,
   state: Partial<Instance> = {},
   traffic = windowOf,
+  calledRelease?: string,
 ): Promise<{ instance: Instance; asked: number[] }> {
   const asked: number[] = [];
   const topology = { httpPools: () => [], needs: () => ['db'], nodesOf: () => [] };
@@ -46,6 +47,7 @@ async function look(
     old: topology,
     topology,
     isUnchanged: () => false,
+    calledRelease: () => calledRelease,
     now: () => now,
   } as unknown as InspectDeps;
   const instance: Instance = {
@@ -110,6 +112,17 @@ t.test("a switchover during the rollout doesn't count against the database's use
   t.match(await findingWith(switched(8000)), { state: 'doubt', switchover: text });
   t.match(await findingWith(switched(61_000)), { state: 'bad' }, 'later failures do');
 });
+
+t.test(
+  "once its node has passed, a caller isn't blamed during the release of a service that it calls",
+  async (t) => {
+    const text = 'api, which it calls, is being changed';
+    const findingOf = async (isFresh: boolean) =>
+      (await look(turnAt, undefined, { isFresh }, windowOf, text)).instance.finding;
+    t.match(await findingOf(false), { state: 'doubt', switchover: text });
+    t.match(await findingOf(true), { state: 'bad' });
+  },
+);
 
 t.test('failures from before a dropped suspicion still count, unless they had another cause', async (t) => {
   const next = async (finding: Instance['finding']) =>

@@ -56,6 +56,8 @@ export interface InspectDeps {
   readonly old: Topology | undefined;
   readonly topology: Topology;
   readonly isUnchanged: (node: string) => boolean;
+  /** Names another rollout's release of a service that this one calls, if that may be what breaks it now. */
+  readonly calledRelease: (service: string) => string | undefined;
   readonly now: () => number;
 }
 
@@ -124,7 +126,10 @@ export async function inspectInstance(
       };
       causes.push(await findCause(trouble, deps));
     }
-    const switchover = problem && findSwitchover(needed, deps.nodes, instance.finding.troubleAt ?? at, at);
+    const switchover =
+      problem &&
+      (findSwitchover(needed, deps.nodes, instance.finding.troubleAt ?? at, at) ??
+        (isFresh ? undefined : deps.calledRelease(service)));
     instance.after = after;
     instance.finding = nextFinding(instance.finding, {
       at,
@@ -229,7 +234,8 @@ async function askWitnesses(
   return (node) => ({ before: without(had, node), after: without(have, node) });
 }
 
-function statusOf(
+/** What a node last reported about a service. */
+export function statusOf(
   { node, service }: Pick<Instance, 'node' | 'service'>,
   { nodes }: Pick<InspectDeps, 'nodes'>,
 ): ServiceStatusView | undefined {
@@ -246,7 +252,12 @@ function isOutOfUse({ node, service }: Instance, { nodes }: InspectDeps): boolea
   return nodes.connection(node) === null || nodes.measured(node)?.draining?.includes(service) === true;
 }
 
-function ailment(instance: Instance, at: number, deps: InspectDeps): CodedText | undefined {
+/** Whether a service keeps crashing or stays unhealthy on a node; undefined: neither. Updates `unhealthyAt`. */
+export function ailment(
+  instance: Pick<Instance, 'node' | 'service' | 'restarts' | 'unhealthyAt'>,
+  at: number,
+  deps: Pick<InspectDeps, 'nodes'>,
+): CodedText | undefined {
   const { health, process, restarts = 0, detail = '', exit, startedAt } = statusOf(instance, deps) ?? {};
   const isUnhealthy = health === 'unhealthy' || process === 'failed';
   instance.unhealthyAt = isUnhealthy ? (instance.unhealthyAt ?? at) : undefined;

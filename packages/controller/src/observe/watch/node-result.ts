@@ -17,9 +17,11 @@ export interface InstanceFacts {
   readonly finding: Finding;
   /** Names load balancers that may not use it. */
   readonly poolWarning?: string | undefined;
+  /** Names callers that got worse without failing the change. */
+  readonly callerWarning?: string | undefined;
   /** Since the node reported the change as done, ms. */
   readonly ms: number;
-  /** What its load balancers see. Absent: it has none, or they aren't asked. */
+  /** What its load balancers and its callers' proxies see. Absent: it has none, or they aren't asked. */
   readonly pooled?:
     | undefined
     | {
@@ -45,7 +47,12 @@ export function evidenceOf(known: InstanceFacts): EvidenceView | undefined {
   const found = [...(ownFound ?? []), ...(pooled.found === undefined ? [] : [pooled.found])];
   const gaps = [...(own?.gaps ?? ['its agent is too old to report evidence']), pooled.gap ?? ''];
   const aboutAnswers = [...(own?.warnings ?? []), pooled.warning].find(Boolean);
-  const warning = [aboutAnswers, missingWords(known.pooled?.missingFiles), known.poolWarning]
+  const warning = [
+    aboutAnswers,
+    known.callerWarning,
+    missingWords(known.pooled?.missingFiles),
+    known.poolWarning,
+  ]
     .filter(Boolean)
     .join('; ');
   // A rehearsal can show that a change is bad, but says nothing of other requests.

@@ -25,6 +25,8 @@ export interface Clients {
   readonly host?: string | undefined;
   /** Load balancers send it requests, or that isn't known. */
   readonly arePooled: boolean;
+  /** Pools have lately sent it HTTP requests. */
+  readonly speakHttp?: boolean;
 }
 
 const mostLearned = 20;
@@ -44,14 +46,23 @@ export function planRehearsal(
   const own = next.service(service);
   const blueprint = own && blueprints.get(own.blueprint);
   if (!enabled || isGateOff(settings) || own === undefined || blueprint === undefined) return undefined;
-  const backendPorts = [...new Set(next.httpPools(service).map((pool) => `${pool.protocol}:${pool.port}`))];
+  // A call without a protocol may be plain TCP.
+  const calls = next
+    .calls(service)
+    .filter(({ protocol }) => (protocol ? protocol === 'http' : clients.speakHttp));
+  const pools = next
+    .httpPools(service)
+    .filter(({ isCall, port }) => !isCall || calls.some((call) => call.port === port));
+  const backendPorts = [...new Set(pools.map((pool) => `${pool.protocol}:${pool.port}`))];
   const names = (blueprint.ports ?? []).map(({ name }) => name);
   const isPrivate = blueprint.health === undefined || names.includes('health');
   if (backendPorts.length === 0 && isPrivate && !names.some((name) => /^https?$/.test(name)))
     return undefined;
-  const hasRoutes = isBalancer(blueprint) || next.pools.some(({ balancer }) => balancer === service);
+  const hasRoutes =
+    isBalancer(blueprint) || next.pools.some(({ balancer, isCall }) => balancer === service && !isCall);
   const healthHost = own.params?.['healthHost'];
-  const usualHost = (typeof healthHost === 'string' && healthHost) || clients.host;
+  const calledHost = calls.map(({ hostHeader, tls }) => hostHeader ?? tls?.serverName).find(Boolean);
+  const usualHost = (typeof healthHost === 'string' && healthHost) || clients.host || calledHost;
   const requests = new ProxiedRequests(next.sites(service), usualHost ?? '');
   const chosen = ['/', ...(Object.hasOwn(added, service) ? (added[service] ?? []) : [])];
   const learned = distinct(
@@ -95,6 +106,7 @@ export async function askAboutClients(
     arePublic: own.paths.length === 0,
     host: pooled?.paths[0]?.host,
     arePooled: pooled !== undefined && (isUsed || pooled.seenBy === ''),
+    speakHttp: isUsed,
   };
 }
 

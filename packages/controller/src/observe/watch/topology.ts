@@ -4,6 +4,10 @@ import {
   type BalancerTimeouts,
   balancerParamsOf,
   balancerTimeouts,
+  type Call,
+  callsOf,
+  getOrAdd,
+  isBalancer,
   isCall,
   type Pool,
   type ProxiedSite,
@@ -15,11 +19,19 @@ import {
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 
+/** A service whose requests depend on the answers of another one. */
+export interface Caller {
+  readonly name: string;
+  /** The load balancers, and the callers with a local proxy, that get those answers first. */
+  readonly senders: readonly string[];
+}
+
 /** How the services of a revision depend on each other. */
 export class Topology {
   readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
   readonly pools: readonly Pool[];
   #balancers: readonly BalancerParams[] | undefined;
+  #users: Map<string, string[]> | undefined;
 
   constructor(content: Pick<RevisionContent, 'spec' | 'blueprints'>) {
     this.content = content;
@@ -35,6 +47,42 @@ export class Topology {
   /** The pools through which a service gets HTTP requests. */
   httpPools(service: string): Pool[] {
     return this.pools.filter((pool) => pool.service === service && pool.protocol !== 'tcp');
+  }
+
+  /** The calls that reach a service through local proxies. */
+  calls(service: string): Call[] {
+    return callsOf(this.content.spec, this.content.blueprints).filter((call) => call.service === service);
+  }
+
+  /** Who calls a service through a local proxy or a load balancer, and who calls those. Load balancers are left out. */
+  callers(service: string): Caller[] {
+    const pools = this.httpPools(service).filter(({ balancer }) => balancer !== service);
+    const senders = new Map<string, string[]>();
+    for (const sender of new Set(pools.map(({ balancer }) => balancer))) {
+      const reached = new Set([sender]);
+      // The loop also visits entries that are added to the set.
+      for (const name of reached) {
+        getOrAdd(senders, name, () => []).push(sender);
+        for (const user of this.#usersOf(name)) if (user !== service) reached.add(user);
+      }
+    }
+    const passesOn = (name: string): boolean =>
+      isBalancer(this.content.blueprints.get(this.service(name)?.blueprint ?? '')) ||
+      pools.some(({ balancer, isCall }) => balancer === name && !isCall);
+    return [...senders].flatMap(([name, senders]) => (passesOn(name) ? [] : { name, senders }));
+  }
+
+  /** The services that have this one's address, or a pool of it. */
+  #usersOf(service: string): readonly string[] {
+    if (this.#users === undefined) {
+      const { spec, blueprints } = this.content;
+      this.#users = new Map();
+      for (const pool of this.pools) getOrAdd(this.#users, pool.service, () => []).push(pool.balancer);
+      for (const [user, one] of Object.entries(spec.services))
+        for (const { name } of addressReferences(one, blueprints))
+          getOrAdd(this.#users, name, () => []).push(user);
+    }
+    return this.#users.get(service) ?? [];
   }
 
   /** The virtual hosts that lead to a service. */

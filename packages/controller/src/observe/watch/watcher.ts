@@ -15,7 +15,7 @@ import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Target } from '../../fleet/nodes/targets.js';
 import { touchedServices } from '../../fleet/rollout/change-summary.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
-import type { RolloutState } from '../../fleet/rollout/state.js';
+import { isInProgress, type RolloutNode, type RolloutState } from '../../fleet/rollout/state.js';
 import { rolloutWrites } from '../../fleet/rollout/stored.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { alertMs, nextWatch } from './after-end.js';
@@ -31,6 +31,8 @@ export interface WatcherDeps {
   readonly rollouts: Pick<Rollouts, 'newest' | 'current' | 'find' | 'put' | 'reload'>;
   readonly queue: SerialQueue;
   readonly strictness: Strictness;
+  /** The setting `apply.brokenCallers`. */
+  readonly brokenCallers: 'stop' | 'warn';
   /** The setting `apply.restoreApplications`. */
   readonly restoresApplications: boolean;
   /** Commits the revision `from` again, based on `revision`. It is called within the queue. */
@@ -47,7 +49,19 @@ export interface WatcherDeps {
   readonly now: () => number;
 }
 
+/** A release that has broken a caller. */
+export interface HarmfulRelease extends Pick<RolloutState, 'revision' | 'from'> {
+  readonly service: string;
+  readonly caller: string;
+  /** When that was last seen, ms since the epoch. */
+  readonly at: number;
+}
+
 const lookMs = 1000;
+/** After a node's turn, its callers need this long to show whether it has broken them, ms. */
+const undecidedMs = 30_000;
+/** A release explains its caller's errors for this long after they were last seen: its rollback and the figures lag. */
+const explainsMs = 120_000;
 /** A rollback that ended less than this before has left its errors in the traffic, ms. */
 const taintedMs = 70_000;
 
@@ -62,6 +76,8 @@ export class Watcher {
   #undoneAt = 0;
   /** Revisions that were replaced lately, and until when they may have answered. */
   readonly #replaced = new Map<number, { readonly content: Topology['content']; until: number }>();
+  /** By the services that show it: the caller, and what is in front of that. */
+  readonly #harmful = new Map<string, HarmfulRelease>();
   /** The revisions at which it has looked. */
   readonly #lookedAt = new Set<number>();
   /** The looks in progress, by revision. A node that is slow to answer delays only its own rollouts. */
@@ -102,7 +118,7 @@ export class Watcher {
     const { nodes, now } = this.#deps;
     const asking = { questions: this.#questions, places: nodes.places(), now: now() };
     const planned = [...services].map(async (service) => {
-      const unasked = planRehearsal(service, old, topology, { paths: [], arePooled: false });
+      const unasked = planRehearsal(service, old, topology, { paths: [], arePooled: false, speakHttp: true });
       return unasked && planRehearsal(service, old, topology, await askAboutClients(service, old, asking));
     });
     return (await Promise.all(planned)).filter((one) => one !== undefined);
@@ -110,7 +126,7 @@ export class Watcher {
 
   /** The watch over a rollout. It must exist before the first offer. Must be called within the queue. */
   async of(state: RolloutState): Promise<ChangeWatch> {
-    const { nodes, manifests, now } = this.#deps;
+    const { nodes, manifests, rollouts, now } = this.#deps;
     const { revision, from } = state;
     if (state.status === 'undoing') this.#noteBad(state);
     if (state.policy.isUndo && !isRolloutEnded(state.status)) this.#undoneAt = now();
@@ -133,7 +149,22 @@ export class Watcher {
     const intended = [...this.#replaced.values()].flatMap(({ content }) =>
       changedBalancers(content, topology.content, nodes.places()),
     );
-    const watch = new ChangeWatch(revision, { ...this.#deps, ...own, changed, rehearsals, intended });
+    const watch = new ChangeWatch(revision, {
+      ...this.#deps,
+      ...own,
+      changed,
+      rehearsals,
+      intended,
+      isChanging: (service, since) =>
+        rollouts.current.some(
+          (one) => !one.queued && one.services?.includes(service) && (one.endedAt ?? now()) > since,
+        ),
+      calledRelease: (service) => this.#calledRelease(service, revision, topology),
+      onBroken: (service, caller) => {
+        for (const name of [caller, ...topology.httpPools(caller).map(({ balancer }) => balancer)])
+          this.#harmful.set(name, { revision, from, service, caller, at: now() });
+      },
+    });
     this.#watches.set(revision, watch);
     return watch;
   }
@@ -157,6 +188,27 @@ export class Watcher {
       troubleAt,
       now(),
     );
+  }
+
+  /** The release of another service that explains why this one has failed lately. */
+  harmfulRelease(service: string): HarmfulRelease | undefined {
+    for (const [name, { at }] of this.#harmful)
+      if (this.#deps.now() - at > explainsMs) this.#harmful.delete(name);
+    return this.#harmful.get(service);
+  }
+
+  /** Without this, the watch after a caller's own release would restore the caller. */
+  #calledRelease(caller: string, revision: number, topology: Topology): string | undefined {
+    const { rollouts, now } = this.#deps;
+    const harmful = this.harmfulRelease(caller);
+    if (harmful !== undefined && harmful.revision !== revision)
+      return `revision ${harmful.revision} of ${harmful.service} broke its caller ${harmful.caller}`;
+    const isRecent = (node: RolloutNode): boolean =>
+      node.startedAt !== null && (isInProgress(node) || now() - (node.endedAt ?? 0) < undecidedMs);
+    const called = rollouts.current
+      .flatMap((one) => (one.revision !== revision && one.nodes.some(isRecent) ? (one.services ?? []) : []))
+      .find((service) => topology.callers(service).some(({ name }) => name === caller));
+    return called && `${called}, which it calls, is being changed`;
   }
 
   /** What the load balancers of a revision saw of a service on one node; undefined if it has none. */

@@ -23,6 +23,8 @@ export interface ClusterIdentity {
   readonly changedAnswers?: 'stop' | undefined;
   /** Default of `apply.brokenAnswers`, likewise. */
   readonly brokenAnswers?: 'stop' | undefined;
+  /** Default of `apply.brokenCallers`, likewise. */
+  readonly brokenCallers?: 'stop' | undefined;
   /** Default of `apply.restoreApplications`, likewise. */
   readonly restoreApplications?: true | undefined;
   /** Default of `apply.parallelRollouts`, likewise. */
@@ -32,7 +34,12 @@ export interface ClusterIdentity {
 interface StoredIdentity
   extends Pick<
     ClusterIdentity,
-    'unconfirmed' | 'changedAnswers' | 'brokenAnswers' | 'restoreApplications' | 'parallelRollouts'
+    | 'unconfirmed'
+    | 'changedAnswers'
+    | 'brokenAnswers'
+    | 'brokenCallers'
+    | 'restoreApplications'
+    | 'parallelRollouts'
   > {
   readonly id: string;
   readonly name: string;
@@ -54,6 +61,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     unconfirmed: 'stop',
     changedAnswers: 'stop',
     brokenAnswers: 'stop',
+    brokenCallers: 'stop',
     restoreApplications: true,
     parallelRollouts: 20,
   };
@@ -96,6 +104,7 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     unconfirmed: stored.unconfirmed,
     changedAnswers: stored.changedAnswers,
     brokenAnswers: stored.brokenAnswers,
+    brokenCallers: stored.brokenCallers,
     restoreApplications: stored.restoreApplications,
     parallelRollouts: stored.parallelRollouts,
   };

@@ -164,6 +164,31 @@ test('a bad release is named, also after it was undone', async (cluster, t) => {
   t.same(await cluster.causes(), ['Service shop answers with errors on n2', undone]);
 });
 
+test(
+  'a release that broke a caller is the cause, although its own answers had no errors',
+  async (cluster, t) => {
+    await cluster.log('lb', 'n1', 30, { backend: '10.0.0.4:80', failed: true });
+    cluster.report('front', 'n5', unhealthy);
+    const failAt = (step: string) =>
+      rollOut(
+        cluster,
+        { status: 'failed', undone: true, endedAt: cluster.clock.now },
+        { status: 'failed', failure: { service: 'shop', step, message: '', output: '', undone: true } },
+      );
+    const undone = 'Revision 2 of shop failed and was rolled back';
+    failAt('gate');
+    t.same(await cluster.causes(), [undone]);
+    failAt('health');
+    t.equal((await cluster.causes()).length, 2, 'that version answered no caller');
+  },
+  `
+  lb: { blueprint: haproxy, nodes: [n1], params: { service: front, backendPort: 80 } }
+  front: { blueprint: app, nodes: [n4, n5], params: { port: 80, environment: { A: { address: gw, via: proxy } } } }
+  gw: { blueprint: app, nodes: [n6], params: { port: 80, environment: { A: { address: shop, via: proxy } } } }
+  shop: { blueprint: app, nodes: [n2, n3], params: { port: 80 } }
+`,
+);
+
 test('each failed release stays a cause while other services are rolled out', async (cluster, t) => {
   const fail = (revision: number, service: string) =>
     rollOut(

@@ -2,7 +2,7 @@ import { getOrAdd, type Notice, type TopologyEdge } from '@shoal/common';
 import type { Vertex } from './graph.js';
 import { type Instance, type Instances, isLost } from './instances.js';
 import { releaseFor } from './releases.js';
-import type { Snapshot } from './snapshot.js';
+import type { Release, Snapshot } from './snapshot.js';
 
 /** Where trouble begins. */
 export type Cause =
@@ -212,7 +212,9 @@ function whyChecksFail(
   suspects: readonly Cause[],
 ): readonly Cause[] {
   if (!instances.some(answers)) return firstOf(outages, suspects);
-  return outages.length > 0 ? [] : suspects.filter(({ kind }) => kind === 'interrupted');
+  return outages.length > 0
+    ? []
+    : suspects.filter(({ kind }) => kind === 'interrupted' || kind === 'release');
 }
 
 function firstOf(...choices: readonly (readonly Cause[])[]): readonly Cause[] {
@@ -223,8 +225,18 @@ function suspectsAt(subject: Subject, snapshot: Snapshot): readonly Cause[] {
   const { vertex, instances, lost } = subject;
   if (instances.every(({ state }) => state === 'missing')) return [{ kind: 'missing', vertex }];
   if (lacksPrimary(subject, snapshot)) return firstOf(lost, [{ kind: 'no-primary', vertex }]);
+  const release = releaseFor(snapshot.releases, vertex.name);
+  const { service, step = 'gate' } = release?.failure ?? {};
+  // Its answers reached clients. They may have broken a caller although they had no errors.
+  if (service === vertex.name && step === 'gate' && isRecent(release, snapshot.now))
+    return [{ kind: 'release', vertex }];
   if (snapshot.now - snapshot.interruptedAt(vertex.name) > aftermathMs) return [];
   return firstOf(lost, [{ kind: 'interrupted', vertex }]);
+}
+
+/** Whether nodes may still run it, or figures may still show its errors. */
+function isRecent(release: Release | undefined, now: number): boolean {
+  return release?.state === 'failed' || now - (release?.endedAt ?? now) <= aftermathMs;
 }
 
 /** A release is blamed if only the instances that it has changed have symptoms. */
@@ -237,15 +249,16 @@ function ownCauses(
     return [{ kind: 'alert', vertex, alert }];
   const release = releaseFor(releases, vertex.name);
   const hasFailed = release?.failure?.service === vertex.name;
-  const isRecent = release?.state === 'failed' || now - (release?.endedAt ?? now) <= aftermathMs;
   const isChanged = (one: Instance) =>
     !['pending', 'untouched', 'offline', undefined].includes(one.rollout) &&
     !(release?.state === 'undone' && one.symptom === 'unhealthy');
   const isBlamed = hasFailed || (release?.state === 'running' && sick.every(isChanged));
-  const others = isRecent && isBlamed ? sick.filter((one) => !isChanged(one)) : sick;
+  const others = isRecent(release, now) && isBlamed ? sick.filter((one) => !isChanged(one)) : sick;
   return [
     ...(others.length > 0 ? [{ kind: 'instances', vertex, instances: others } as const] : []),
-    ...((hasFailed && isRecent) || others.length < sick.length ? [{ kind: 'release', vertex } as const] : []),
+    ...((hasFailed && isRecent(release, now)) || others.length < sick.length
+      ? [{ kind: 'release', vertex } as const]
+      : []),
   ];
 }
 

@@ -94,6 +94,7 @@ function releaseOf(
       ? {
           node,
           service: failure.service,
+          step: failure.step,
           message: plainText(failureReason(scope ? scopedFailure(node, failure, scope) : failure)),
         }
       : undefined,

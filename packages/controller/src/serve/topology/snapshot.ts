@@ -18,8 +18,10 @@ export interface Release {
   readonly rollback?: string;
   /** The revision that undoes it, if it went bad after its rollout. */
   readonly restoredBy?: number;
-  /** Without `node`, it went bad after its rollout. */
-  readonly failure: (Pick<FailureView, 'service' | 'message'> & { readonly node?: string }) | undefined;
+  /** Without `node` and `step`, it went bad after its rollout. */
+  readonly failure:
+    | (Pick<FailureView, 'service' | 'message'> & { readonly node?: string; readonly step?: string })
+    | undefined;
 }
 
 /** What is known at one time. Except for `graph`, it is limited to the caller's scope. Times: ms since the epoch. */

@@ -21,6 +21,10 @@ export interface AnswersOfRoute {
    * As in AnswersWindow.
    */
   'errorsBySecond'?: (number)[];
+  /**
+   * Likewise: `refused`, and answers that were `empty` or `truncated`.
+   */
+  'unusableBySecond'?: (number)[];
 }
 
 export interface AnswersOfRoute__Output {
@@ -42,4 +46,8 @@ export interface AnswersOfRoute__Output {
    * As in AnswersWindow.
    */
   'errorsBySecond': (number)[];
+  /**
+   * Likewise: `refused`, and answers that were `empty` or `truncated`.
+   */
+  'unusableBySecond': (number)[];
 }

@@ -20,6 +20,10 @@ export interface AnswersWindow {
    * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
    */
   'errorsBySecond'?: (number)[];
+  /**
+   * `requests`, likewise.
+   */
+  'requestsBySecond'?: (number)[];
 }
 
 /**
@@ -40,4 +44,8 @@ export interface AnswersWindow__Output {
    * `errors` by the second in which they began, from the start of the period. Agents before 0.4 leave it empty.
    */
   'errorsBySecond': (number)[];
+  /**
+   * `requests`, likewise.
+   */
+  'requestsBySecond': (number)[];
 }

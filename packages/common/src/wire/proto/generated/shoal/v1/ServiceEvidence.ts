@@ -35,7 +35,12 @@ export interface ServiceEvidence {
    * Its own log doesn't show all that matters, so its load balancers should be asked about this time before the report too.
    */
   'reviewMs'?: (number);
+  /**
+   * For at least this long after the offer, downloads and builds left the old version alone. Only for a service in a pool.
+   */
+  'preparedMs'?: (number);
   '_reviewMs'?: "reviewMs";
+  '_preparedMs'?: "preparedMs";
 }
 
 /**
@@ -72,5 +77,10 @@ export interface ServiceEvidence__Output {
    * Its own log doesn't show all that matters, so its load balancers should be asked about this time before the report too.
    */
   'reviewMs'?: (number);
+  /**
+   * For at least this long after the offer, downloads and builds left the old version alone. Only for a service in a pool.
+   */
+  'preparedMs'?: (number);
   '_reviewMs'?: "reviewMs";
+  '_preparedMs'?: "preparedMs";
 }
