@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Spec } from '@shoal/common';
-import { isRolloutEnded, poolsOf, ShoalError } from '@shoal/common';
+import { addressReferences, isCall, isRolloutEnded, poolsOf, ShoalError } from '@shoal/common';
 import type { CompiledManifest } from '../../records/manifests/compiler.js';
 import type { Manifests, NodePlace, RevisionContent } from '../../records/manifests/manifests.js';
 import type { ServiceRevisions } from '../../records/manifests/mixed-manifests.js';
@@ -142,6 +142,17 @@ export class ServiceChanges {
     return [...new Set(found)].filter((name) => !services.includes(name)).sort();
   }
 
+  /**
+   * The same without the services that they only call through a local proxy, in each of these specs. A proxy follows a
+   * release as a load balancer does, but a new call has to wait for its service.
+   */
+  awaited(services: readonly string[], contents: readonly RevisionContent[]): string[] {
+    const found = services.flatMap((name) =>
+      this.needs([name], contents).filter((needed) => !contents.every((one) => onlyCalls(name, needed, one))),
+    );
+    return [...new Set(found)].filter((name) => !services.includes(name)).sort();
+  }
+
   /** Whether a queued revision contains or relies on something that a failed rollout had changed. */
   async reliesOn(queued: RolloutState, failed: RolloutState): Promise<boolean> {
     const { manifests, nodes } = this.#deps;
@@ -245,6 +256,17 @@ export class ServiceChanges {
       at: (place) => manifests.at(place, revision),
     };
   }
+}
+
+function onlyCalls(
+  caller: string,
+  service: string,
+  { spec, written = spec, blueprints }: RevisionContent,
+): boolean {
+  const own = entryOf(written.services, caller);
+  if (own === undefined || own.needs?.includes(service)) return false;
+  const references = addressReferences(own, blueprints).filter(({ name }) => name === service);
+  return references.length > 0 && references.every((one) => isCall(one, spec, blueprints));
 }
 
 /** The revision whose spec runs or is being rolled out; 0: none. */
