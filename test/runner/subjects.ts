@@ -53,7 +53,9 @@ export const subjects: readonly Subject[] = [
       docs('guides/rollouts.md reference/verification.md'),
     ],
     [
-      lab('truth/ deploy/deploy-broken. requests/requests-gate. rollouts/alone/rolling-change.'),
+      lab(
+        'truth/ deploy/deploy-broken. requests/requests-gate. calls/calls-gate. rollouts/alone/rolling-change.',
+      ),
       integration('traffic-gate. mixed-versions. several-rollouts.'),
     ],
   ),
