@@ -30,7 +30,9 @@ export interface Definition {
 /** Two instances of a service with a short answer. */
 export function backends(): Definition {
   const listen = instances.map(({ host, port }) => `listen ${host}:${port};`).join(' ');
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path .;`);
+  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path .;`,
+  );
   const config = `daemon off; master_process off; pid nginx.pid; events {}
 http {
   access_log off; keepalive_requests 1000000; default_type application/json; ${temporary.join(' ')}
@@ -49,29 +51,37 @@ export function shoalProxy(count: number): Definition {
     return { name, service: name, host: nextHost(), port: 18_080, places: 4 };
   });
   const { files } = callsConfig(links, `${nextHost()}:${proxyPort}`, '.');
-  const members = callMembersFile(links.map(({ name }) => ({ pool: name, heldUntil: 0, servers: instances })));
+  const members = callMembersFile(
+    links.map(({ name }) => ({ pool: name, heldUntil: 0, servers: instances })),
+  );
   return { files: { ...files, members }, command: haproxy, url: `http://${links[0]?.host}:${proxyPort}/` };
 }
 
-/** What an operator would write for one HTTP service, with the same fields in its log. */
+/** What an operator would write for one HTTP service, with the same fields in its log, and the same room for headers. */
 export function proxyByHand(): Definition {
   const address = `${nextHost()}:${proxyPort}`;
   const config = `global
     nbthread 1
     maxconn 8000
     no strict-limits
+    tune.bufsize 32768
 
-listen api
+defaults
     mode http
-    bind ${address}
     timeout connect 1s
     timeout client 1h
     timeout server 1h
+
+frontend calls
+    bind ${address}
     log stdout format raw local0 info
     option dontlognull
     capture response header Content-Type len 40
     capture response header Content-Length len 20
     log-format '{"time":"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]","service":"api-0","upstream":"%si:%sp","duration":"%Ta%[str(e-3)]","bytes":"%B","retries":"%rc","ended":"%ts","status":"%ST","method":"%HM","path":"%[capture.req.uri,json(utf8s)]","contentType":"%[capture.res.hdr(0),json(utf8s)]","contentLength":"%[capture.res.hdr(1),json(utf8s)]","held":"%[var(txn.held)]"}'
+    default_backend api
+
+backend api
     balance roundrobin
     retries 2
     option redispatch 1

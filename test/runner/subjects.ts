@@ -53,7 +53,9 @@ export const subjects: readonly Subject[] = [
       docs('guides/rollouts.md reference/verification.md'),
     ],
     [
-      lab('truth/ deploy/deploy-broken. requests/requests-gate. rollouts/alone/rolling-change.'),
+      lab(
+        'truth/ deploy/deploy-broken. requests/requests-gate. calls/calls-gate. rollouts/alone/rolling-change.',
+      ),
       integration('traffic-gate. mixed-versions. several-rollouts.'),
     ],
   ),
@@ -404,6 +406,14 @@ export const subjects: readonly Subject[] = [
       blueprints('haproxy/ shared/balancers/ shared/web/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
+  ),
+  subject(
+    [
+      agent('converge/render/firewall. converge/proxy/'),
+      common('model/compiler/reachability. model/compiler/admissions. model/references/'),
+      blueprints('krakend/'),
+    ],
+    [lab('calls/calls-gateway.')],
   ),
   subject(
     [

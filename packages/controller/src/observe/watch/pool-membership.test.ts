@@ -32,7 +32,10 @@ function cluster(balancers: Record<string, Balancer>, draining: string[] = [], h
         draining,
         convergingHash,
         changes: changes && Object.entries(changes).map(([service, state]) => ({ service, state })),
-        services: [{ service: name === 'web1' ? 'web' : 'lb', stopped }, ...(calls ? [{ service: 'shop' }] : [])],
+        services: [
+          { service: name === 'web1' ? 'web' : 'lb', stopped },
+          ...(calls ? [{ service: 'shop' }] : []),
+        ],
       };
     },
     connection(name: string) {
