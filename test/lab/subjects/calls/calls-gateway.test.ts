@@ -60,6 +60,7 @@ const services = {
     nodes: ['a'],
     reachableFrom: 'callers',
     params: {
+      package: 'curl',
       command: ['/usr/lib/shoal/node', '-e', echo.replaceAll('\n', ' ')],
       port: 9000,
       files: { 'tls.pem': { certificate: 'echo' } },
