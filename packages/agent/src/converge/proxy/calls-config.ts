@@ -1,4 +1,4 @@
-import { proxyPort, sha256 } from '@shoal/common';
+import { callHoldSeconds, proxyPort, sha256 } from '@shoal/common';
 import type { CallLink } from '../model/rendered.js';
 import { followMembers } from './follow-members.js';
 import {
@@ -179,7 +179,7 @@ function unavailableRules(directive: string, link: CallLink, refusals: readonly 
 function tcpRules(link: CallLink): string[] {
   return [
     'mode tcp',
-    'tcp-request inspect-delay 24d',
+    `tcp-request inspect-delay ${callHoldSeconds + 5}s`,
     ...unavailableRules('tcp-request content', link, [
       'tcp-request content reject if { var(txn.refusal) -m found }',
     ]),

@@ -100,8 +100,8 @@ t.test('a connection from before a reload follows later members', { skip }, asyn
   t.equal(await caller.call(), '200 a');
   await caller.proxies.add(caller.name, [caller.link({ isPortSet: true })], []);
   await caller.follow(b.member());
-  // The former process reads the file by itself.
-  await pause(200);
+  // The former process reads the file by itself, once a second. Any call would end the connection.
+  await pause(2500);
   t.equal(await caller.call('/', { method: 'POST' }), '200 b');
 });
 

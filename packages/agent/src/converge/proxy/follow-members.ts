@@ -156,7 +156,7 @@ local function reachable(pool)
     return members
 end
 
--- For a pool without a server that is up, and for every call in a process that was reloaded away.
+-- For a pool without a server that is up. HAProxy 2.6 also counts none in a process that was reloaded away.
 core.register_action("await-member", { "http-req", "tcp-req" }, function(txn, name)
     local pool, began = pools[name], now()
     -- If the client leaves meanwhile, haproxy skips the rest of this action.
