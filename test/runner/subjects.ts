@@ -430,7 +430,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [agent('converge/proxy/ converge/attempt/await-proxy. membership/'), controller('observe/watch/pool-')],
-    [lab('calls/calls-proxy. calls/calls-hosts.')],
+    [lab('calls/calls-proxy. calls/calls-power. calls/calls-hosts.')],
   ),
   subject(
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
