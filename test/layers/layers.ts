@@ -26,7 +26,7 @@ export const packages: readonly Package[] = [
   pkg('packages/console/src', 'app pages people edge observe nodes changes license ui data'),
   pkg('packages/hosts/src', 'add remove check firewall lists ssh'),
   pkg('packages/gossip/src', 'fuzz sim net core'),
-  pkg('bench', 'api calls routing logs change footprint operations balancers propagation gossip shared'),
+  pkg('bench', 'api routing logs change footprint operations balancers propagation gossip shared'),
   pkg('scripts', 'generate lint programs package shared'),
   pkg('test/lab', 'subjects cluster machine', { withTests: true }),
 ];

@@ -176,7 +176,6 @@ export * from './model/manifest/manifest-head.js';
 export * from './model/manifest/needed-secrets.js';
 export * from './model/manifest/node-list.js';
 export * from './model/manifest/node-ranks.js';
-export * from './model/manifest/pools.js';
 export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
 export { compileTasks, taskOutputBytes } from './model/manifest/tasks.js';
@@ -197,6 +196,7 @@ export { enclosingJoin, encodeSecret, withJoined } from './model/references/join
 export * from './model/references/key-references.js';
 export { proxyTarget } from './model/references/local-proxy.js';
 export { withReferencesAsText } from './model/references/parameters.js';
+export * from './model/references/pools.js';
 export { callHoldSeconds, proxyPort } from './model/references/proxy-port.js';
 export * from './model/references/secret-uses.js';
 export * from './model/references/service-references.js';

@@ -15,7 +15,6 @@ import type {
   ManifestService,
 } from '../manifest/manifest.js';
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
-import { speaksHttp } from '../manifest/speaks-http.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
@@ -26,6 +25,7 @@ import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
 import { isBridged, proxyTarget } from '../references/local-proxy.js';
 import { parameterMistakes } from '../references/parameters.js';
+import { speaksHttp } from '../references/speaks-http.js';
 import { healthHeaders, proxiedSites } from '../routing/forwarding.js';
 import type { BalancerParams } from '../routing/sites.js';
 import { secretReferences } from '../secrets/references.js';

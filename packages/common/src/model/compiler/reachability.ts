@@ -4,9 +4,9 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { mainPort } from '../manifest/backend-ports.js';
 import type { ManifestFirewall } from '../manifest/manifest.js';
-import { knownPoolsOf, type Pool } from '../manifest/pools.js';
 import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.js';
 import { addressReferences } from '../references/address-references.js';
+import { knownPoolsOf, type Pool } from '../references/pools.js';
 import type { Spec } from '../spec/spec.js';
 import { withNeed } from './logins.js';
 

@@ -3,12 +3,12 @@ import { parseYaml } from '../../base/config/yaml-document.js';
 import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
 import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
 import { compileManifest } from '../compiler/compile-manifest.js';
-import { poolsOf } from '../manifest/pools.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { runBlueprintChecks } from '../spec-checks/blueprint-checks.js';
 import { callWarnings } from '../spec-checks/call-warnings.js';
 import { checkSpec } from '../spec-checks/check-spec.js';
 import { withImpliedNeeds } from './address-references.js';
+import { poolsOf } from './pools.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const at = (name: string) => ({ name, site: 's', lacksSystemd: name === 'bare' });

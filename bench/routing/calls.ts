@@ -3,12 +3,12 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { balancerVersions } from '../balancers/versions.js';
-import { chooseCores } from '../routing/contender.js';
-import { interleaved } from '../routing/rounds.js';
 import type { BenchOptions } from '../shared/arguments.js';
 import { exactProcessorSeconds, sampleProcess } from '../shared/processes.js';
 import { type Figure, type Measurement, median } from '../shared/report.js';
-import { backends, type Definition, proxyByHand, Server, shoalProxy } from './servers.js';
+import { backends, type Definition, proxyByHand, Server, shoalProxy } from './call-servers.js';
+import { chooseCores } from './contender.js';
+import { interleaved } from './rounds.js';
 
 const run = promisify(execFile);
 const connections = 32;

@@ -1,8 +1,8 @@
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { mainPort } from '../manifest/backend-ports.js';
+import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
-import { mainPort } from './backend-ports.js';
 import { knownPoolsOf, type Pool } from './pools.js';
-import { resolveEachLayer } from './resolve-params.js';
 
 /** Whether a load balancer sends HTTP to this port of a service, or its health check does. */
 export function speaksHttp(

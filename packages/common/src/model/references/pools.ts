@@ -2,10 +2,10 @@ import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
-import { callsOf } from '../references/calls.js';
+import { mainPort, withBackendPort } from '../manifest/backend-ports.js';
+import { resolveEachLayer } from '../manifest/resolve-params.js';
 import type { Params, Spec } from '../spec/spec.js';
-import { mainPort, withBackendPort } from './backend-ports.js';
-import { resolveEachLayer } from './resolve-params.js';
+import { callsOf } from './calls.js';
 
 /** The nodes of a service as backends of a load balancer. */
 export interface Pool {
