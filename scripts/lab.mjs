@@ -92,7 +92,7 @@ const slowParts = {
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
   'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
-  'guards-upgrade|requests-drain|teams-upgrade': async () =>
+  '(guards|requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };
