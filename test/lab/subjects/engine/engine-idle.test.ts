@@ -9,7 +9,8 @@ import { releasedCluster, swapAgent } from './swap-agent.js';
 
 // Prints what an idle agent with 100 services costs, for the last release and this version side by side.
 
-const [services, warmUpMs, watchedMs] = [100, 60_000, 120_000];
+// The warm-up outlasts the watch after the rollout. Each agent checks all steps once in five minutes, at its own time.
+const [services, warmUpMs, watchedMs] = [100, 130_000, 300_000];
 
 const blueprint = `
 name: idle
