@@ -70,7 +70,7 @@ const pauseSeconds = 3;
 /** With fewer errors than this, both in a second and for each new answer, their start is uncertain by too many seconds. */
 const leastFrequency = 1 / 3;
 /** A caller that outlived so many new answers didn't fail because of them. */
-const harmlessAnswers = 10;
+const harmlessAnswers = 3;
 
 const harmWords = { failed: 'failed', hung: 'hung', unusable: 'were refused, empty or cut off' } as const;
 const doubts = {

@@ -24,6 +24,8 @@ interface Trouble {
   readonly since: number;
   readonly before: TrafficWindow | undefined;
   readonly rules: GateRules;
+  /** Other services' requests count from then on. Default: `since`. */
+  readonly othersSince?: number;
 }
 
 /** A changed service on one node that has a problem. */
@@ -35,6 +37,8 @@ export interface FailingInstance extends Trouble {
 
 /** So many nodes of a service are asked. */
 const mostAsked = 5;
+/** A caller's errors have lasted this long before they fail a release, ms. */
+const recentMs = 16_000;
 
 /** What else than its change could cause a service's problem; undefined: nothing is known. */
 export async function findCause(trouble: FailingInstance, deps: CausesDeps): Promise<string | undefined> {
@@ -68,7 +72,13 @@ export async function findCallerCause(
     const fault = isAiling ? undefined : faultOf(nodes.view(node), service, since);
     if (fault !== undefined) return `it ${fault} on ${node}`;
   }
-  return findSwitchover(needs, nodes, now(), now()) ?? faultInNeeds(trouble, changed, deps);
+  // The period starts before the trouble, which can hide that a few requests of another service fail.
+  const recent = { ...trouble, othersSince: Math.max(since, now() - recentMs) };
+  return (
+    findSwitchover(needs, nodes, now(), now()) ??
+    (await faultInNeeds(trouble, changed, deps)) ??
+    faultInNeeds(recent, changed, deps)
+  );
 }
 
 /** What is wrong with the services that one needs. Those that depend on `changed` may only show its fault. */
@@ -115,7 +125,7 @@ function faultOf({ connected, services }: NodeView, name: string, since: number)
 async function judgeOthers(
   service: string,
   names: readonly string[],
-  { since, before, rules }: Trouble,
+  { since: troubleSince, othersSince: since = troubleSince, before, rules }: Trouble,
   { questions, topology, now }: CausesDeps,
 ): Promise<('good' | 'bad')[]> {
   const periods = names.slice(0, mostAsked).map((node) => ({ node, since, until: now() }));
