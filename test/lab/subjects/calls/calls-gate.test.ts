@@ -111,18 +111,15 @@ t.test('releases that answer 200 but break a caller are undone, and named as the
     );
   };
   await Promise.all(faults.map(refuse));
-  const notices = (await cluster.ask<StatusView>('status')).notices;
-  t.comment(notices.map(noticeText).join('\n'));
-  for (const [service] of faults)
-    t.match(
-      notices.map(noticeText).join('\n'),
-      new RegExp(`Revision \\d+ of ${service} failed and was rolled back`),
-    );
+  const { causes = [], notices } = await cluster.ask<StatusView>('status');
+  t.comment([...causes, ...notices].map(noticeText).join('\n'));
   t.strictSame(
-    notices.filter(({ subject }) => subject.kind === 'service').map(noticeText),
-    [],
-    'no caller is blamed',
+    causes.map(({ parts }) => parts?.what.replace(/\d+/, 'N')).sort(),
+    faults.map(([service]) => `Revision N of ${service} failed and was rolled back`).sort(),
+    'the releases are the only causes',
   );
+  for (const alert of notices.filter(({ code }) => code === 'errors-high'))
+    t.match(alert, { isExplained: true, text: /Likely cause: revision \d+ of (stock|prices|quotes),/ });
   for (const url of urls)
     await cluster.lab.waitFor(
       async () => (await cluster.lab.fetch(url).catch(() => undefined))?.status === 200,

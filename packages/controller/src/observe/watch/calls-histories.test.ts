@@ -8,7 +8,7 @@ async function playAll(count: number, change: (history: History) => History): Pr
   return results;
 }
 
-const count = Number(process.env['SHOAL_HISTORIES'] ?? 2000);
+const count = 2000;
 
 t.test('while neighbors change and fail, callers refuse at most 0.5 % of harmless releases', async (t) => {
   const results = await playAll(count, (history) => history);
