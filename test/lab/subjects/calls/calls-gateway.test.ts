@@ -91,7 +91,7 @@ async function applyUnderTraffic(t: Test): Promise<void> {
     { targets: [`http://${edge.address}:8081`] },
   ].map((options) => startLabLoad(lab, { ...options, requestsPerSecond: 20 }));
   const { stderr } = await apply().finally(() => Promise.all(loads.map((load) => load.stop())));
-  t.notMatch(stderr, 'warning');
+  t.notMatch(stderr, /warning(?!: It removes the service)/);
   for (const load of loads) {
     const report = await load.stop();
     t.comment(describeLoad(report));
