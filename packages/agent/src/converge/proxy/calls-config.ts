@@ -165,10 +165,10 @@ function backendsOf(link: ConfiguredLink): string {
     .join('');
 }
 
-/** While no server is up, the program holds a request, or chooses a member anyway. */
+/** While no server is up, and in a process that was reloaded away, the program holds a request, or chooses a member anyway. */
 function unavailableRules(directive: string, link: CallLink, refusals: readonly string[]): string[] {
   return [
-    `${directive} ${directive === 'http-request' ? 'allow' : 'accept'} if { nbsrv gt 0 }`,
+    `${directive} ${directive === 'http-request' ? 'allow' : 'accept'} if { nbsrv gt 0 } !{ stopping }`,
     `${directive} lua.await-member ${poolOf(link)}`,
     ...refusals,
     `${directive} set-dst var(txn.host)`,

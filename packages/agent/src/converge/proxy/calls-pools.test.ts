@@ -100,8 +100,8 @@ t.test('a connection from before a reload follows later members', { skip }, asyn
   t.equal(await caller.call(), '200 a');
   await caller.proxies.add(caller.name, [caller.link({ isPortSet: true })], []);
   await caller.follow(b.member());
-  // The former process reads the file by itself, once a second. Any call would end the connection.
-  await pause(2500);
+  // The former process reads the file by itself.
+  await pause(200);
   t.equal(await caller.call('/', { method: 'POST' }), '200 b');
 });
 
@@ -145,6 +145,8 @@ t.test("calls wait while a service's only instance restarts", { skip }, async (t
   const a = await instance(t, old);
   const caller = await Caller.start(t, [a.member()]);
   t.same(caller.proxies.asks(), [{ api: 0 }]);
+  // That sets HAProxy's clock back.
+  await caller.freezeProxy(4000);
   await caller.follow(a.member(phaseTag(new Map([['api', 'restarting']]), 5)));
   t.same(caller.proxies.asks(), [{ api: 2 }]);
   a.end();

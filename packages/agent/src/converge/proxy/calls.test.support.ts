@@ -118,6 +118,14 @@ export class Caller {
     if (this.#haproxy?.kill()) await once(this.#haproxy, 'exit');
   }
 
+  /** Keeps its worker from running for so many milliseconds. */
+  async freezeProxy(ms: number): Promise<void> {
+    const worker = Number(/New worker[^(]*\((\d+)\)/.exec(this.#errors)?.[1]);
+    process.kill(worker, 'SIGSTOP');
+    await systemClock.sleep(ms);
+    process.kill(worker, 'SIGCONT');
+  }
+
   async stopAgent(): Promise<void> {
     this.#stopping.abort();
     await this.proxies.ended();

@@ -28,8 +28,9 @@ local function now()
     return time.sec + time.usec / 1e6
 end
 
+-- haproxy's own clock falls behind whenever the process has to wait for a processor.
 local function is_held(pool)
-    local left = pool.held_until - now()
+    local left = pool.held_until - os.time()
     return left > 0 and left <= ${callHoldSeconds + 1}
 end
 
@@ -156,7 +157,7 @@ local function reachable(pool)
     return members
 end
 
--- For a pool without a server that is up. HAProxy 2.6 also counts none in a process that was reloaded away.
+-- For a pool without a server that is up, and for every call in a process that was reloaded away.
 core.register_action("await-member", { "http-req", "tcp-req" }, function(txn, name)
     local pool, began = pools[name], now()
     -- If the client leaves meanwhile, haproxy skips the rest of this action.
