@@ -15,6 +15,7 @@ const everyday = ['app', 'container', 'files'];
 /** Files in which such a word names something else. Lines about blueprints count there too. */
 const homonyms: Readonly<Record<string, readonly string[]>> = {
   'a program or its package': [
+    'proxy/call-proxy',
     'proxy/proxy-steps',
     'steps/service-action',
     'check/judge-ports',
