@@ -411,7 +411,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/render/firewall. converge/proxy/'),
       common('model/compiler/reachability. model/compiler/admissions. model/references/'),
-      blueprints('krakend/'),
+      blueprints('krakend/ shared/systemd/own-unit'),
     ],
     [lab('calls/calls-gateway.')],
   ),
