@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { lock } from '../shared/lock.mjs';
 import { compileGo, goRelease } from './go-program.mjs';
 
 const root = join(import.meta.dirname, '../..');
@@ -21,6 +22,8 @@ const { values: flags } = parseArgs({
   },
 });
 
+// Tests that start together would build in the same directory.
+await lock(`krakend ${root}`);
 try {
   const given = process.env.SHOAL_KRAKEND;
   if (given !== undefined && !existsSync(given)) throw new Error(`SHOAL_KRAKEND: ${given} doesn't exist`);
