@@ -23,7 +23,7 @@ import { asWritten, type Manifests } from '../records/manifests/manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { checkKept } from '../records/vault/secrets.js';
 import type { Vault } from '../records/vault/vault.js';
-import { type OpenedAttachments, openAttachments } from './attachments.js';
+import { type OpenedAttachments, openAttachments, withAttached } from './attachments.js';
 import type { Change, Commits } from './commits.js';
 import type { Creations } from './creations.js';
 import { refuseMigrations } from './edits/passed-migrations.js';
@@ -101,7 +101,7 @@ export class SpecChanges {
     const check = async (edit: EditRequest) => {
       const request = {
         ...edit,
-        ...(await serviceEdits.merge(edit, attached)),
+        ...(await serviceEdits.merge(edit, (known) => withAttached(known, attached))),
         author: actor.name,
         scope: actor.scope,
       };

@@ -48,7 +48,7 @@ import { MixedManifests } from '../records/manifests/mixed-manifests.js';
 import type { Revisions } from '../records/manifests/revisions.js';
 import { unifiedDiff } from '../records/manifests/unified-diff.js';
 import type { Vault } from '../records/vault/vault.js';
-import { openAttachments, previewAttachments } from './attachments.js';
+import { openAttachments, previewAttachments, withAttached } from './attachments.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
@@ -119,7 +119,7 @@ export class SpecPlanner {
     const attached = await (isPreview ? previewAttachments : openAttachments)(input, actor, this.#deps);
     const request = {
       ...input,
-      ...(await this.#deps.serviceEdits.merge(input, attached)),
+      ...(await this.#deps.serviceEdits.merge(input, (known) => withAttached(known, attached))),
       author: actor.name,
       scope: actor.scope,
     };

@@ -9,12 +9,17 @@ const [front, a, b] = cluster.nodes as [Host, Host, Host];
 
 async function survivesPowerCut(t: Test, requestsPerSecond: number): Promise<void> {
   let cutAt = 0;
-  const reports = await underLoad(t, [a], async () => {
-    await delay(3000);
-    cutAt = Date.now();
-    await b.powerCut();
-    await delay(15_000);
-  }, requestsPerSecond);
+  const reports = await underLoad(
+    t,
+    [a],
+    async () => {
+      await delay(3000);
+      cutAt = Date.now();
+      await b.powerCut();
+      await delay(15_000);
+    },
+    requestsPerSecond,
+  );
   for (const { failures, bodies } of reports) {
     t.match(Object.keys(bodies).join(), /\bb\b/, 'the host was in use');
     const others = failures.filter(

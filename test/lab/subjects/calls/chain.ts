@@ -9,7 +9,10 @@ import type { Host } from '../../machine/host.js';
 // Importing this file starts the cluster of a test.
 
 t.setTimeout(1_200_000);
-export const cluster: Cluster = await createCluster({ nodes: ['front', 'a', 'b', 'c'], binds: makeKrakendPackages().binds });
+export const cluster: Cluster = await createCluster({
+  nodes: ['front', 'a', 'b', 'c'],
+  binds: makeKrakendPackages().binds,
+});
 const { lab } = cluster;
 const [front, a] = cluster.nodes as [Host, Host];
 t.teardown(async () => {
@@ -38,8 +41,10 @@ const application = (port: number, nodes: string[], environment: object) => ({
     ...{ port, healthPath: '/healthz', environment },
   },
 });
-export const api = (version: string): object => application(8001, ['a', 'b'], { NEXT: call('stock'), VERSION: version });
-export const stock = (version: string, ...nodes: string[]): object => application(8002, nodes, { VERSION: version });
+export const api = (version: string): object =>
+  application(8001, ['a', 'b'], { NEXT: call('stock'), VERSION: version });
+export const stock = (version: string, ...nodes: string[]): object =>
+  application(8002, nodes, { VERSION: version });
 const endpoint = (method: string) => ({
   ...{ path: '/', method, timeout: '20s', outputEncoding: 'no-op' },
   backends: [{ urlPattern: '/', encoding: 'no-op', hosts: [{ text: ['http://', call('api')] }] }],
@@ -80,7 +85,12 @@ function processes(...hosts: Host[]): Promise<unknown[]> {
 }
 
 /** Runs the work under load, and checks that the callers on `front` and these hosts keep their processes. */
-export async function underLoad(t: Test, hosts: Host[], work: () => Promise<unknown>, requestsPerSecond = 50): Promise<LoadReport[]> {
+export async function underLoad(
+  t: Test,
+  hosts: Host[],
+  work: () => Promise<unknown>,
+  requestsPerSecond = 50,
+): Promise<LoadReport[]> {
   const before = await processes(...hosts);
   const loads = gateways.map((name) =>
     startLabLoad(lab, {

@@ -1,4 +1,5 @@
 import {
+  type BlueprintSet,
   blueprintHash,
   parseSpecAsync,
   renamedSince,
@@ -12,7 +13,6 @@ import type { Rollouts } from '../../fleet/rollout/rollouts.js';
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import type { Revisions } from '../../records/manifests/revisions.js';
-import { type OpenedAttachments, withAttached } from '../attachments.js';
 import { noContent } from '../scopes/spec-effect.js';
 import { leftRelease } from './left-release.js';
 import { mergeEdit } from './merge-edit.js';
@@ -34,6 +34,9 @@ export interface Selection {
   /** These stay as they are, whatever the text says. */
   readonly held: readonly string[];
 }
+
+/** Adds the blueprints that a request brings along. */
+type WithOwnBlueprints = (known: BlueprintSet) => BlueprintSet;
 
 /** The text to check and commit. */
 export interface MergedEdit {
@@ -91,9 +94,9 @@ export class ServiceEdits {
   }
 
   /** @throws ShoalError like `mergeEdit` */
-  async merge(request: EditRequest, attached: OpenedAttachments | undefined): Promise<MergedEdit> {
+  async merge(request: EditRequest, withOwn: WithOwnBlueprints): Promise<MergedEdit> {
     const { spec, file, editOf, uploads = {}, renews = [], selection } = request;
-    if (selection && this.#deps.rollouts.wanted > 0) return this.#select(request, selection, attached);
+    if (selection && this.#deps.rollouts.wanted > 0) return this.#select(request, selection, withOwn);
     const deployed = [...Object.keys(uploads), ...renews];
     if (editOf === undefined && deployed.length === 0) return { spec };
     const { revision, text: current, content: base } = await this.snapshot();
@@ -112,11 +115,11 @@ export class ServiceEdits {
   async #select(
     { spec, file }: EditRequest,
     { services, held }: Selection,
-    attached: OpenedAttachments | undefined,
+    withOwn: WithOwnBlueprints,
   ): Promise<MergedEdit> {
     const current = await this.snapshot();
     const { revision, content: base } = current;
-    const brought = withAttached(base.blueprints, attached);
+    const brought = withOwn(base.blueprints);
     const withNewBlueprint = Object.entries(base.spec.services).flatMap(([name, { blueprint }]) => {
       const [old, next] = [base.blueprints, brought].map((set) => set.get(blueprint));
       const differs =
