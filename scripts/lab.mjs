@@ -23,6 +23,8 @@ const needed = [
   'socat',
   'prometheus',
   'victoria-metrics',
+  'vde-switch',
+  'vde-wirefilter',
 ];
 const lab = (name) => import(`../test/dist/lab/${name}`);
 

@@ -2,13 +2,13 @@ import type { MemberView, NodeView } from '@shoal/common';
 import type { TestLicense } from '@shoal/common/testing';
 import type { CommandOptions, CommandResult } from '../machine/command.js';
 import type { Host } from '../machine/host.js';
-import { createLab, type Lab } from '../machine/lab.js';
+import { createLab, type Lab, type LabOptions } from '../machine/lab.js';
 import { ensureInstalledLayer } from './installed-layer.js';
 import { labVendor } from './license.js';
 import { installShoal, packagesDirectory, packagesMount } from './shoal.js';
 
-/** What a cluster consists of. */
-export interface ClusterOptions {
+/** What a cluster consists of. Nodes have the names of their `sites`, and announce the address in front of a NAT. */
+export interface ClusterOptions extends Pick<LabOptions, 'isPublic' | 'sites'> {
   /** Names of the nodes. Default: `node1`, `node2`, `node3`. */
   nodes?: readonly string[];
   /** Names of further hosts, on which nothing is installed. */
@@ -59,7 +59,10 @@ export interface Cluster {
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const names = options.nodes ?? ['node1', 'node2', 'node3'];
   const binds = { [packagesMount]: packagesDirectory(), ...options.binds };
+  const { isPublic = false, sites = {} } = options;
   const lab = await createLab({
+    isPublic,
+    sites,
     hosts: ['controller', ...names, ...(options.spares ?? [])],
     binds,
     shared: options.shared ?? {},
@@ -68,19 +71,19 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     layers: await layersOf(names, options.layers ?? {}),
   });
   for (const name of ['controller', ...names]) await options.prepare?.(lab.host(name));
-  return await form(clusterOf(lab, 'controller', names), options.license);
+  return await form(clusterOf(lab, 'controller', names), options);
 }
 
 /** Forms another cluster from spare hosts of a lab. The nodes need a layer with `shoal` and `shoal-agent`. */
 export function addCluster(lab: Lab, controller: string, nodes: readonly string[]): Promise<Cluster> {
-  return form(clusterOf(lab, controller, nodes), undefined);
+  return form(clusterOf(lab, controller, nodes), {});
 }
 
-async function form(cluster: Cluster, license: ClusterOptions['license']): Promise<Cluster> {
+async function form(cluster: Cluster, { license, sites = {} }: ClusterOptions): Promise<Cluster> {
   try {
     await startController(cluster);
     if (license !== null) await cluster.license(license);
-    if (cluster.nodes.length > 0) await join(cluster);
+    if (cluster.nodes.length > 0) await join(cluster, sites);
     return cluster;
   } catch (error) {
     const journals = await cluster.journals();
@@ -153,12 +156,15 @@ async function startController({ lab, controller }: Cluster): Promise<void> {
   });
 }
 
-async function join(cluster: Cluster): Promise<void> {
+async function join(cluster: Cluster, sites: NonNullable<ClusterOptions['sites']>): Promise<void> {
   const { lab, controller, nodes } = cluster;
   const made = await cluster.shoal(['token', 'create', '--uses', String(nodes.length)]);
   const config = `cluster:\n  controller: ${controller.name}:9898\n  token: ${made.stdout.trim()}\n`;
   for (const node of nodes) {
-    await node.write('/etc/shoal/agent.yaml', config, 0o600);
+    const site = Object.keys(sites).find((name) => sites[name]?.hosts.includes(node.name));
+    const place = site ? `node: { site: ${site} }\n` : '';
+    const gossip = node.privateAddress ? `gossip: { advertise: "${node.address}:9896" }\n` : '';
+    await node.write('/etc/shoal/agent.yaml', config + place + gossip, 0o600);
     await node.exec('systemctl enable --now shoal-agent');
   }
   const complete = async (): Promise<boolean> => {

@@ -1,6 +1,8 @@
+import { join } from 'node:path';
+import { createCgroup } from './cgroup.js';
 import { type CommandOptions, type CommandResult, run } from './command.js';
 import type { Host } from './host.js';
-import { ownName, type RunRecord } from './run-record.js';
+import { ownName, type RunRecord, runCgroup } from './run-record.js';
 
 /** Two ends of a connection, by address. */
 type Pair = readonly [from: string, to: string];
@@ -15,11 +17,15 @@ export class Fabric {
   /** The lab's own address in it, as the hosts see it. */
   readonly address: string;
   readonly #subnet: string;
+  readonly #record: RunRecord;
+  #bridges = 0;
 
-  constructor(record: RunRecord) {
+  /** `isPublic`: its addresses aren't private ones. */
+  constructor(record: RunRecord, isPublic = false) {
+    this.#record = record;
     this.namespace = ownName(record, 'fabric');
     // Namespaces can't collide; the separate subnet only distinguishes the runs in logs.
-    this.#subnet = `10.99.${1 + (Number.parseInt(record.id, 16) % 250)}`;
+    this.#subnet = isPublic ? '203.0.113' : `10.99.${1 + (Number.parseInt(record.id, 16) % 250)}`;
     this.address = `${this.#subnet}.1`;
   }
 
@@ -67,6 +73,51 @@ export class Fabric {
     await this.#ip('link', 'set', portName(index), up ? 'up' : 'down');
   }
 
+  /**
+   * Puts these hosts into a private network, such as `172.31.0`, behind 1:1 NAT as at cloud providers. A router takes
+   * each one's `address`, and also forwards what the host itself sends there. `cut` only affects that address.
+   */
+  async translate(hosts: readonly Host[], network: string): Promise<void> {
+    const bridge = await this.#addBridge();
+    for (const host of hosts) {
+      const number = Number(host.address.split('.')[3]);
+      const [own, gateway] = [`${network}.${number}`, `${network}.${number + 100}`];
+      const [inner, router] = [host.namespace, `${host.namespace}.router`];
+      await run(['ip', 'netns', 'add', router]);
+      await this.exec(`set -e
+        ip -n ${inner} link set host0 netns ${router}
+        ip link add inner${number} up master ${bridge} type veth peer name host0 netns ${inner}
+        ip link add router${number} up master ${bridge} type veth peer name lan netns ${router}
+        printf '%s\\n' 'address add ${host.address}/24 dev host0' 'address add ${gateway}/24 dev lan' \\
+          'link set host0 up' 'link set lan up' | ip -n ${router} -batch -
+        printf '%s\\n' 'address add ${own}/24 dev host0' 'link set host0 up' 'route add default via ${gateway}' |
+          ip -n ${inner} -batch -
+        ip netns exec ${router} sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
+        ip netns exec ${router} nft 'table ip nat {
+          chain inward { type nat hook prerouting priority -100; ip daddr ${host.address} dnat to ${own}; }
+          chain outward { type nat hook postrouting priority 100; ip saddr ${own} snat to ${host.address}; }
+        }'`);
+      host.privateAddress = own;
+    }
+  }
+
+  /** Connects these hosts to all others by a line with this delay in each direction. Needs `vde-wirefilter`. */
+  async delay(hosts: readonly Host[], milliseconds: number): Promise<void> {
+    const bridge = await this.#addBridge();
+    const [near, far, socket] = [`${bridge}-near`, `${bridge}-far`, join(this.#record.workDir, bridge)];
+    const joinCgroups = createCgroup(`${runCgroup(this.#record)}/${bridge}`).map(
+      (procs) => `echo $$ > ${procs}`,
+    );
+    const ports = hosts.map(({ address }) => portName(Number(address.split('.')[3]) - 10));
+    await this.exec(`set -e; ${joinCgroups.join('; ')}
+      for tap in ${near} ${far}; do ip tuntap add $tap mode tap; done
+      vde_switch --daemon --hub --tap ${near} --sock ${socket} > /dev/null 2>&1
+      until [ -S ${socket}/ctl ]; do sleep 0.05; done
+      wirefilter --daemon -v ${socket}:tap://${far} -d ${milliseconds} > /dev/null 2>&1
+      ip link set ${far} master bridge0 up
+      for port in ${near} ${ports.join(' ')}; do ip link set $port master ${bridge} up; done`);
+  }
+
   /** Blocks all packets between the two, or with `oneWay` those from the first to the second. */
   async cut(from: Host, to: Host, oneWay: boolean): Promise<void> {
     await this.#change('add', pairs(from, to, oneWay));
@@ -98,6 +149,13 @@ export class Fabric {
   /** The start of a command line that runs a command in the lab's own namespace. */
   enter(): string[] {
     return ['nsenter', `--net=/run/netns/${this.namespace}`, '--'];
+  }
+
+  async #addBridge(): Promise<string> {
+    this.#bridges += 1;
+    const name = `net${this.#bridges}`;
+    await this.#ip('link', 'add', name, 'up', 'type', 'bridge', 'stp_state', '0', 'forward_delay', '0');
+    return name;
   }
 
   async #change(verb: 'add' | 'delete', elements: readonly Pair[]): Promise<void> {

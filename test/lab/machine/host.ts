@@ -29,6 +29,8 @@ const containersConf = '[containers]\ndefault_ulimits = ["nofile=4096:4096", "np
 export class Host {
   readonly name: string;
   readonly address: string;
+  /** Only behind NAT: the address of its network card. */
+  privateAddress: string | undefined;
   readonly #record: RunRecord;
   readonly #fabric: Fabric;
   readonly #options: HostOptions;

@@ -25,6 +25,19 @@ export interface LabOptions {
   containers?: boolean;
   /** Gives each host a file system of its own in memory, so that `fillDisk` works. Default: false. */
   memoryDisks?: boolean;
+  /** The hosts' addresses are public ones, in 203.0.113.0/24. Default: false. */
+  isPublic?: boolean;
+  /** By name. Hosts without one are at the center of the network, like the lab itself. */
+  sites?: Readonly<Record<string, LabSite>>;
+}
+
+/** Hosts at one provider. */
+export interface LabSite {
+  readonly hosts: readonly string[];
+  /** Their private network behind 1:1 NAT: see `Fabric.translate`. Default: no NAT. */
+  readonly nat?: string;
+  /** To the center, in each direction. Two sites with 7.5 have a round trip of 30 ms. Default: none. */
+  readonly delayMs?: number;
 }
 
 /** Real hosts in their own network on this machine, with methods to cause faults. */
@@ -63,7 +76,7 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   const record = registerRun(cacheDirectory(), names, options.containers ?? false);
   const remove = onExit(() => removeRun(record));
   try {
-    const fabric = new Fabric(record);
+    const fabric = new Fabric(record, options.isPublic);
     const { binds = {}, shared = {}, memoryDisks = false } = options;
     const hosts = names.map(
       (name, index) => new Host(record, fabric, { name, index, binds, shared, memoryDisks }),
@@ -75,6 +88,11 @@ export async function createLab(options: LabOptions): Promise<Lab> {
       '',
     ].join('\n');
     for (const host of hosts) await host.create(await withBase(options.layers?.[host.name]), etcHosts);
+    for (const { hosts: members, nat, delayMs } of Object.values(options.sites ?? {})) {
+      const own = hosts.filter(({ name }) => members.includes(name));
+      if (nat !== undefined) await fabric.translate(own, nat);
+      if (delayMs !== undefined) await fabric.delay(own, delayMs);
+    }
     await Promise.all(hosts.map((host) => host.boot()));
     return assemble(hosts, fabric, remove);
   } catch (error) {

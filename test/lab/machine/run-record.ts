@@ -61,7 +61,7 @@ export function removeRun(record: RunRecord): void {
   for (const host of record.hosts) {
     runSync('umount', '--lazy', diskMount(record, host));
     runSync('umount', '--lazy', join(record.workDir, host));
-    runSync('ip', 'netns', 'delete', ownName(record, host));
+    for (const part of [host, `${host}.router`]) runSync('ip', 'netns', 'delete', ownName(record, part));
   }
   runSync('ip', 'netns', 'delete', ownName(record, 'fabric'));
   // Stays on one file system, in case a mount couldn't be removed.
