@@ -35,8 +35,8 @@ export interface AgentModules {
   /** The restarts that the host's updates require. Undefined if this agent isn't the host's system service. */
   readonly restarts: RestartWatch | undefined;
   readonly telemetry: Telemetry;
-  /** Applies the configuration to the host. */
   readonly damage: DamageReport;
+  /** Applies the configuration to the host. */
   readonly converger: Converger;
   /** Answers this node's load balancers during a release. */
   readonly releases: ReleaseRouter;

@@ -153,6 +153,7 @@ export class Agent {
     await running.start('local API', this.#localApi);
     await running.start('metrics', this.#ports.metrics);
     await running.start('health', this.#ports.health);
+    if (source.mode !== 'standalone') await source.prepare();
     await running.start('converger', converger);
     this.#health.open();
     running.add('samples', () => telemetry.stopSampling());

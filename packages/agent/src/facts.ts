@@ -8,11 +8,15 @@ import type { NodeFacts } from './membership/tags.js';
 
 /** What templates know about this node and its cluster. `facts`: about the host. */
 export function templateFacts(
-  { node, lease, membership }: AgentModules,
+  { node, lease, membership, source }: AgentModules,
   facts: Readonly<Record<string, string>>,
 ): TemplateFacts {
   return {
-    node: { ...node, address: parseAddress(membership.address, 0).host },
+    node: {
+      ...node,
+      address: parseAddress(membership.address, 0).host,
+      listenAddress: source.privateAddress,
+    },
     facts,
     members: membership.pool.nodes(),
     enrolled: membership.pool.nodeList.nodes,

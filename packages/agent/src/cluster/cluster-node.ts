@@ -58,7 +58,20 @@ export class ClusterNode {
       logger,
       announced: () => membership.address,
       changed,
+      translated: () => {
+        if (this.#connection !== undefined) options.converger.factsChanged();
+      },
     });
+  }
+
+  /** Behind NAT: the address that programs on this host can bind. */
+  get privateAddress(): string | undefined {
+    return this.#addressWatch.privateAddress;
+  }
+
+  /** Call this before any template is rendered. */
+  prepare(): Promise<void> {
+    return this.#addressWatch.prepare();
   }
 
   /** Undefined until the node is enrolled. */

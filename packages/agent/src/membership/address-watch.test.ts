@@ -32,6 +32,7 @@ function world(hints: AddressHints, announced: string): World {
       changed: (address) => {
         made.announced = address;
       },
+      translated: () => {},
     }),
   };
   return made;
@@ -105,4 +106,37 @@ t.test('the new address of a configured name is announced', async (t) => {
   host.resolved = '10.0.0.6';
   await host.watch.check();
   t.equal(host.announced, '10.0.0.6:9896');
+});
+
+t.test('behind NAT, the private address is the one that leads to the router', async (t) => {
+  const host = world({ ...anywhere, advertise: '203.0.113.7:9896' }, '203.0.113.7:9896');
+  await host.watch.prepare();
+  t.equal(host.watch.privateAddress, '10.0.0.5');
+  [host.addresses, host.routed] = [['10.0.0.5', '10.8.0.2'], '10.8.0.2'];
+  await host.watch.check();
+  t.equal(host.watch.privateAddress, '10.0.0.5', 'a new route changes nothing');
+  [host.addresses, host.routed] = [[], undefined];
+  await host.watch.check();
+  t.equal(host.watch.privateAddress, '10.0.0.5', 'nor does a lost network');
+  [host.addresses, host.routed] = [['10.0.0.6'], '10.0.0.6'];
+  await host.watch.check();
+  t.equal(host.watch.privateAddress, '10.0.0.6');
+  host.addresses = ['10.0.0.6', '203.0.113.7'];
+  await host.watch.check();
+  t.equal(host.watch.privateAddress, undefined, 'the host has the announced address now');
+});
+
+t.test('gossip.listen names the private address, also behind a host name', async (t) => {
+  const host = world({ listen: '192.168.7.1:9896', advertise: 'web.example:9896' }, 'web.example:9896');
+  host.resolved = '203.0.113.7';
+  await host.watch.prepare();
+  t.equal(host.watch.privateAddress, '192.168.7.1');
+});
+
+t.test('a host that loses its own announced address is not behind NAT', async (t) => {
+  const host = world({ ...anywhere, advertise: '10.0.0.5:9896' }, '10.0.0.5:9896');
+  await host.watch.check();
+  [host.addresses, host.routed] = [['10.0.0.6'], '10.0.0.6'];
+  await host.watch.check();
+  t.equal(host.watch.privateAddress, undefined);
 });

@@ -9,8 +9,8 @@ import { type AddressHints, hostAddresses, ownAddress, usableChoice } from './ow
 export interface HostNetwork {
   /** All addresses of the host. */
   addresses(): readonly string[];
-  /** The source address of packets to the controller; undefined if there is no route. */
-  routed(controller: string): Promise<string | undefined>;
+  /** The source address of packets to a host or host:port; undefined if there is no route. */
+  routed(destination: string): Promise<string | undefined>;
   /** The address of a name; undefined if it has none. */
   resolve(name: string): Promise<string | undefined>;
 }
@@ -23,6 +23,8 @@ export interface AddressWatchOptions {
   announced(): string;
   /** Announces this host:port from now on. */
   changed(address: string): void;
+  /** `privateAddress` has changed. */
+  translated(): void;
   /** Default: the real one. */
   readonly network?: HostNetwork;
   /** Time between two checks, milliseconds. Default 2000. */
@@ -42,6 +44,8 @@ const hostNetwork: HostNetwork = {
 export class AddressWatch {
   /** What is wrong with the announced address, until it is fixed. */
   readonly problem: OpenProblem = new OpenProblem();
+  /** Behind NAT: the host's address to which a router forwards the announced one. */
+  privateAddress: string | undefined;
   readonly #options: AddressWatchOptions;
   readonly #network: HostNetwork;
   /** The host once had the announced address. Otherwise it belongs to a router in front of the host. */
@@ -55,6 +59,13 @@ export class AddressWatch {
     this.#options = options;
     this.#network = options.network ?? hostNetwork;
     this.#isGuess = configured(options.hints) === undefined;
+  }
+
+  /** Finds `privateAddress`. Call it before any template is rendered. */
+  async prepare(): Promise<void> {
+    const { host } = parseAddress(this.#options.announced());
+    const address = isIP(host) === 0 ? await this.#network.resolve(host) : host;
+    if (address !== undefined) await this.#followTranslation(address);
   }
 
   start(): void {
@@ -78,9 +89,11 @@ export class AddressWatch {
 
   /** Compares the announced address with those of the host. */
   async check(): Promise<void> {
-    if (this.#options.hints.chosen && (await this.#followChoice())) return;
+    const isChosen = this.#options.hints.chosen && (await this.#followChoice());
     const { host, port } = parseAddress(this.#options.announced());
     if (isIP(host) === 0) return;
+    await this.#followTranslation(host);
+    if (isChosen) return;
     const has = this.#network.addresses().includes(host);
     if (has) {
       this.#had = true;
@@ -94,6 +107,19 @@ export class AddressWatch {
       this.#options.logger.warn({ before: host, now: present }, "this host's address has changed");
       this.#options.changed(formatAddress({ host: present, port }));
     } else if (!has) this.#report(host);
+  }
+
+  /** A change restarts services, so the address stays while the host has it, or has no route. */
+  async #followTranslation(announced: string): Promise<void> {
+    const { advertise, listen } = this.#options.hints;
+    const last = this.privateAddress;
+    const addresses = advertise === undefined ? [announced] : this.#network.addresses();
+    const isOwn = this.#had || addresses.includes(announced) || announced.startsWith('127.');
+    if (!isOwn && last !== undefined && addresses.includes(last)) return;
+    const bound = configured({ listen })?.host ?? '';
+    const found = isOwn ? announced : isIP(bound) ? bound : ((await this.#network.routed(announced)) ?? last);
+    this.privateAddress = found === announced ? undefined : found;
+    if (this.privateAddress !== last) this.#options.translated();
   }
 
   /** Leaves the chosen address when the host loses it, and returns to it later. False if it plays no part now. */

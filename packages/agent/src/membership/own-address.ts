@@ -55,6 +55,9 @@ export function usableChoice(
     : undefined;
 }
 
+/** The interface of the tunnel between nodes. It repeats an address of another interface. */
+export const tunnelInterface = 'shoal0';
+
 /** All present addresses of the host. */
 export function hostAddresses(): string[] {
   return interfaces().map(({ address }) => address);
@@ -65,5 +68,6 @@ function firstAddress(): string | undefined {
 }
 
 function interfaces(): NetworkInterfaceInfo[] {
-  return Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const { [tunnelInterface]: _, ...others } = networkInterfaces();
+  return Object.values(others).flatMap((addresses) => addresses ?? []);
 }

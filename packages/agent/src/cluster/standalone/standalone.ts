@@ -30,6 +30,7 @@ export class Standalone {
   readonly mode = 'standalone';
   /** Only a node in a cluster has one. */
   readonly connection = undefined;
+  readonly privateAddress = undefined;
   readonly #options: StandaloneOptions;
   readonly #abort = new AbortController();
   #revision = 0;

@@ -8,8 +8,11 @@ import type { Grant } from '../../trust/lease/lease-states.js';
 export interface TemplateFacts {
   readonly node: {
     readonly name: string;
-    readonly site: string /** Host part of the gossip address. */;
+    readonly site: string;
+    /** Host part of the gossip address. */
     readonly address: string;
+    /** Behind NAT: the host's own address, which programs can bind. Default: `address`. */
+    readonly listenAddress?: string | undefined;
   };
   readonly facts: Readonly<Record<string, string>>;
   /** Living members including this node, sorted by name; never empty. */

@@ -77,7 +77,7 @@ export function templateContext(
   let variants: Record<string, PoolVariants> | undefined;
   return {
     params,
-    node: facts.node,
+    node: { ...facts.node, listenAddress: facts.node.listenAddress ?? facts.node.address },
     facts: facts.facts,
     members,
     // Absent if the templates don't use it, because they may have a variable with this name.

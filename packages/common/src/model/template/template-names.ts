@@ -5,7 +5,7 @@ import { didYouMean } from '../../base/config/nearest.js';
  * docs/reference/blueprints.md describes each.
  */
 export const templateNames: Readonly<Record<string, readonly string[] | null>> = {
-  node: ['name', 'site', 'address'],
+  node: ['name', 'site', 'address', 'listenAddress'],
   facts: null,
   members: null,
   proxies: [],
