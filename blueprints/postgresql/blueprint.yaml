@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: postgresql
-version: 1.2.0
+version: 1.3.0
+kind: sql-database
 description: PostgreSQL with replicas, automatic failover and backups, by Patroni, etcd and pgBackRest
 checks: checks.liquid
 
@@ -220,7 +221,9 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/postgresql/shoal-{{ service.name }}
   host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
-  monitor: http://{{ host }}:{{ params.healthPort }}
+  listenAddress: "{{ node.listenAddress | default: node.address }}"
+  listenHost: "{% if listenAddress contains ':' %}[{{ listenAddress }}]{% else %}{{ listenAddress }}{% endif %}"
+  monitor: http://{{ listenHost }}:{{ params.healthPort }}
   backslash: \
   twoBackslashes: \\
 
@@ -267,7 +270,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program revocation.py ledger.py provision.py extensions.py logins.py fence.py
+  #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
@@ -334,7 +337,7 @@ steps:
       debug = warning
 
       [etcd]
-      accept = {{ node.address }}:{{ params.etcdPort }}
+      accept = {{ listenAddress }}:{{ params.etcdPort }}
       connect = {{ home }}/etcd.sock:0
       cert = {{ config }}/node.pem
       CAfile = {{ config }}/ca.pem
@@ -499,11 +502,11 @@ process:
   unit: "{{ unit }}.service"
 
 ports:
-  - { name: postgresql, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
-  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
-  - { name: patroni, port: "{{ params.patroniPort }}", address: "{{ node.address }}" }
-  - { name: etcd, port: "{{ params.etcdPort }}", address: "{{ node.address }}" }
-  - { name: etcd-peers, port: "{{ params.etcdPeerPort }}", address: "{{ node.address }}" }
+  - { name: postgresql, port: "{{ params.listenPort }}", address: "{{ listenAddress }}" }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ listenAddress }}" }
+  - { name: patroni, port: "{{ params.patroniPort }}", address: "{{ listenAddress }}" }
+  - { name: etcd, port: "{{ params.etcdPort }}", address: "{{ listenAddress }}" }
+  - { name: etcd-peers, port: "{{ params.etcdPeerPort }}", address: "{{ listenAddress }}" }
 
 drain:
   handOver: ["{{ command }}", hand-over]

@@ -1,9 +1,10 @@
 """The HTTP interfaces of etcd and Patroni."""
 
 import json
+import socket
 from base64 import b64decode, b64encode
 from dataclasses import dataclass
-from http.client import HTTPException, HTTPSConnection
+from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -21,8 +22,12 @@ class Unreachable(Refused):
 
 def request(method: str, url: str, body: Any = None, timeout: float = 5, **headers: str) -> tuple[int, str]:
     parts = urlsplit(url)
-    connection = HTTPSConnection(parts.netloc, timeout=timeout, context=host.tls())
+    connection = HTTPConnection(parts.netloc)
     try:
+        # Closing it has no effect once TLS has taken it over.
+        with socket.create_connection((host.route(connection.host), connection.port), timeout) as plain:
+            plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            connection.sock = host.tls().wrap_socket(plain, server_hostname=connection.host)
         connection.request(method, parts.path, None if body is None else json.dumps(body), headers)
         response = connection.getresponse()
         return response.status, response.read().decode()

@@ -40,7 +40,8 @@ class Connection(extensions.connection):
 def login(address: str) -> dict[str, Any]:
     """libpq's options for another node, without the password."""
     tls = {"sslmode": "verify-full", "sslrootcert": host.AUTHORITY, "sslcert": host.CERTIFICATE, "sslkey": host.CERTIFICATE}
-    return {"host": address, "port": host.settings["port"], "user": "postgres", **tls}
+    shortcut = {} if host.route(address) == address else {"hostaddr": host.route(address)}
+    return {"host": address, **shortcut, "port": host.settings["port"], "user": "postgres", **tls}
 
 
 class Server:

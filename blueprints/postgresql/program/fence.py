@@ -1,5 +1,5 @@
 """
-Runs Patroni with a fence around its leader key: `fence.py CONFIGURATION`.
+A fence around Patroni's leader key.
 
 Patroni accepts stale reads from etcd. After a partition or a freeze, a former primary can believe that it
 still leads. Version 3.0.2 then overwrites the key of the real primary, which discards its writes to follow.
@@ -67,9 +67,3 @@ def install() -> None:
         return fenced(lambda path, request: call_rpc(self, path, request, retry), method, fields)
 
     client.call_rpc = fenced_rpc
-
-
-# Patroni imports this file again in the process that starts PostgreSQL.
-if __name__ == "__main__":
-    install()
-    import_module("patroni.__main__").main()

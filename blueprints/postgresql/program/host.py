@@ -5,6 +5,7 @@ import json
 import os
 import ssl
 import subprocess
+from base64 import b64decode
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -23,6 +24,8 @@ settings: dict[str, Any] = read("settings.json")
 SERVICE: str = settings["service"]
 NAME: str = settings["node"]
 ADDRESS: str = settings["address"]
+# Behind NAT, the host doesn't have the address that others use.
+LISTEN_ADDRESS: str = settings["listenAddress"]
 COMMAND = f"postgresql-{SERVICE}"
 HOME = Path(settings["home"])
 DATA = HOME / "data"
@@ -34,6 +37,7 @@ CUT_OFF = HOME / "cut-off"
 PROGRAMS = Path("/usr/lib/postgresql")
 CERTIFICATE = str(CONFIG / "node.pem")
 AUTHORITY = str(CONFIG / "ca.pem")
+CRL = CONFIG / "crl.pem"
 
 
 def state() -> dict[str, Any]:
@@ -73,6 +77,21 @@ def remember(**changes: Any) -> None:
 
 def url(address: str, port: int) -> str:
     return f"https://[{address}]:{port}" if ":" in address else f"https://{address}:{port}"
+
+
+def route(address: str) -> str:
+    """Where to connect. Not every router sends a host's packets back to it. Certificates still name `address`."""
+    return LISTEN_ADDRESS if address == ADDRESS else address
+
+
+def crl() -> bytes:
+    """As DER. It is empty if the agent or the controller is older than 0.3.0."""
+    return b64decode("".join(CRL.read_text().splitlines()[1:-1]))
+
+
+def is_listed(serial: int, revoked: bytes) -> bool:
+    """Serials are 16 random bytes, so they can be found without parsing the CRL."""
+    return serial.to_bytes(16, "big") in revoked
 
 
 def tls() -> ssl.SSLContext:

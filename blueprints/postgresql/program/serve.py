@@ -74,7 +74,7 @@ def serve() -> None:
             pass
 
     class Listener(ThreadingHTTPServer):
-        address_family = socket.AF_INET6 if ":" in host.ADDRESS else socket.AF_INET
+        address_family = socket.AF_INET6 if ":" in host.LISTEN_ADDRESS else socket.AF_INET
         request_queue_size = 1024
 
         def server_bind(self) -> None:
@@ -85,7 +85,7 @@ def serve() -> None:
         def handle_error(self, *_: object) -> None:
             """HAProxy resets the connections of its checks."""
 
-    listener = Listener((host.ADDRESS, host.settings["healthPort"]), Handler)
+    listener = Listener((host.LISTEN_ADDRESS, host.settings["healthPort"]), Handler)
     monitor.start()
     threading.Thread(target=revocation.watch, daemon=True).start()
     listener.serve_forever()

@@ -25,7 +25,7 @@ def etcd() -> int:
         # stunnel serves it to others. etcd's own check of a client's host name breaks its JSON interface.
         "listen-client-urls": f"unix://{SOCKET}",
         "advertise-client-urls": client,
-        "listen-peer-urls": peer,
+        "listen-peer-urls": host.url(host.LISTEN_ADDRESS, host.settings["etcdPeerPort"]),
         "initial-advertise-peer-urls": peer,
         # Milliseconds. Heartbeats are most of an idle etcd's work.
         "heartbeat-interval": 250,
@@ -38,6 +38,8 @@ def etcd() -> int:
         "log-level": "warn",
         # The CA also signs for other services. Only this one's certificates have this name.
         "peer-cert-allowed-hostname": host.settings["host"],
+        # Behind NAT, a neighbor's connection can come from an address that its certificate doesn't have.
+        "experimental-peer-skip-client-san-verification": "true",
         "peer-client-cert-auth": "true",
         "peer-cert-file": host.CERTIFICATE,
         "peer-key-file": host.CERTIFICATE,
@@ -92,5 +94,5 @@ def patroni() -> None:
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
     (host.HOME / "patroni.pid").write_text(str(os.getpid()))
-    command = [sys.executable, "-BEs", str(Path(__file__).with_name("fence.py")), str(revocation.patroni_config())]
+    command = [sys.executable, "-BEs", str(Path(__file__).with_name("patroni_hooks.py")), str(host.CONFIG / "patroni.yaml")]
     os.execve(sys.executable, command, os.environ | environment)
