@@ -10,6 +10,7 @@ peers:
   counts: [1, 3, 5, 7]
   immutable: [hostname, listenPort, healthPort, patroniPort, etcdPort, etcdPeerPort]
   certificate: certificate
+  voters: voters
 
 parameters:
   certificate:
@@ -109,6 +110,22 @@ parameters:
     default: 10s
     description: >-
       Time for which the primary can be unresponsive before a replica replaces it. On Debian 13, at least 20s applies
+  synchronousReplica:
+    type: string
+    enum: [auto, other-site, any-site]
+    default: auto
+    description: >-
+      Location of the replica that confirms each write. With other-site, writes survive the loss of the primary's
+      location, and take a round trip longer. auto means other-site, or any-site for a service created before 1.3.0
+  voters:
+    type: array
+    items: { type: string, minLength: 1 }
+    uniqueItems: true
+    maxItems: 3
+    default: []
+    description: >-
+      Nodes of the service that only vote in the election of the primary, and hold no data. They must be fewer than
+      half of its nodes
   maxLag:
     type: string
     pattern: "^(([1-9][0-9]{1,2})s|[1-9]m|[1-5][0-9]m)$"
@@ -270,7 +287,7 @@ steps:
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py
+  #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py placement.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

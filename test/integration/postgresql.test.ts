@@ -76,3 +76,8 @@ t.test("the blueprint's program decides correctly", { skip: needs('python3') }, 
   const { status, stderr } = python([join(root, 'test/integration/postgresql-judge.py')], 'postgresql');
   t.equal(status, 0, stderr);
 });
+
+t.test('Patroni chooses a synchronous replica in another site', { skip: needs('patroni') }, async (t) => {
+  const { status, stderr } = python([join(root, 'test/integration/postgresql-sites.py')], 'postgresql');
+  t.equal(status, 0, stderr);
+});

@@ -28,7 +28,7 @@ def show(rows: list[dict], as_json: bool) -> None:
 
 
 def status(as_json: bool) -> int:
-    """Exits with 1 if any node has a problem, or if there is no failover."""
+    """Exits with 1 if any node has a problem, or if there is no failover, or none to another site."""
     etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts(), timeout=2) or Etcd()
     nodes = switchover.servers(etcd)
     samples = {name: server.try_sample() for name, server in sorted(nodes.items())}
@@ -42,6 +42,8 @@ def status(as_json: bool) -> int:
         note = note or switchover.stuck_problem(recorded, [name for name, sample in samples.items() if sample])
     elif len(nodes) > 1 and not successors:
         note = note or f"no replica is synchronous, so none would replace {primary.name} automatically"
+    else:
+        note = note or host.placement().problem(primary.name, successors)
     rows = []
     for name, sample in samples.items():
         row = {"node": name, "role": None, "system": None, "behind": None, "problem": "doesn't answer"}
@@ -54,6 +56,10 @@ def status(as_json: bool) -> int:
         if name == host.NAME and etcd.address != host.ADDRESS:
             row["problem"] = reverts.problem() or host.state().get("etcdProblem") or "its etcd doesn't answer"
         rows.append(row)
+    for name, address in sorted(switchover.addresses(etcd).items()):
+        if name not in nodes:
+            problem = None if Etcd(address, timeout=2).is_up() else "has no vote"
+            rows.append({"node": name, "role": "voter", "system": None, "behind": None, "problem": problem})
     show(rows, as_json)
     if note is not None:
         print(f"warning: {note}", file=sys.stderr)
@@ -96,7 +102,7 @@ def start_afresh() -> None:
         postmaster.kill_patroni()
     discarded = host.HOME / "data.discarded"
     shutil.rmtree(discarded, ignore_errors=True)
-    with suppress(FileNotFoundError):
+    if not host.IS_VOTER and host.DATA.exists():
         host.DATA.rename(discarded)
     membership.forget_marks()
     shutil.rmtree(discarded, ignore_errors=True)
@@ -106,8 +112,10 @@ def rebuild() -> None:
     """Patroni refuses this on the primary, and while there is none."""
     if reverts.problem() or not Etcd().is_up():
         start_afresh()
+    elif host.IS_VOTER:
+        raise Refused(f"{host.NAME} only votes, and has no data to rebuild")
     else:
         code, text = patroni(host.ADDRESS, "POST", "/reinitialize", {"force": True})
         if code != 200:
             raise Refused(f"Patroni refused to rebuild {host.NAME}: {text}")
-    print(f"{host.NAME} is copying the data from the primary. To see when it is done: {host.COMMAND} status")
+    print(f"{host.NAME} is {'joining again' if host.IS_VOTER else 'copying the data from the primary'}. To see when it is done: {host.COMMAND} status")

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from judge import Refused, disk_problem, major_version
+from placement import Placement
 
 CONFIG = Path(__file__).resolve().parent.parent
 
@@ -26,6 +27,8 @@ NAME: str = settings["node"]
 ADDRESS: str = settings["address"]
 # Behind NAT, the host doesn't have the address that others use.
 LISTEN_ADDRESS: str = settings["listenAddress"]
+# It only runs etcd.
+IS_VOTER: bool = settings["isVoter"]
 COMMAND = f"postgresql-{SERVICE}"
 HOME = Path(settings["home"])
 DATA = HOME / "data"
@@ -44,8 +47,9 @@ def state() -> dict[str, Any]:
     """
     What this node remembers.
 
-    membership: "first", "joined" or "left"; password: the superuser's; hosts: where to find the others;
+    membership: "first", "waiting" (a voter, for the first), "joined" or "left"; password: the superuser's; hosts: where to find the others;
     voters: the addresses of etcd's voting members, by name;
+    sites: of the nodes, also while they are offline; spansSites: see Placement.is_default;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.
@@ -73,6 +77,17 @@ def remember(**changes: Any) -> None:
             os.fsync(directory)
         finally:
             os.close(directory)
+
+
+def holds_data(name: str) -> bool:
+    return name not in read("current.json")["voters"]
+
+
+def placement() -> Placement:
+    current, known = read("current.json"), state()
+    sites = known.get("sites", {}) | {name: peer["site"] for name, peer in current["online"].items() if peer["site"]} | {NAME: current["site"]}
+    with_data = {name: site for name, site in sites.items() if name in current["all"] and name not in current["voters"]}
+    return Placement(with_data, current["synchronousReplica"], known.get("spansSites", False))
 
 
 def url(address: str, port: int) -> str:
@@ -113,7 +128,8 @@ def disk() -> str | None:
 
 
 def has_data() -> bool:
-    return (DATA / "PG_VERSION").exists()
+    """A voter ignores what is left from an earlier membership."""
+    return not IS_VOTER and (DATA / "PG_VERSION").exists()
 
 
 def version() -> int:

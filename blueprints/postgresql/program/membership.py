@@ -50,7 +50,7 @@ def peer_addresses() -> list[str]:
 
 
 def is_member() -> bool:
-    return host.state().get("membership") in ("first", "joined")
+    return host.state().get("membership") in ("first", "waiting", "joined")
 
 
 def prepare() -> None:
@@ -60,16 +60,22 @@ def prepare() -> None:
     etcd = find(peer_addresses())
     if etcd is None:
         require_first()
+        if host.IS_VOTER:
+            shutil.rmtree(host.ETCD_DATA, ignore_errors=True)
+            host.remember(membership="waiting", hosts=[])
+            return
         # From a failed attempt to join a service that is gone.
         host.remember(version=None)
         password = secrets.token_urlsafe(32)
+        if not host.has_data():
+            host.remember(spansSites=True)
         first_data.create(password)
         host.remember(membership="first", password=password)
         return
     require_same_data(etcd)
-    members = etcd.members()
-    host.remember(password=etcd.get("shoal-password"), hosts=[member.address for member in members])
-    if not host.has_data():
+    learn_from(etcd)
+    if not host.has_data() and not host.IS_VOTER:
+        members = [member for member in etcd.members() if host.holds_data(member.name)]
         samples = [Server(member.name, member.address).try_sample() for member in members]
         primary = primary_of([sample for sample in samples if sample is not None])
         if primary is None:
@@ -80,11 +86,22 @@ def prepare() -> None:
     host.remember(membership="joined")
 
 
+def learn_from(etcd: Etcd) -> None:
+    """Remembers what the first node has decided."""
+    password = etcd.get("shoal-password")
+    if password is None:
+        raise Refused("the service's first node is still starting")
+    hosts = [member.address for member in etcd.members()]
+    host.remember(password=password, hosts=hosts, spansSites=etcd.get("shoal-spans-sites") == "yes")
+
+
 def require_first() -> None:
     """A second, empty database must never arise because the real one can't be reached."""
     peers = host.read("current.json")
     for name in peers["all"]:
         if name == host.NAME:
+            continue
+        if name not in peers["online"] and not host.holds_data(name):
             continue
         if name not in peers["online"]:
             raise Refused(f"{name} is offline and may have the data, so no new database is created. Start it, or remove it from the service")
@@ -93,10 +110,10 @@ def require_first() -> None:
             problem = "its etcd has no majority"
         except Refused as error:
             is_absent = isinstance(error, Unreachable) and error.is_closed and not peers["online"][name]["runs"]
-            problem = "" if is_absent else str(error)
+            problem = "" if is_absent or not host.holds_data(name) else str(error)
         if problem:
             raise Refused(f"{name} may run this database, but can't be joined: {problem}")
-    if host.state().get("membership") == "left":
+    if host.state().get("membership") == "left" and not host.IS_VOTER:
         raise Refused(f"this node left the service earlier, so its data may be outdated. Start with the node that ran it last, or delete {host.HOME}")
 
 
@@ -165,6 +182,7 @@ def etcd_options() -> list[str]:
     etcd = find(host.state().get("hosts", []) + peer_addresses())
     if etcd is None:
         raise Refused("this node has no etcd data, and reaches no other member with a majority")
+    learn_from(etcd)
     for member in etcd.members():
         if member.name == host.NAME or member.address == host.ADDRESS:
             remove(etcd, member)
@@ -190,17 +208,23 @@ def become_voter() -> Etcd:
         time.sleep(1)
         promote()
     if host.state()["membership"] == "first":
+        own.put("shoal-spans-sites", "yes" if host.state().get("spansSites") else "no")
         own.put("shoal-password", host.state()["password"])
     host.remember(membership="joined")
     return own
 
 
 def leave() -> None:
-    """The others then count their majority without this node. The last node stays a member. The data stays."""
+    """The others then count their majority without this node. The last node with data stays a member. The data stays."""
     etcd = find(host.state().get("hosts", []))
-    if etcd is None:
+    members = [] if etcd is None else etcd.members()
+    others = [member for member in members if member.address != host.ADDRESS]
+    if not host.IS_VOTER and not any(host.holds_data(member.name) for member in others):
+        # It must be able to start alone later.
+        for member in others:
+            remove(Etcd(), member)
         return
-    for member in etcd.members():
+    for member in members:
         if member.address == host.ADDRESS:
             remove(etcd, member)
     host.remember(membership="left")

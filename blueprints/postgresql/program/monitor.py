@@ -20,6 +20,8 @@ from judge import Lag, Lasting, Refused, Sample, due_backup, primary_of, seconds
 WARN_AFTER_SECONDS = 30
 # How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.
 CONFIRM_SECONDS = 2
+# How long a voter that came first may take to join, once a node with data runs.
+JOIN_SECONDS = 120
 
 FACTS = """
 select (select setting::bool from pg_file_settings where name = 'default_transaction_read_only' and applied),
@@ -42,7 +44,10 @@ class Monitor:
         self.lag = Lag()
         # Why no replica replaces the lost primary.
         self.stuck: str | None = None
+        # Those with data.
         self.members: dict[str, str] = {}
+        # Whether its etcd is part of a majority.
+        self.votes = False
         # The digest of the databases that this node has given to the primary.
         self.provided = self._provided_on = ""
         self.problems: dict[str, str] = {}
@@ -53,7 +58,7 @@ class Monitor:
         self._primary = ""
         self._confirmed_at = self._sampled_at = self._standby_at = self._provided_at = 0.0
         self._published_drain: bool | None = None
-        self._lasting, self._surplus = Lasting(), Lasting()
+        self._lasting, self._surplus, self._waiting = Lasting(), Lasting(), Lasting()
         self._logged = ""
         # New connections in a row that the server didn't accept.
         self._hangs = 0
@@ -61,22 +66,26 @@ class Monitor:
 
     def start(self) -> None:
         jobs = [
+            ("etcd", 1, self._follow_members),
+            ("marks", 1, self._write_mark),
+            ("the checks", 5, self._inspect),
+        ]
+        data_jobs = [
             ("the server", 0.05, self._sample),
             ("new connections", 1, self._connect_anew),
             ("replication", 1, self._compare),
-            ("etcd", 1, self._follow_members),
-            ("marks", 1, self._write_mark),
             ("drain", 1, self._drain),
             ("synchronous replicas", 5, self._keep_one_synchronous),
             ("databases", 0.5, self._provide),
-            ("the checks", 5, self._inspect),
             ("backup", 5, self._back_up),
         ]
-        for job in jobs:
+        for job in jobs if host.IS_VOTER else jobs + data_jobs:
             Thread(target=self._repeat, args=job, daemon=True).start()
 
     def health(self) -> tuple[bool, str]:
         """A primary's health doesn't depend on its replicas: load balancers would stop using it."""
+        if host.IS_VOTER:
+            return self._voter_health()
         own = self.own
         if own is None:
             return False, f"PostgreSQL doesn't answer: {host.disk() or reverts.problem() or self.problems.get('etcd', self.silence)}"
@@ -88,6 +97,16 @@ class Monitor:
             return False, stuck
         problem = self.lag.problem(time.monotonic(), seconds_of(host.read("current.json")["maxLag"]))
         return problem is None, "replica, up to date" if problem is None else f"the replica {problem}"
+
+    def _voter_health(self) -> tuple[bool, str]:
+        """A rollout can reach it first, and only continues to the others if it is healthy."""
+        if self.votes:
+            return True, "voter"
+        if host.state().get("membership") == "waiting":
+            running = [name for name, peer in host.read("current.json")["online"].items() if peer["runs"]]
+            if not self._waiting.filter(time.monotonic(), running, JOIN_SECONDS):
+                return True, "voter, waits for a node with data"
+        return False, f"the voter has no vote: {reverts.problem() or self.problems.get('etcd', self.silence)}"
 
     def is_primary(self) -> bool:
         own = self.own
@@ -178,19 +197,22 @@ class Monitor:
 
     def _follow_members(self) -> float:
         etcd = Etcd()
+        host.remember(sites=host.placement().sites)
         try:
             members = [member for member in etcd.members() if member.name]
-            self.members = {member.name: member.address for member in members}
+            self.members = {member.name: member.address for member in members if host.holds_data(member.name)}
             voters = {member.name: member.address for member in members if not member.is_learner}
-            host.remember(hosts=sorted(self.members.values()), voters=voters)
+            host.remember(hosts=sorted(member.address for member in members), voters=voters)
             # Members are listed even without a majority.
             etcd.get("initialize")
         except Refused as error:
+            self.votes = False
             if reverts.is_cut_off():
                 host.CUT_OFF.touch()
             # It may have joined again while Patroni kept running.
             membership.promote()
             raise Refused(host.state().get("etcdProblem") or str(error)) from error
+        self.votes = True
         host.remember(etcdProblem=None)
         return 5
 
@@ -245,14 +267,17 @@ class Monitor:
             if (own := self.own) is not None:
                 is_read_only, read_only_names, archive_fails, pending, connections, commits = self._inspector.query(FACTS)[0]
                 self.figures.update(connections=connections, commits_total=commits)
-                is_alone = len(self.members) > 1 and "sync" not in own.senders.values()
+                synchronous = [name for name, state in own.senders.items() if state == "sync"]
+                is_alone = len(self.members) > 1 and not synchronous
                 certain += [
                     is_read_only and "the database is read-only, because default_transaction_read_only is on",
                     own.is_primary and read_only_names and f"default_transaction_read_only is on for the database {read_only_names}",
                     own.is_primary and logins.warning(self._inspector),
+                    own.is_primary and host.placement().notice(host.NAME),
                 ]
                 passing += [
                     own.is_primary and is_alone and "no replica confirms writes, so there is no failover",
+                    own.is_primary and host.placement().problem(host.NAME, synchronous),
                     own.is_primary and archive_fails and "WAL can't be written to the backup repository",
                     pending and f"these settings need another restart: {pending}",
                 ]

@@ -32,9 +32,30 @@ def refuse_revoked() -> None:
     server.check_access = checked
 
 
+def prefer_other_sites() -> None:
+    """Hides the other replicas from Patroni's choice. It still changes to a new one in its own safe order."""
+    handler = import_module("patroni.postgresql.sync").SyncHandler
+    current_state = handler.current_state
+
+    def narrowed(self: Any, cluster: Any, *rest: Any, **options: Any) -> Any:
+        # A switchover makes all replicas synchronous for a moment.
+        if not cluster.config or cluster.config.data.get("synchronous_node_count", 1) == 1:
+            rows = self._postgresql.pg_stat_replication()
+            streaming = {row["application_name"] for row in rows if row["flush_lsn"] is not None}
+            able = {one.name for one in cluster.members if one.is_running and not one.tags.get("nosync")}
+            names = host.placement().candidates(host.NAME, streaming & able)
+            members = [one for one in cluster.members if one.name in names]
+            # Its `_replace` fails in newer versions.
+            cluster = type(cluster)(*(cluster._asdict() | {"members": members}).values())
+        return current_state(self, cluster, *rest, **options)
+
+    handler.current_state = narrowed
+
+
 # Patroni imports this file again in the process that starts PostgreSQL.
 if __name__ == "__main__":
     fence.install()
     avoid_hairpin()
     refuse_revoked()
+    prefer_other_sites()
     import_module("patroni.__main__").main()

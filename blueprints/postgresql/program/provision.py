@@ -19,7 +19,8 @@ from ledger import Ledger
 
 def request() -> None:
     """Releases a new databases.json to the monitor."""
-    extensions.check(host.read("databases.json")["databases"])
+    if not host.IS_VOTER:
+        extensions.check(host.read("databases.json")["databases"])
     digest, former = host.read("databases.json")["digest"], host.state().get("databases")
     host.remember(databases=digest, formerDatabases=former, isRollback=False)
 

@@ -13,6 +13,8 @@ from monitor import Monitor
 
 
 def metrics(monitor: Monitor) -> str:
+    if host.IS_VOTER:
+        return f"postgresql_up {int(monitor.votes)}\n"
     own = monitor.own
     figures = {"up": int(own is not None), "primary": int(monitor.is_primary()), **monitor.figures}
     if own is not None:
@@ -42,7 +44,7 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/metrics":
         return True, metrics(monitor)
     if path.startswith("/provided/"):
-        is_done = monitor.provided == path.removeprefix("/provided/")
+        is_done = host.IS_VOTER or monitor.provided == path.removeprefix("/provided/")
         return is_done, "done" if is_done else f"the databases aren't set up: {monitor.problems.get('databases', 'in progress')}"
     return None
 

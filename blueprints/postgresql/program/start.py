@@ -85,6 +85,10 @@ def patroni() -> None:
     (host.HOME / "patroni.pid").unlink(missing_ok=True)
     own = membership.become_voter()
     reverts.wait_until_replaced(own)
+    if host.IS_VOTER:
+        # The unit must run, because the others are part of it.
+        (host.HOME / "patroni.pid").write_text(str(os.getpid()))
+        os.execvp("sleep", ["sleep", "infinity"])
     # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
     if host.state().get("configured") != shared_settings():
         own.put("config", json.dumps(shared_settings()))

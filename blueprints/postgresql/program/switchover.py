@@ -14,9 +14,14 @@ BEGIN_SECONDS = 20
 
 
 def servers(etcd: Etcd | None = None) -> dict[str, Server]:
+    return {name: Server(name, address) for name, address in addresses(etcd).items() if host.holds_data(name)}
+
+
+def addresses(etcd: Etcd | None = None) -> dict[str, str]:
+    """Of all members, by name."""
     if host.CUT_OFF.exists():
-        return {name: Server(name, address) for name, address in host.state()["voters"].items()}
-    return {member.name: Server(member.name, member.address) for member in (etcd or Etcd()).members() if member.name}
+        return host.state()["voters"]
+    return {member.name: member.address for member in (etcd or Etcd()).members() if member.name}
 
 
 def succession(etcd: Etcd) -> Succession:
@@ -38,6 +43,8 @@ def samples_of(nodes: dict[str, Server]) -> list[Sample]:
 
 
 def require_node(nodes: dict[str, Server], name: str) -> None:
+    if not host.holds_data(name):
+        raise Refused(f"{name} only votes, and has no data. Choose one of: {', '.join(sorted(nodes))}")
     if name not in nodes:
         raise Refused(f"There is no node {name} in this service. Its nodes: {', '.join(sorted(nodes))}")
 
@@ -177,7 +184,7 @@ def hand_over(is_removal: bool) -> None:
     voters = [member for member in Etcd().members() if not member.is_learner]
     down = [member for member in voters if member.address != host.ADDRESS and not Etcd(member.address).is_up()]
     require_majority(voters, down)
-    if own is not None and own.is_primary and len(voters) > 1:
+    if own is not None and own.is_primary and sum(host.holds_data(member.name) for member in voters) > 1:
         switch(is_leaving=is_removal)
     elif own is not None and own.is_primary and not is_removal:
         print("there is no replica, so the database is unavailable while it restarts")

@@ -51,6 +51,10 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
     primaries: (services ?? []).flatMap(({ service = '', primarySinceMs }) =>
       primarySinceMs === undefined ? [] : { name: service, since: Number(primarySinceMs) },
     ),
+    // A new service is in the tags before its manifest is in force.
+    votes: ((converger.newestOffered ?? manifest)?.services ?? []).flatMap(({ name, voters }) =>
+      voters?.includes(node.name) ? name : [],
+    ),
     refused: converger.inForce().kept?.refused ?? [],
     draining: converger.draining(),
     surges: converger.surges(),

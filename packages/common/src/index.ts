@@ -180,6 +180,7 @@ export * from './model/manifest/resolve-params.js';
 export * from './model/manifest/same-names.js';
 export { compileTasks, taskOutputBytes } from './model/manifest/tasks.js';
 export { extraTimeOf, hasLongStop, usualStopMs } from './model/manifest/time-limits.js';
+export * from './model/manifest/voters.js';
 export * from './model/ports/check-ports.js';
 export { gossipInbound, type InboundPort, isExposed } from './model/ports/inbound-ports.js';
 export * from './model/ports/listening-port.js';

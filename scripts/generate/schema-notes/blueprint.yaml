@@ -209,6 +209,9 @@ peers.immutable:
 peers.certificate:
   description: "The parameter with the certificate by which the nodes recognize each other."
   examples: [certificate]
+peers.voters:
+  description: "The parameter that lists the nodes which count for the quorum, but hold no data and get no requests."
+  examples: [voters]
 ports: Ports that the service needs for itself. Before a change, Shoal checks that nothing else uses them.
 ports[].name: { description: One word for the port's purpose., examples: [http] }
 ports[].port:

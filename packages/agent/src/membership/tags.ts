@@ -12,6 +12,7 @@ import {
 import { type PrimaryClaim, primaryTag } from './primary-tag.js';
 import { refusedTag } from './refused-tag.js';
 import { holdTag, isHolding, mixTag, phaseTag, type ReleasePhase, versionTag } from './release-tags.js';
+import { voterTag } from './voter-tag.js';
 
 /** Tags of a leaving node. `next`: its services keep running, and it will rejoin with this name. `removed`: it won't return. */
 export type LeaveTags = { readonly next: string } | { readonly removed: '1' };
@@ -35,6 +36,8 @@ export interface NodeFacts {
   readonly draining?: readonly string[];
   /** Default: none. */
   readonly primaries?: readonly PrimaryClaim[];
+  /** Services for which it only votes. Default: none. */
+  readonly votes?: readonly string[];
   /** Services that run a refused version. Default: none. */
   readonly refused?: readonly string[];
   /** Temporary second copies, by service. Default: none. */
@@ -55,7 +58,7 @@ type Tags = Readonly<Record<string, string>>;
 
 /**
  * The node's tags: `role`, `id` (cluster), `site`, `ver`, `tier`, `lease` (see `leaseTag`), `rev`, `pri` (see `primaryTag`),
- * `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel`, `mix` and `hold` (see release-tags.ts),
+ * `vote` (see `voterTag`), `ref` (see `refusedTag`), `srg` (see `surgeTag`), `chg`, `rel`, `mix` and `hold` (see release-tags.ts),
  * `drain` as `web,api` or `*` if anything drains,
  * and `svc` as `web:h,api:u` (h healthy, u unhealthy, ? unknown). If the services
  * don't fit, `allServicesTag` has all of them, and `svc` ends with the number of those that it leaves out, such as
@@ -88,6 +91,7 @@ function tagsWith(facts: NodeFacts, entries: number, limit: number): Tags {
     rev: String(facts.revision),
     ...mixTag(facts.mix),
     ...primaryTag(facts.primaries ?? []),
+    ...voterTag(facts.votes ?? []),
     ...refusedTag(facts.refused ?? []),
     ...(facts.surges && surgeTag(facts.surges)),
     ...(facts.phases && phaseTag(facts.phases, entries)),

@@ -9,6 +9,7 @@ import {
   runsOn,
   ShoalError,
   type Spec,
+  votersOf,
   withNamesOf,
 } from '@shoal/common';
 import type { Nodes } from '../fleet/nodes/nodes.js';
@@ -105,7 +106,9 @@ export class LossDetector {
         (service?.count ?? -1) >= (had?.count ?? places.filter((place) => had && runsOn(had, place)).length);
       if (isMove) return [];
       const sharesState = service !== undefined && blueprints.get(service.blueprint)?.peers !== undefined;
+      const voters = votersOf(service, service && blueprints.get(service.blueprint));
       const stays = (place: NodePlace): boolean =>
+        !voters.includes(place.name) &&
         [active?.services[name], service].every((one) => one !== undefined && runsOn(one, place));
       const advice =
         sharesState && active?.services[name] !== undefined && !places.some(stays) ? noneStays : '';

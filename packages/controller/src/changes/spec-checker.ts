@@ -30,6 +30,7 @@ import {
   type Spec,
   type SpecContext,
   sharedCertificateWarnings,
+  siteLossWarnings,
   specValidator,
   swallowedKeyWarnings,
   validate,
@@ -153,6 +154,7 @@ export class SpecChecker {
       ...swallowedKeyWarnings(spec).map((warning) => warning.text),
       ...backendPortWarnings(spec, blueprints),
       ...sharedCertificateWarnings({ spec, blueprints }),
+      ...siteLossWarnings({ spec, blueprints }, nodes.places()),
     ];
     return { spec, blueprints, warnings: all, document, text: completed.text };
   }

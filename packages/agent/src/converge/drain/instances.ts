@@ -16,7 +16,7 @@ export interface GossipView {
   /** The living members. */
   readonly members: readonly Pick<MemberView, 'name' | 'tags'>[];
   /** The service in the manifest. */
-  readonly definition?: Pick<ManifestService, 'quorum' | 'peers' | 'health'> | undefined;
+  readonly definition?: Pick<ManifestService, 'quorum' | 'voters' | 'peers' | 'health'> | undefined;
   /** Nodes that count as down while they aren't members. With a quorum, those are the peers. Default: none. */
   readonly expected?: readonly string[] | undefined;
 }
@@ -43,6 +43,7 @@ export function disruptionOf(
   return {
     service,
     quorum,
+    voters: definition?.voters,
     takesTurns: true,
     own: instances.find((one) => one.node === node) ?? { node, state: 'serving' },
     others: [

@@ -1,3 +1,4 @@
+import { servingMembers } from '@shoal/common';
 import t from 'tap';
 import { maxTagBytes, nodeTags } from '../../membership/tags.js';
 import { templateMember } from '../template/context.js';
@@ -43,6 +44,15 @@ t.test('the address of another service stays until its node stops serving', asyn
   t.equal(chosen([member('a', 'unhealthy'), b], 'a', {}), 'b');
   t.equal(chosen([member('a', 'healthy', undefined, ['db']), b], 'a', {}), 'b');
   t.equal(chosen([member('b')], 'a', {}), 'a', 'or when none does');
+});
+
+t.test('a voter is in no pool, even if it is the last healthy node', async (t) => {
+  const services = ['db', 'web'].map((name) => ({ name, health: 'healthy' }));
+  const voter = templateMember({ ...member('c'), tags: nodeTags({ ...facts, services, votes: ['db'] }) });
+  const members = [member('a', 'unhealthy'), voter];
+  const pool = (service: string) => servingMembers(members, service).map(({ name }) => name);
+  t.same([pool('db'), pool('web')], [['a'], ['c']]);
+  t.equal(chosen([voter]), undefined);
 });
 
 t.test('the tags of a node with 200 primaries still fit', async (t) => {

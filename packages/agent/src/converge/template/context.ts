@@ -9,6 +9,7 @@ import {
   withCompiled,
 } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
+import { withoutVotes } from '../../membership/voter-tag.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { type PoolVariants, poolVariants } from '../model/pool-variants.js';
@@ -134,7 +135,7 @@ export function templateMember(member: MemberView): TemplateMember {
     ...member,
     host: parseAddress(address, 0).host,
     site: tags['site'] ?? '',
-    services: servicesOfTags(tags),
+    services: withoutVotes(servicesOfTags(tags), tags),
     draining: drainingOfTags(tags),
   };
 }

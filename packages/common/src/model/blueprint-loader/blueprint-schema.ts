@@ -127,6 +127,7 @@ const peers: JsonSchema = {
     quorum: { enum: ['majority', 'half'] },
     immutable: { type: 'array', items: { type: 'string' } },
     certificate: { type: 'string' },
+    voters: { type: 'string' },
   },
   additionalProperties: false,
 };

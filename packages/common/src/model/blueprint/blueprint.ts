@@ -179,6 +179,8 @@ export interface PeersDefinition {
   readonly immutable?: readonly string[];
   /** The parameter with the certificate by which the nodes recognize each other. Default: none. */
   readonly certificate?: string;
+  /** The parameter that lists the nodes which count for the quorum, but hold no data. Default: none. */
+  readonly voters?: string;
 }
 
 /** How many of its nodes a service needs: more than half, or at least half. */

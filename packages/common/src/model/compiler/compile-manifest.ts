@@ -17,6 +17,7 @@ import type {
 import { type NodePlace, resolveParams, runsOn, servicesOn } from '../manifest/resolve-params.js';
 import { compileTasks } from '../manifest/tasks.js';
 import { compileExtraTime, withDuration } from '../manifest/time-limits.js';
+import { votersOf } from '../manifest/voters.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
 import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
@@ -178,7 +179,9 @@ function placeTexts(
       const { nodes = [], blueprint = '' } = spec.services[name] ?? {};
       const port = key === 'address' ? mainPort(spec, name, blueprints) : undefined;
       const hasPrimary = blueprints.get(blueprint)?.health?.primary !== undefined;
-      const address = { path, service: name, nodes, ...(port && { port }) };
+      const voters = votersOf(spec.services[name], blueprints.get(blueprint));
+      const targets = Array.isArray(nodes) ? nodes.filter((node) => !voters.includes(node)) : nodes;
+      const address = { path, service: name, nodes: targets, ...(port && { port }) };
       const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
       if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
       return { ...address, ...(hasPrimary && { primary: true }) };
@@ -205,6 +208,7 @@ function compileService(
   const certificates = certificateReferences(blueprint, params);
   const signingKeys = signingKeyReferences(blueprint, params);
   const extraTimeMs = compileExtraTime(blueprint, params);
+  const voters = votersOf(service, blueprint);
   return {
     name,
     blueprint: blueprint.name,
@@ -222,6 +226,7 @@ function compileService(
       ? { peers: service.nodes.toSorted() }
       : {}),
     ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
+    ...(voters.length > 0 && { voters }),
     variables: blueprint.variables ?? {},
     steps: compileSteps(blueprint, params),
     process: withDuration(blueprint.process, 'stopTimeout', params),

@@ -17,6 +17,8 @@ export interface Disruption {
   /** Its nodes share state, or nobody limits how many of them change at once. */
   readonly takesTurns?: boolean;
   readonly quorum?: Quorum | undefined;
+  /** Nodes that count for the quorum, but can't serve or take over. Default: none. */
+  readonly voters?: readonly string[] | undefined;
   /** Requests may fail meanwhile. That doesn't lift the turns or the quorum. */
   readonly allowsDowntime?: boolean;
 }
@@ -38,6 +40,7 @@ export function disruptionObstacle({
   others,
   takesTurns,
   quorum,
+  voters = [],
   allowsDowntime,
 }: Disruption): Obstacle | undefined {
   const out = others.filter(({ state }) => state !== 'serving');
@@ -53,7 +56,8 @@ export function disruptionObstacle({
   const running = others.filter(({ state }) => state === 'serving' || state === 'drained').length;
   if (running < needed && needed <= others.length)
     return obstacle('quorum', `${service} needs ${needed} of its ${others.length + 1} nodes`);
-  if (allowsDowntime || out.length < others.length) return undefined;
+  const hasSubstitute = others.some(({ node, state }) => state === 'serving' && !voters.includes(node));
+  if (allowsDowntime || hasSubstitute || voters.includes(own.node)) return undefined;
   if (own.isPrimary)
     return obstacle('hand-over', `it is the primary of ${service}, and no node can take over`);
   return own.state === 'serving'
@@ -70,7 +74,8 @@ export function quorumOf({
   return quorum ?? (peers !== undefined && health?.primary !== undefined ? 'majority' : undefined);
 }
 
-function quorumSize(quorum: Quorum | undefined, nodes: number): number {
+/** How many of that many nodes must run. */
+export function quorumSize(quorum: Quorum | undefined, nodes: number): number {
   if (quorum === undefined) return 0;
   return quorum === 'majority' ? Math.floor(nodes / 2) + 1 : Math.ceil(nodes / 2);
 }

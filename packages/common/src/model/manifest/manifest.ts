@@ -165,6 +165,8 @@ export interface ManifestService {
   readonly peers?: readonly string[];
   /** Absent if its blueprint names none; see `quorumOf`. */
   readonly quorum?: Quorum;
+  /** The peers that only vote; absent: none. */
+  readonly voters?: readonly string[];
   /** What its parameters allow for long steps, starts and stops, besides a node's deadline. Absent: nothing. */
   readonly extraTimeMs?: number;
   readonly variables: Readonly<Record<string, string>>;

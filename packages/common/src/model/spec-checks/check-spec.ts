@@ -22,6 +22,7 @@ import {
   runsOn,
 } from '../manifest/resolve-params.js';
 import { taskMistakes } from '../manifest/tasks.js';
+import { votersOf } from '../manifest/voters.js';
 import { withImpliedNeeds } from '../references/address-references.js';
 import { logSourcesOf } from '../references/calls.js';
 import { addressMistakes, literalReferences } from '../references/check-references.js';
@@ -119,6 +120,7 @@ export function checkSpec(
     checkExtends(service, blueprint, ['services', name, 'extends'], spec, report);
     checkCount(service, blueprint, ['services', name], hasController, report);
     if (service.count === undefined) checkPeers(service, blueprint, ['services', name, 'nodes'], report);
+    checkVoters(service, blueprint, ['services', name], report);
     checkParams(service, blueprint, ['services', name], stored, report, present.isStored);
     checkSecrets(service, ['services', name], context, report);
     const sources = service.logs === undefined ? [] : logSourcesOf(name, spec, blueprints);
@@ -206,6 +208,21 @@ function checkPeers(
   if (counts === undefined || counts.includes(nodes.length)) return;
   const allowed = counts.join(', ').replace(/, (\d+)$/, ' or $1');
   report(path, `blueprint "${name}" needs ${allowed} nodes, found ${nodes.length}`);
+}
+
+/** With half of the votes, voters could keep a quorum while a single copy of the data is left. */
+function checkVoters(service: ServiceSpec, blueprint: Blueprint, path: DocumentPath, report: Report): void {
+  const [key, { nodes }] = [blueprint.peers?.voters, service];
+  if (key === undefined || !Array.isArray(nodes)) return;
+  for (const layer of layersOf(service, path).slice(1))
+    if (Object.hasOwn(layer.params, key))
+      report([...layer.path, key], `"${key}" must be the same on all nodes; set it in params`, 'key');
+  const [voters, place] = [votersOf(service, blueprint), [...path, 'params', key]];
+  for (const [index, name] of voters.entries())
+    if (!nodes.includes(name))
+      report([...place, index], `voter "${name}" isn't one of the service's nodes; add it to "nodes" too`);
+  if (voters.length > 0 && 2 * voters.length >= nodes.length)
+    report(place, `fewer than half of the nodes can be voters, found ${voters.length} of ${nodes.length}`);
 }
 
 /** Checks the names in the rollout's settings. */

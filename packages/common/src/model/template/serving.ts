@@ -10,7 +10,7 @@ export interface TemplateMember extends MemberView {
   /** Only for a temporary second copy of a service: its port, instead of the pool's. */
   readonly port?: number;
   readonly site: string;
-  /** Services that run there. */
+  /** Services that run there, except those for which it only votes. */
   readonly services: Readonly<Record<string, ServingHealth>>;
   /** Services that are draining there, so they get no new requests. */
   readonly draining: readonly string[];

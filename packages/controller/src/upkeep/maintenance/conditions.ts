@@ -62,6 +62,7 @@ export function hostObstacle(
       others: names.filter((name) => name !== view.name).map(instanceOn),
       takesTurns: definition?.peers !== undefined,
       quorum: definition && quorumOf(definition),
+      voters: definition?.voters,
       allowsDowntime: run.allowDowntime,
     });
     if (obstacle !== undefined) return obstacle;

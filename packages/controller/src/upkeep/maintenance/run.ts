@@ -54,7 +54,7 @@ export interface MaintenanceSnapshot {
   readonly rollingOut?: number | undefined;
   readonly definitions: (
     node: string,
-  ) => readonly Pick<ManifestService, 'name' | 'peers' | 'quorum' | 'health'>[];
+  ) => readonly Pick<ManifestService, 'name' | 'peers' | 'voters' | 'quorum' | 'health'>[];
   /** See `extraTimeOf`. Default: none. */
   readonly extraTimeMs?: (node: string) => number;
   /** See `BalancerGate.problem`. */

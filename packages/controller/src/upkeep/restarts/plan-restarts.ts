@@ -19,7 +19,7 @@ export interface RestartSnapshot {
   readonly pools: readonly Pick<Pool, 'service' | 'balancer'>[];
   readonly definitions: (
     node: string,
-  ) => readonly Pick<ManifestService, 'name' | 'peers' | 'quorum' | 'health' | 'drain'>[];
+  ) => readonly Pick<ManifestService, 'name' | 'peers' | 'voters' | 'quorum' | 'health' | 'drain'>[];
 }
 
 /** A service that runs code from before an update. */
@@ -106,7 +106,7 @@ function obstacleOf(own: Placed, instances: Instances, snapshot: RestartSnapshot
   const others = all.filter((one) => one !== own);
   const definition = definitions(own.node).find(({ name }) => name === service);
   const quorum = definition && quorumOf(definition);
-  const disruption = disruptionObstacle({ service, own, others, quorum });
+  const disruption = disruptionObstacle({ service, own, others, quorum, voters: definition?.voters });
   if (disruption !== undefined) return `on ${own.node}, ${disruption.text}`;
   if (policy === 'always') return undefined;
   if (others.length === 0) return 'it has only one instance';

@@ -12,6 +12,7 @@ import {
   runsOn,
   type ServiceCommand,
   ShoalError,
+  votersOf,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import type { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -87,7 +88,7 @@ export class ServiceControl {
     scope?: ResolvedScope,
   ): Promise<ActionRunView> {
     const { name: service, parameters: values = {}, confirmed = false } = input;
-    const { nodes, actions } = await this.#find(service, [input.node ?? []].flat(), scope);
+    const { nodes, actions, voters } = await this.#find(service, [input.node ?? []].flat(), scope);
     // A switchover on one node changes them all.
     for (const node of nodes) scope?.checkChange(node.name, service);
     const action = permitted(actions, input, actor);
@@ -96,7 +97,8 @@ export class ServiceControl {
       file: input.file === undefined ? undefined : 'file',
       isConfirmed: confirmed,
     });
-    const node = input.node ?? chooseNode(nodes, service, action.node);
+    const withData = nodes.filter(({ name }) => !voters.includes(name));
+    const node = input.node ?? chooseNode(withData, service, action.node);
     const file = input.file === undefined ? {} : { file: Buffer.from(input.file, 'base64') };
     const what = `Action ${action.name} of ${service} on ${node}`;
     const { output, durationMs, error, isBusy } = await this.#deps.nodes
@@ -144,7 +146,11 @@ export class ServiceControl {
     name: string,
     named: readonly string[],
     scope: ResolvedScope | undefined,
-  ): Promise<{ readonly nodes: readonly NodeView[]; readonly actions: readonly ActionDefinition[] }> {
+  ): Promise<{
+    readonly nodes: readonly NodeView[];
+    readonly actions: readonly ActionDefinition[];
+    readonly voters: readonly string[];
+  }> {
     const { manifests, rollouts } = this.#deps;
     scope?.check({ service: name });
     for (const node of named) scope?.checkChange(node, name);
@@ -163,7 +169,8 @@ export class ServiceControl {
     if (stranger !== undefined)
       throw new ShoalError('node-service-unknown', `Node "${stranger}" doesn't run the service "${name}"`);
     const nodes = this.#deps.nodes.views().filter(runs);
-    return { nodes, actions: content?.blueprints.get(service.blueprint)?.actions ?? [] };
+    const blueprint = content?.blueprints.get(service.blueprint);
+    return { nodes, actions: blueprint?.actions ?? [], voters: votersOf(service, blueprint) };
   }
 }
 
