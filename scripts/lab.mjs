@@ -31,7 +31,7 @@ const lab = (name) => import(`../test/dist/lab/${name}`);
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy':
+  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy|locations-(database|minority)':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),

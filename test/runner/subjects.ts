@@ -454,7 +454,10 @@ export const subjects: readonly Subject[] = [
     [agent('converge/attempt/ converge/loop/ converge/workers/ converge/model/'), lab('engine/')],
     [lab('engine/')],
   ),
-  subject([blueprints('postgresql/ shared/python/')], [lab('together/together-password.')]),
+  subject(
+    [blueprints('postgresql/ shared/python/')],
+    [lab('together/together-password. locations/locations-database.')],
+  ),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
     [
