@@ -227,7 +227,7 @@ variables:
     {%- elsif first == "" -%}{{ release }}/files/{{ file }}
     {%- elsif start == "./" -%}{{ release }}/files/{{ first | slice: 2, 4096 }}
     {%- else -%}{{ first }}{%- endif -%}
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
   backslash: \
   #include shared/uploads/old-releases-variable.yaml
 

@@ -272,7 +272,8 @@ parameters:
     description: Name of the log field with a request's response time in seconds, if `logFormat` is `json`
 
 variables:
-  published: "{% if params.address == 'node' %}{{ node.address }}{% else %}{{ params.address }}{% endif %}"
+  listenAddress: "{{ node.listenAddress | default: node.address }}"
+  published: "{% if params.address == 'node' %}{{ listenAddress }}{% else %}{{ params.address }}{% endif %}"
   checked: "{% if published == '' or published == '0.0.0.0' %}127.0.0.1{% elsif published contains ':' %}[{{ published }}]{% else %}{{ published }}{% endif %}"
 
 checks: checks.liquid
@@ -313,7 +314,7 @@ process:
         {% endif %}
         {% for entry in params.ports %}
           {% if params.port > 0 or forloop.index0 > 0 %},{% endif %}
-          {% assign address = entry.address | default: published | replace: "node", node.address %}
+          {% assign address = entry.address | default: published | replace: "node", listenAddress %}
           { "port": {{ entry.port }}, "containerPort": {{ entry.containerPort | default: entry.port }},
             "protocol": "{{ entry.protocol | default: 'tcp' }}"{% if address != '' %}, "address": "{{ address }}"{% endif %} }
         {% endfor %}

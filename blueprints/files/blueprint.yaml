@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: files
-version: 1.2.0
+version: 1.3.0
 description: Folders that are the same on all nodes, either from the spec or written on any node and replicated by Syncthing
 checks: checks.liquid
 
@@ -158,7 +158,7 @@ variables:
   config: /etc/shoal-files/{{ service.name }}
   program: "{{ config }}/program"
   home: /var/lib/shoal-files/{{ service.name }}
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
   monitor: http://{{ host }}:{{ params.healthPort }}
   # The folders belong to other users. So both programs can ignore permissions, but can write nowhere else.
   confined: |-
@@ -280,9 +280,9 @@ process:
   unit: "{{ unit }}.service"
 
 ports:
-  - { name: syncthing, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
-  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
-  - { name: peers, port: "{{ params.peerPort }}", address: "{{ node.address }}" }
+  - { name: syncthing, port: "{{ params.listenPort }}", address: "{{ listenAddress }}" }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ listenAddress }}" }
+  - { name: peers, port: "{{ params.peerPort }}", address: "{{ listenAddress }}" }
 
 drain:
   handOver: ["{{ command }}", hand-over]

@@ -158,7 +158,7 @@ adapter: haproxy
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
-  address: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="address"
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   directory: "{% if supervisor == 'systemd' %}/etc/haproxy{% else %}{{ service.directory }}{% endif %}"
   socket: "{% if supervisor == 'systemd' %}/run/haproxy-master.sock{% else %}{{ service.directory }}/master.sock{% endif %}"

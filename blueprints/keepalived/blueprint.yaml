@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keepalived
-version: 1.2.0
+version: 1.3.0
 description: Floating IP addresses for two or more load balancers, which move when one fails, is drained or restarts
 checks: checks.liquid
 
@@ -69,6 +69,7 @@ parameters:
     description: TCP port of /health and /metrics on 127.0.0.1
 
 variables:
+  listenAddress: "{{ node.listenAddress | default: node.address }}"
   unit: keepalived-{{ service.name }}
   config: /etc/shoal-keepalived/{{ service.name }}
   program: "{{ config }}/program"
@@ -77,6 +78,13 @@ variables:
 steps:
   #include shared/python/supported-step.yaml name="keepalived"
   - { id: iproute, type: package, name: iproute2 }
+  - id: no-nat
+    type: file
+    path: "{{ service.directory }}/no-nat"
+    content: |
+      This host is behind NAT: other nodes know it as {{ node.address }}. Floating addresses (VRRP) don't work through NAT. Use your provider's load balancer, or the blueprint dns-failover.
+    validate: [sh, -c, 'cat "$0"; exit 1', "{{ staged }}"]
+    when: listenAddress != node.address
   - { id: nftables, type: package, name: nftables }
   # Debian's own unit doesn't start without /etc/keepalived/keepalived.conf.
   - { id: keepalived, type: package, name: keepalived, minVersion: "2.1" }
@@ -140,7 +148,7 @@ process:
 peers: {}
 
 ports:
-  - { name: peers, port: "{{ params.peerPort }}", address: "{{ node.address }}" }
+  - { name: peers, port: "{{ params.peerPort }}", address: "{{ listenAddress }}" }
   - { name: health, port: "{{ params.healthPort }}", address: 127.0.0.1 }
 
 health:

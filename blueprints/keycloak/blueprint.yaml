@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keycloak
-version: 1.2.0
+version: 1.3.0
 description: Keycloak 26 as a cluster behind a load balancer, with realms from the spec and rotating signing keys
 checks: checks.liquid
 
@@ -289,7 +289,7 @@ variables:
     {%- endif %}
   java: "{% if params.javaHome == '' %}/usr{% else %}{{ params.javaHome }}{% endif %}/bin/java"
   databaseHost: "{{ params.database.host | default: 'postgresql.internal' }}"
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
   monitor: http://{{ host }}:{{ params.healthPort }}
 
 steps:
@@ -487,13 +487,13 @@ process:
 
 ports:
   # A Keycloak that is adopted has these until it is stopped.
-  - { name: https, port: "{{ params.listenPort }}", address: "{{ node.address }}", when: params.adopt == '' }
+  - { name: https, port: "{{ params.listenPort }}", address: "{{ listenAddress }}", when: params.adopt == '' }
   - name: management
     port: "{{ params.managementPort }}"
-    address: "{{ node.address }}"
+    address: "{{ listenAddress }}"
     when: params.adopt == ''
-  - { name: cache, port: "{{ params.cachePort }}", address: "{{ node.address }}", when: params.adopt == '' }
-  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
+  - { name: cache, port: "{{ params.cachePort }}", address: "{{ listenAddress }}", when: params.adopt == '' }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ listenAddress }}" }
 
 drain: { on: restart }
 

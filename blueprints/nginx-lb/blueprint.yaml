@@ -179,7 +179,7 @@ adapter: nginx-lb
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
-  address: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="address"
   host: "{% if params.listenOn == 'node' %}{{ address }}{% else %}127.0.0.1{% endif %}"
   #include shared/nginx/path-variables.yaml name="nginx"
   certificatePath: "{% if params.tlsCertificate contains '-----BEGIN' %}{{ service.directory }}/tls.crt{% else %}{{ params.tlsCertificate }}{% endif %}"

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: nginx
-version: 1.6.0
+version: 1.7.0
 description: nginx as web server or reverse proxy
 
 parameters:
@@ -115,7 +115,7 @@ checks: checks.liquid
 variables:
   # Proxies whose word about the client counts.
   trusted: "{{ params.trustedProxies | concat: proxies | uniq | join: ' ' }}"
-  address: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="address"
   # A loopback address that only this node uses, also where several nodes share a host: 127.128.0.2 for 127.0.0.2.
   agentAddress: >-
     {%- assign parts = node.address | split: "." %}
@@ -243,7 +243,7 @@ process:
 ports:
   - name: http
     port: "{{ params.listenPort }}"
-    address: "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
+    address: "{% if params.listenOn == 'node' %}{{ listenAddress }}{% endif %}"
 
 replaces:
   - { path: /etc/nginx/nginx.conf, when: supervisor == 'systemd' and params.ownUnit == false }

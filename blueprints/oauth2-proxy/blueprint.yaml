@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: oauth2-proxy
-version: 1.1.0
+version: 1.2.0
 description: Logs users in by OpenID Connect, for the rule login of a load balancer
 checks: checks.liquid
 
@@ -163,7 +163,7 @@ variables:
   release: "{{ releases }}/{{ checksum | slice: 0, 16 }}"
   format: "{% if params.binary == '' %}{{ params.url | split: '.' | last | replace: 'gz', 'tar.gz' }}{% endif %}"
   program: "{% if params.binary == '' %}{{ release }}/bin/oauth2-proxy{% else %}{{ params.binary }}{% endif %}"
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
 
 steps:
   - id: supported
@@ -241,7 +241,7 @@ process:
   unit: "{{ unit }}"
 
 ports:
-  - { name: login, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
+  - { name: login, port: "{{ params.listenPort }}", address: "{{ listenAddress }}" }
   - { name: metrics, port: "{{ params.metricsPort }}", address: 127.0.0.1 }
 
 # It doesn't ask the provider, whose load balancer may need this service first.

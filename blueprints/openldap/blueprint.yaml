@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: openldap
-version: 1.2.0
+version: 1.3.0
 description: OpenLDAP servers that all take writes and replicate with each other, with TLS and backups
 checks: checks.liquid
 
@@ -229,7 +229,7 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/shoal-openldap/{{ service.name }}
   backups: "{% if params.backupDirectory == '' %}/var/backups/{{ unit }}{% else %}{{ params.backupDirectory }}{% endif %}"
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
   monitor: http://{{ host }}:{{ params.healthPort }}
   sandbox: |-
     User=openldap
@@ -417,11 +417,11 @@ process:
   unit: "{{ unit }}.service"
 
 ports:
-  - { name: ldap, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
-  - { name: ldaps, port: "{{ params.tlsPort }}", address: "{{ node.address }}" }
-  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
-  - { name: peers, port: "{{ params.peerPort }}", address: "{{ node.address }}" }
-  - { name: replication, port: "{{ params.replicationPort }}", address: "{{ node.address }}" }
+  - { name: ldap, port: "{{ params.listenPort }}", address: "{{ listenAddress }}" }
+  - { name: ldaps, port: "{{ params.tlsPort }}", address: "{{ listenAddress }}" }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ listenAddress }}" }
+  - { name: peers, port: "{{ params.peerPort }}", address: "{{ listenAddress }}" }
+  - { name: replication, port: "{{ params.replicationPort }}", address: "{{ listenAddress }}" }
 
 drain:
   handOver: ["{{ command }}", hand-over]

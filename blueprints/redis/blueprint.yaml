@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: redis
-version: 1.2.0
+version: 1.3.0
 description: Redis with replicas, failover by Sentinel, TLS and backups
 checks: checks.liquid
 
@@ -125,7 +125,7 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/shoal-redis/{{ service.name }}
   localBackups: /var/backups/redis-{{ service.name }}
-  host: "{% if node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  #include shared/host/listen-variables.yaml name="host"
   monitor: http://{{ host }}:{{ params.healthPort }}
 
 steps:
@@ -378,11 +378,11 @@ process:
   unit: "{{ unit }}.service"
 
 ports:
-  - { name: redis, port: "{{ params.listenPort }}", address: "{{ node.address }}" }
-  - { name: sentinel, port: "{{ params.sentinelPort }}", address: "{{ node.address }}" }
+  - { name: redis, port: "{{ params.listenPort }}", address: "{{ listenAddress }}" }
+  - { name: sentinel, port: "{{ params.sentinelPort }}", address: "{{ listenAddress }}" }
   - { name: tunnel, port: "{{ params.tunnelPort }}", address: 127.0.0.1 }
-  - { name: health, port: "{{ params.healthPort }}", address: "{{ node.address }}" }
-  - { name: peers, port: "{{ params.peerPort }}", address: "{{ node.address }}" }
+  - { name: health, port: "{{ params.healthPort }}", address: "{{ listenAddress }}" }
+  - { name: peers, port: "{{ params.peerPort }}", address: "{{ listenAddress }}" }
 
 drain:
   handOver: ["{{ command }}", hand-over]

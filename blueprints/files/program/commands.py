@@ -12,14 +12,14 @@ from judge import Version, newest, original_of, parts_of
 from kit_command import Rows
 from kit_host import Refused
 from kit_peers import peers
-from settings import ADDRESS, CALLS, COMMAND, MEMORY, Folder, folder_named, folders
+from settings import CALLS, COMMAND, LISTEN_ADDRESS, MEMORY, Folder, folder_named, folders, from_here
 
 MAX_ROWS = 1000
 
 
 def from_monitor(question: str) -> Rows:
     try:
-        rows = CALLS.ask(ADDRESS, question)
+        rows = CALLS.ask(LISTEN_ADDRESS, question)
     except OSError as error:
         raise Refused(f"the monitor doesn't answer ({error}). See: systemctl status {COMMAND}-monitor") from error
     keys = dict.fromkeys([*(key for row in rows for key in row if key not in ("problem", "watched")), "problem"])
@@ -70,7 +70,7 @@ def gather(folder: Folder, path: str, limit: int | None, timeout: float) -> tupl
         answer = None
         with suppress(OSError, Refused):
             if peer.address:
-                answer = CALLS.ask(peer.address, "versions", {"folder": folder.name, "path": path, "limit": limit}, timeout)
+                answer = CALLS.ask(from_here(peer.address), "versions", {"folder": folder.name, "path": path, "limit": limit}, timeout)
         found += [Version(*one) for one in answer or []]
         silent += [peer.name] if answer is None else []
     return found, silent
@@ -117,5 +117,5 @@ def undelete(folder: Folder, given: str, version: str | None, since: int) -> Non
     for peer in peers(MEMORY):
         kept = [one.kept_as for one in chosen if one.node == peer.name]
         for start in range(0, len(kept), MAX_ROWS):
-            CALLS.ask(peer.address, "bring-back", {"folder": folder.name, "kept": kept[start : start + MAX_ROWS]}, 3600)
+            CALLS.ask(from_here(peer.address), "bring-back", {"folder": folder.name, "kept": kept[start : start + MAX_ROWS]}, 3600)
     print(f"Restored {len(chosen)} {'file' if len(chosen) == 1 else 'files'}. All nodes will receive the change.")

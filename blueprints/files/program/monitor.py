@@ -17,7 +17,7 @@ from kit_command import Rows
 from kit_host import Refused, disk_problem, seconds_of
 from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import Peer
-from settings import ADDRESS, CALLS, COMMAND, ENGINE, FIXED, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
+from settings import CALLS, COMMAND, ENGINE, FIXED, LISTEN_ADDRESS, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
 from syncthing import MARKS, Device
 
 # Syncthing would wait five minutes for a dead node. Until then, a folder that asked it for data would stand still.
@@ -309,11 +309,11 @@ class Monitor:
             return [row | {"state": "unknown", "problem": problem} if problem and row["kind"] == "shared" else row for row in self._rows]
 
         answers = {"hello": self.hello, "leaving": self.leaving, "status": status, "peers": self.peer_rows}
-        CALLS.serve(ADDRESS, answers | {"versions": kept_versions, "bring-back": bring_back})
+        CALLS.serve(LISTEN_ADDRESS, answers | {"versions": kept_versions, "bring-back": bring_back})
         pauses = {self.greet: 1, self.mark: 2, self.configure: 1, self.inspect: 3, self.rescan: 30, self.back_up: 10, expire: 600}
         for job, seconds in (pauses | {emptied.Guard().look: 0.25}).items():
             repeat(job, seconds)
-        serve(ADDRESS, FIXED["healthPort"], "files", watch, {"provided": self.provided})
+        serve(LISTEN_ADDRESS, FIXED["healthPort"], "files", watch, {"provided": self.provided})
 
 
 def kept_versions(question: dict[str, Any]) -> list[tuple[object, ...]]:

@@ -13,6 +13,8 @@ FIXED = read("settings.json")
 SERVICE: str = FIXED["service"]
 NODE: str = FIXED["node"]
 ADDRESS: str = FIXED["address"]
+# Behind NAT, it differs from ADDRESS, which other nodes use.
+LISTEN_ADDRESS: str = FIXED.get("listenAddress", ADDRESS)
 COMMAND = f"files-{SERVICE}"
 HOME = Path(FIXED["home"])
 ENGINE = HOME / "engine"
@@ -65,6 +67,11 @@ def folder_named(name: str, shared: bool = True) -> Folder:
 def joined() -> dict[str, dict[str, str]]:
     """The shared folders that this node takes part in. By name: `path` and `marker`."""
     return MEMORY.all().get("joined", {})
+
+
+def from_here(address: str) -> str:
+    """Where this node reaches the node with that address, which can be this one."""
+    return LISTEN_ADDRESS if address == ADDRESS else address
 
 
 def others() -> list[Peer]:

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 from judge import covers
 from kit_host import Refused, bracketed, write
-from settings import ADDRESS, ENGINE, FIXED, MEMORY, NODE, folders, joined
+from settings import ENGINE, FIXED, LISTEN_ADDRESS, MEMORY, NODE, folders, joined
 
 CONFIG = ENGINE / "config.xml"
 SOCKET = ENGINE / "api.sock"
@@ -50,7 +50,7 @@ def has_index(name: str) -> bool:
 
 
 OPTIONS = {
-    "listenAddress": url_of(ADDRESS),
+    "listenAddress": url_of(LISTEN_ADDRESS),
     # Nothing talks to anyone but the service's nodes.
     "globalAnnounceEnabled": "false",
     "localAnnounceEnabled": "false",

@@ -19,13 +19,24 @@ class NoAccess(Refused):
     pass
 
 
+class Connection(http.client.HTTPConnection):
+    """With TLS. Behind NAT, the certificate is for another address than Keycloak listens on."""
+
+    def __init__(self, settings: dict[str, Any], port: int, timeout: float) -> None:
+        super().__init__(settings["address"], port, timeout=timeout)
+        self.context = ssl.create_default_context(cafile=host.AUTHORITY)
+        self.certified = settings.get("publicAddress", settings["address"])
+
+    def connect(self) -> None:
+        super().connect()
+        self.sock = self.context.wrap_socket(self.sock, server_hostname=self.certified)
+
+
 class Port:
     """One connection, which is kept. Not for several threads at once."""
 
     def __init__(self, settings: dict[str, Any], option: str, timeout: float) -> None:
-        context = ssl.create_default_context(cafile=host.AUTHORITY)
-        port = settings["options"][option]
-        self.connection = http.client.HTTPSConnection(settings["address"], port, context=context, timeout=timeout)
+        self.connection = Connection(settings, settings["options"][option], timeout)
         self.used = 0.0
 
     def send(self, method: str, path: str, body: bytes | None = None, headers: dict[str, str] = {}) -> tuple[int, str]:

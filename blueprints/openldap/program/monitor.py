@@ -76,7 +76,7 @@ class Monitor:
         self.logins = Logins(node.NAME, node.memory, node.calls, reader.write_entry)
         self._contacts = Contacts()
         self._measuring, self._configuring = LastingConnection(5), LastingConnection(60)
-        self._probes = [Probe((node.ADDRESS, node.SETTINGS[key]), has_tls=key == "tlsPort") for key in ("listenPort", "tlsPort")]
+        self._probes = [Probe((node.LISTEN_ADDRESS, node.SETTINGS[key]), has_tls=key == "tlsPort") for key in ("listenPort", "tlsPort")]
         self._view: View | None = None
         self._own: State | None = None
         self._providers: list[str] = []
@@ -296,8 +296,8 @@ def run() -> None:
     answers |= {"peer-password": node.replicator_password.answer, "replicator-password": lambda _: node.replicator_password.used()}
     repeat(node.replicator_password.follow, 1)
     repeat(lambda: reader.follow(monitor.logins), 1)
-    node.calls.serve(node.ADDRESS, answers | {"logins": monitor.logins.accept})
+    node.calls.serve(node.LISTEN_ADDRESS, answers | {"logins": monitor.logins.accept})
     for job in (monitor.connect_anew, monitor.configure, monitor.clean, monitor.compare):
         repeat(job, 1)
     checks = {"provided": monitor.provided, "ready": lambda _: watch.latest().problem if node.SETTINGS["replication"] else IS_OFF}
-    serve(node.ADDRESS, node.SETTINGS["healthPort"], "openldap", watch, checks)
+    serve(node.LISTEN_ADDRESS, node.SETTINGS["healthPort"], "openldap", watch, checks)

@@ -16,6 +16,8 @@ from kit_peers import Calls, peers
 
 SETTINGS = read("settings.json")
 SERVICE, NAME, ADDRESS = SETTINGS["service"], SETTINGS["node"], SETTINGS["address"]
+# Behind NAT, it differs from ADDRESS, which other nodes use.
+LISTEN_ADDRESS = SETTINGS.get("listenAddress", ADDRESS)
 COMMAND = f"openldap-{SERVICE}"
 HOME = Path(SETTINGS["home"])
 DATA = HOME / "data"
@@ -91,7 +93,7 @@ def members() -> set[str]:
 
 
 def own_state() -> State:
-    return state_from(calls.ask(ADDRESS, "state"))
+    return state_from(calls.ask(LISTEN_ADDRESS, "state"))
 
 
 def states() -> dict[str, tuple[str, State]]:
@@ -104,7 +106,7 @@ def states() -> dict[str, tuple[str, State]]:
             return None
 
     with ThreadPoolExecutor(16) as pool:
-        return {found[1].name: found for found in pool.map(ask, [ADDRESS, *addresses().values()]) if found}
+        return {found[1].name: found for found in pool.map(ask, [LISTEN_ADDRESS, *addresses().values()]) if found}
 
 
 def partners() -> dict[str, tuple[str, State]]:

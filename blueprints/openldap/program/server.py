@@ -40,7 +40,7 @@ def enter(phase: str) -> str:
 
 @contextmanager
 def without_clients() -> Iterator[subprocess.Popen]:
-    with subprocess.Popen(slapd(node.replication_url(node.ADDRESS))) as process:
+    with subprocess.Popen(slapd(node.replication_url(node.LISTEN_ADDRESS))) as process:
         try:
             yield process
         finally:
@@ -85,9 +85,9 @@ def start() -> None:
                 return first_data.copy()
             time.sleep(0.2)
     enter("open")
-    host = bracketed(node.ADDRESS)
+    host = bracketed(node.LISTEN_ADDRESS)
     clients = f"ldap://{host}:{node.SETTINGS['listenPort']}", f"ldaps://{host}:{node.SETTINGS['tlsPort']}"
-    os.execvp("slapd", slapd(node.replication_url(node.ADDRESS), *clients))
+    os.execvp("slapd", slapd(node.replication_url(node.LISTEN_ADDRESS), *clients))
 
 
 def own_newest() -> str | None:

@@ -12,7 +12,7 @@ import judge
 from group import state_at
 from kit_backups import Backups
 from kit_host import Refused, publish, read, run, sync, wait_for, write
-from local import ADDRESS, COMMAND, HOME, MEMORY, NODE, REDIS, SERVICE, USER, secret
+from local import ADDRESS, COMMAND, HOME, LISTEN_ADDRESS, MEMORY, NODE, REDIS, SERVICE, USER, secret
 from start import LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
 
 BASE = "appendonly.aof.1.base.rdb"
@@ -54,7 +54,7 @@ def make(is_scheduled: bool = False) -> Path:
         if not is_worth_saving(keys_in(file, "the new backup")) and is_scheduled:
             raise Refused("the new backup has no keys, so the older ones are kept")
 
-    own = state_at(ADDRESS)
+    own = state_at(LISTEN_ADDRESS)
     if own.problem:
         raise Refused(f"{NODE} may not have current data: {own.problem}")
     return store().make(fill)
@@ -107,7 +107,7 @@ def restore(file: Path, is_confirmed: bool, states: list[judge.State]) -> None:
         raise Refused("Redis restarted too late, and kept its data. Try again")
 
     def outcome() -> judge.State | None:
-        own = state_at(ADDRESS)
+        own = state_at(LISTEN_ADDRESS)
         return own if own.epoch > primary.epoch else None
 
     elected = wait_for(outcome, LOAD_SECONDS, "Redis to load the backup")

@@ -69,5 +69,7 @@ class Group:
         # Sentinel would find a replica again that the primary still lists.
         attached = {address for state in states for address in state.attached}
         self.must_forget = any(address in own.sentinels or address not in attached for address in removed)
-        MEMORY.remember(members=self.members, left=sorted(left & {peer.name for peer in listed}))
+        names = {peer.name for peer in listed}
+        private = MEMORY.all().get("private", {}) | {state.name: state.listen_address for state in states}
+        MEMORY.remember(members=self.members, left=sorted(left & names), private={name: private[name] for name in names & {*private}})
         return states

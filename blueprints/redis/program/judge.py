@@ -18,6 +18,8 @@ class State:
 
     name: str
     address: str
+    # Behind NAT, its private address. Empty if unknown.
+    listen_address: str = ""
     # The same on all nodes that descend from one first node.
     lineage: str = ""
     # primary, replica or loading; None if Redis doesn't answer.

@@ -18,6 +18,8 @@ SETTINGS = read("settings.json")
 SERVICE: str = SETTINGS["service"]
 NODE: str = SETTINGS["node"]
 ADDRESS: str = SETTINGS["address"]
+# Behind NAT, it differs from ADDRESS, which other nodes use.
+LISTEN_ADDRESS: str = SETTINGS.get("listenAddress", ADDRESS)
 PORT: int = SETTINGS["port"]
 COMMAND = f"redis-{SERVICE}"
 HOME = Path(SETTINGS["home"])
@@ -28,6 +30,11 @@ MEMORY = Memory(HOME / "memory.json")
 CALLS = Calls(SETTINGS["hostname"], SETTINGS["peerPort"])
 # For replication, Sentinel and this program. So they don't depend on the applications' password.
 USER = "shoal"
+
+
+def from_here(address: str) -> str:
+    """Where this node reaches the node with that address, which can be this one."""
+    return LISTEN_ADDRESS if address == ADDRESS else address
 
 
 def first_secret() -> str:

@@ -10,13 +10,13 @@ import start
 from judge import State
 from kit_command import Command, Rows
 from kit_host import Refused
-from local import ADDRESS, CALLS, COMMAND, NODE, REDIS, SERVICE, USER, secret
+from local import CALLS, COMMAND, LISTEN_ADDRESS, NODE, REDIS, SERVICE, USER, from_here, secret
 from monitor import Monitor
 
 
 def survey() -> list[State]:
     try:
-        return [State(**state) for state in CALLS.ask(ADDRESS, "survey", timeout=20)]
+        return [State(**state) for state in CALLS.ask(LISTEN_ADDRESS, "survey", timeout=20)]
     except OSError as error:
         raise Refused(f"The monitor doesn't answer ({error}). See: journalctl -u {COMMAND}-monitor") from error
 
@@ -54,7 +54,7 @@ def switch(given: Namespace) -> None:
     primary = judge.primary_of(survey())
     if not primary:
         raise Refused(f"There is no primary. See: {COMMAND} status")
-    name = primary.name if given.node == primary.name else CALLS.ask(primary.address, "switch", given.node, timeout=60)
+    name = primary.name if given.node == primary.name else CALLS.ask(from_here(primary.address), "switch", given.node, timeout=60)
     print(f"{name} is the primary")
 
 
@@ -62,12 +62,12 @@ def fail_over(given: Namespace) -> None:
     state = next((state for state in survey() if state.name == given.node), None)
     if not state:
         raise Refused(f"{given.node} isn't a node that answers. See: {COMMAND} status")
-    print(CALLS.ask(state.address, "force", given.yes, timeout=60))
+    print(CALLS.ask(from_here(state.address), "force", given.yes, timeout=60))
 
 
 def hand_over() -> None:
     try:
-        print(CALLS.ask(ADDRESS, "hand-over", os.environ.get("SHOAL_CHANGE") == "removal", timeout=90))
+        print(CALLS.ask(LISTEN_ADDRESS, "hand-over", os.environ.get("SHOAL_CHANGE") == "removal", timeout=90))
     except ConnectionRefusedError as error:
         info = REDIS.info()
         if info.get("role") == "master" and info["connected_slaves"]:

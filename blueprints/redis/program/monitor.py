@@ -16,7 +16,7 @@ from kit_logins import Logins
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
-from local import ADDRESS, CALLS, HOME, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, own_hashes, password_rules, sha256
+from local import CALLS, HOME, LISTEN_ADDRESS, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, own_hashes, password_rules, sha256
 from node import FAILOVER_AFTER, Node
 
 # Metrics by their names in INFO.
@@ -151,7 +151,7 @@ class Monitor:
     def run(self) -> None:
         node = self._node
         CALLS.serve(
-            ADDRESS,
+            LISTEN_ADDRESS,
             {
                 "invitation": lambda _: start.invitation(),
                 "logins": self._logins.accept,
@@ -176,4 +176,4 @@ class Monitor:
             "primary": lambda _: None if time.monotonic() < node.primary_until else "not the primary",
             "provided": lambda digest: None if digest == self._logins.digest else "the password isn't set yet",
         }
-        serve(ADDRESS, SETTINGS["healthPort"], "redis", Watch(self._measure), checks)
+        serve(LISTEN_ADDRESS, SETTINGS["healthPort"], "redis", Watch(self._measure), checks)

@@ -12,7 +12,7 @@ from group import Group
 from judge import Lag, State
 from kit_host import Refused, read, seconds_of
 from kit_probe import Probe
-from local import ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, sha256
+from local import ADDRESS, LISTEN_ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, sha256
 
 FAILOVER_AFTER: int = SETTINGS["failoverAfter"]
 
@@ -40,7 +40,7 @@ class Node:
         self.states: list[State] = []
         self.problem: str | None = "the monitor is starting"
         self.is_switching = False
-        self.probe = Probe((ADDRESS, PORT), has_tls=True)
+        self.probe = Probe((LISTEN_ADDRESS, PORT), has_tls=True)
         # These three are times of the monotonic clock.
         self.primary_until = 0.0
         self.closed_until = 0.0
@@ -61,6 +61,7 @@ class Node:
         return State(
             name=NODE,
             address=ADDRESS,
+            listen_address=LISTEN_ADDRESS,
             lineage=sha256(f"lineage {first_secret()}"),
             role=role_in(info),
             version=str(info.get("redis_version", "")),

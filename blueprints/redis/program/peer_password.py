@@ -6,7 +6,9 @@ from local import MEMORY, PEER_PASSWORD, REDIS, SENTINEL, SERVICE, USER, peer_pa
 
 def apply() -> None:
     """Only the connections of other hosts than the service's nodes are closed."""
-    addresses = {peer.address for peer in peers(MEMORY)}
+    # Neighbors behind NAT connect from their private addresses.
+    private = MEMORY.all().get("private", {})
+    addresses = {address for peer in peers(MEMORY) for address in (peer.address, private.get(peer.name))}
     for server in (REDIS, SENTINEL):
         server("ACL SETUSER", USER, *peer_password_rules())
         for client in server("CLIENT LIST"):

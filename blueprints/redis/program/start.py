@@ -10,7 +10,7 @@ import sentinel
 from judge import is_recent, quorum
 from kit_host import CONFIG, Refused, publish, sync, wait_for, write
 from kit_peers import AUTHORITY, CERTIFICATE, peers
-from local import ADDRESS, CALLS, DATA, HOME, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, password_rules, peer_password_rules, secret, sha256
+from local import ADDRESS, CALLS, DATA, HOME, LISTEN_ADDRESS, MEMORY, NODE, OUTDATED, PORT, REDIS, SENTINEL, SERVICE, SETTINGS, USER, first_secret, password_rules, peer_password_rules, secret, sha256
 
 # The position of a new service, which has no files yet.
 NEW = [1, 0]
@@ -87,7 +87,7 @@ def join(may_create: bool) -> None:
 
 def run_server(file: Path, port: int, socket: Path, rights: str, lines: list[str], *options: str) -> None:
     shared = [
-        f"bind {ADDRESS}",
+        f"bind {LISTEN_ADDRESS}",
         "port 0",
         f"tls-port {port}",
         f"tls-cert-file {CERTIFICATE}",

@@ -8,7 +8,7 @@ import judge
 from group import state_at
 from judge import State
 from kit_host import Refused, wait_for, write
-from local import CALLS, COMMAND, NODE, OUTDATED, PORT, REDIS
+from local import CALLS, COMMAND, NODE, OUTDATED, PORT, REDIS, from_here
 from node import Node
 
 # Until load balancers have noticed, clients would reach a replica.
@@ -61,7 +61,7 @@ def switch(node: Node, wanted: str | None, is_removal: bool = False) -> str:
     with ThreadPoolExecutor() as pool:
         for state in states:
             if state is not heir:
-                pool.submit(CALLS.ask, state.address, "steer")
+                pool.submit(CALLS.ask, from_here(state.address), "steer")
     CALLS.ask(heir.address, "steer", timeout=15)
     print(f"switched over to {heir.name}")
     return heir.name

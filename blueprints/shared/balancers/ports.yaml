@@ -1,7 +1,7 @@
-#note Needs the variables tls, tcpPorts and host.
+#note Needs the variables tls, tcpPorts, listenAddress and host.
 - name: http
   port: "{{ params.listenPort }}"
-  address: &listen "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
+  address: &listen "{% if params.listenOn == 'node' %}{{ listenAddress }}{% endif %}"
 - name: https
   port: "{{ params.tlsPort }}"
   address: *listen

@@ -8,4 +8,6 @@ listenOn:
 ipv6:
   type: boolean
   default: false
-  description: Listen on all IPv6 addresses too. Only applies if listenOn is all
+  description: >-
+    Listen on all IPv6 addresses too. A node that uses an IPv6 address in the cluster always does. Only applies if
+    listenOn is all

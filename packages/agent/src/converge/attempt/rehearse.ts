@@ -39,7 +39,8 @@ export function rehearsalOf(
   const rehearsal = journal.begin.gate?.rehearsals?.find((one) => one.service === service.name);
   if (rehearsal === undefined) return undefined;
   const old = host.state.current.services.find(({ name }) => name === service.name)?.origins;
-  const stages = stagesOf(old, originsOf(service), rehearsal.backendPorts ?? [], facts().node.address);
+  const { address, listenAddress = address } = facts().node;
+  const stages = stagesOf(old, originsOf(service), rehearsal.backendPorts ?? [], listenAddress);
   return stages.length === 0 ? undefined : { ...rehearsal, stages };
 }
 

@@ -64,6 +64,36 @@ t.test(
   },
 );
 
+t.test('an address that the host lacks is named before anything changes', async (t) => {
+  const directory = t.testdir();
+  const one = await startHost(t, { dataDir: join(directory, 'data') });
+  const manifest = manifestOf(1, toy(directory, 18535, { address: '203.0.113.7' }));
+  const message = /^Port 18535 can't be opened at 203\.0\.113\.7, .* node\.listenAddress/;
+  t.match((await one.converger.check(manifest)).at(-1), { step: 'ports', problem: message });
+  t.match((await one.converge(manifest)).failure, { step: 'ports', message, untouched: true });
+  t.same(notesOf(directory), [], 'the service was never started');
+});
+
+t.test('a floating address is not refused, nor is a service that listens already', async (t) => {
+  const directory = t.testdir();
+  const one = await startHost(t, { dataDir: join(directory, 'data') });
+  const refusals = async (...services: ManifestService[]) =>
+    (await one.converger.check(manifestOf(2, ...services))).filter(({ step }) => step === 'ports').length;
+  const floating = toy(directory, 18536, { address: '203.0.113.7' });
+  const other = toy(directory, 18537, { name: 'other' });
+  t.equal(await refusals(floating, other), 1);
+  t.equal(await refusals(floating, { ...other, drain: { guards: 'toy', handOver: ['true'] } }), 0);
+  const content = 'net.ipv4.ip_nonlocal_bind = 1';
+  const sysctl = { id: 'sysctl', type: 'file', path: join(directory, 'sysctl.conf'), content } as const;
+  t.equal(await refusals({ ...floating, steps: [sysctl, ...floating.steps] }), 0);
+
+  await one.converge(manifestOf(1, toy(directory, 18536)));
+  t.equal(await refusals(floating), 1, 'it listens at another address');
+  await otherProgram(t, 18538, { host: '0.0.0.0' });
+  const stated = toy(directory, 18538, { address: '203.0.113.7' });
+  t.match((await one.converger.check(manifestOf(2, stated))).at(-1), { problem: /is in use by node/ });
+});
+
 t.test('what leaves room for the service is no conflict', async (t) => {
   const directory = t.testdir();
   const one = await startHost(t, { dataDir: join(directory, 'data') });

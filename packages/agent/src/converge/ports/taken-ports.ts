@@ -6,6 +6,7 @@ import { socketUnits } from '../../supervise/systemctl.js';
 import type { RenderedService, RenderedStep } from '../model/rendered.js';
 import { type ConvergeState, isInForce } from '../model/state.js';
 import { otherHolder, type PortHolder } from './port-holder.js';
+import { unbindablePort } from './unbindable.js';
 
 /** Name of the port check in events, failures and dry runs. */
 export const portsStep = 'ports';
@@ -27,7 +28,8 @@ export interface PortUser {
 
 /**
  * Throws a StepError if a service that will change needs a port that another service of the manifest also
- * needs, or that another process uses. `services`: all of the node, in the order of their changes.
+ * needs, that another process uses, or whose address the host lacks. `services`: all of the node, in the order
+ * of their changes.
  */
 export async function refuseTakenPorts(
   service: RenderedService,
@@ -36,6 +38,9 @@ export async function refuseTakenPorts(
   context: PortContext,
 ): Promise<void> {
   if (service.ports === undefined || isInForce(service, state)) return;
+  const missing = await unbindablePort(service, services, state);
+  if (missing !== undefined)
+    throw new StepError(coded('port-address-missing', { port: portName(missing), address: missing.address }));
   const earlier = services.slice(
     0,
     services.findIndex(({ name }) => name === service.name),

@@ -52,7 +52,7 @@ parameters:
 variables:
   unitName: "{{ service.name }}.service"
   # In a URL, an IPv6 address needs brackets.
-  host: "{% if params.listenOn == 'all' %}127.0.0.1{% elsif node.address contains ':' %}[{{ node.address }}]{% else %}{{ node.address }}{% endif %}"
+  host: "{% if params.listenOn == 'all' %}127.0.0.1{% elsif node.listenAddress contains ':' %}[{{ node.listenAddress }}]{% else %}{{ node.listenAddress }}{% endif %}"
   # The unit's user has no access to the agent's own directory.
   directory: "{% if supervisor == 'systemd' %}/opt/{{ service.name }}{% else %}{{ service.directory }}{% endif %}"
 
@@ -104,7 +104,7 @@ process:
 ports:
   - name: http
     port: "{{ params.port }}"
-    address: "{% if params.listenOn == 'node' %}{{ node.address }}{% endif %}"
+    address: "{% if params.listenOn == 'node' %}{{ node.listenAddress }}{% endif %}"
 
 health:
   # The digest proves that this exact configuration is active: with another one, the process answers 404.
@@ -149,7 +149,7 @@ process.on('SIGTERM', () => server.close(() => process.exit(0)));
 
 const configuration = `{
   "port": {{ params.port }},
-  "address": {% if params.listenOn == 'node' %}{{ node.address | json }}{% else %}""{% endif %},
+  "address": {% if params.listenOn == 'node' %}{{ node.listenAddress | json }}{% else %}""{% endif %},
   "body": {{ params.body | json }},
   "digest": "{{ digest }}"
 }

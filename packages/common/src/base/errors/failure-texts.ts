@@ -92,6 +92,8 @@ export const failureTexts = {
   'package-manager-failed': '{detail}',
   'download-failed': '{detail}',
   'controller-packages-unavailable': "{cause}. The controller's packages are unavailable, too",
+  'port-address-missing':
+    "{port} can't be opened at {address}, because this host doesn't have that address. Behind NAT, use a version of the blueprint that listens on node.listenAddress. For a floating address, set the sysctl ip_nonlocal_bind.",
   'port-needed-twice':
     '{port} is needed by two services, "{other}" and "{service}". Give one of them another port.',
   'port-still-in-use':

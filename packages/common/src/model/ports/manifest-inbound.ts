@@ -43,7 +43,8 @@ export async function manifestInbound(
   const found: InboundPort[] = [];
   for (const service of manifest.services.filter((one) => !isBridged(one, one.params))) {
     const { name, params } = service;
-    const ports = await renderKnownPorts(service, { node, supervisor: 'systemd', params, service: { name } });
+    const known = { node: { ...node, listenAddress: node.address }, params, service: { name } };
+    const ports = await renderKnownPorts(service, { ...known, supervisor: 'systemd' });
     const peers = addressesOn([service.peers ?? []], others);
     const needs = inboundPorts({
       name,

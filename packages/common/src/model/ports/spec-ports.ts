@@ -55,7 +55,7 @@ export class SpecPorts {
     if (ports === undefined) {
       let isShared = true;
       const about = {
-        ...(placeholder === undefined ? {} : { address: placeholder }),
+        ...(placeholder === undefined ? {} : { address: placeholder, listenAddress: placeholder }),
         get name() {
           isShared = false;
           return node.name;

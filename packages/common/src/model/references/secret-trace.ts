@@ -52,7 +52,7 @@ export class SecretTrace {
     const marked = replaceCertificates(this.#params, marks, ({ name }) => name);
     const context: Record<string, unknown> = {
       params: withCompiled(this.#blueprint.adapter, withReferencesAsText(this.#blueprint, marked)),
-      node: { name: 'node', site: 'site', address: '192.0.2.1' },
+      node: { name: 'node', site: 'site', address: '192.0.2.1', listenAddress: '192.0.2.1' },
       service: { name: 'service', directory: '/service', nodes: 1, peers: ['node'], healthAddress: '' },
       supervisor: 'systemd',
       members: [],
