@@ -22,6 +22,7 @@ export function templateFacts(
     enrolled: membership.pool.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
     isRejoining: membership.pool.isRejoining,
+    hasLeft: (name) => membership.members().some((one) => one.name === name && one.state === 'left'),
     lease: lease.demands.grant,
   };
 }

@@ -41,6 +41,11 @@ export function killCgroup(name: string, controllers: readonly string[] = []): v
   for (const root of roots) removeTree(root);
 }
 
+/** Stops all processes in the cgroup with this name and below, or (false) lets them continue. */
+export function freezeCgroup(name: string, isFrozen: boolean): void {
+  writeFileSync(join(hierarchies().at(-1) ?? '', name, 'cgroup.freeze'), isFrozen ? '1' : '0');
+}
+
 /** runc freezes containers for a moment, and in v1 a frozen process can't end. */
 function thaw(directory: string): void {
   try {

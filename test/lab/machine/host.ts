@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream, mkdirSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { freezeCgroup } from './cgroup.js';
 import { type CommandOptions, type CommandResult, run } from './command.js';
 import type { Fabric } from './fabric.js';
 import { bootMachine, consoleEnd, type Machine } from './machine.js';
@@ -169,6 +170,12 @@ export class Host {
   async isolate(isolated: boolean): Promise<void> {
     this.#isolated = isolated;
     if (this.running) await this.#fabric.setPort(this.#options.index, !isolated);
+  }
+
+  /** Stops the whole host and its network, as a snapshot does, or (false) lets it continue. Its clocks keep running. */
+  async pause(isPaused: boolean): Promise<void> {
+    await this.isolate(isPaused);
+    freezeCgroup(`${runCgroup(this.#record)}/${this.name}`, isPaused);
   }
 
   /** Runs a command on the host as root; a string goes to `sh -c`. Options as for a local command. */

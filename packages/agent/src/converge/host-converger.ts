@@ -269,6 +269,7 @@ export class HostConverger implements Converger {
   factsChanged(): void {
     this.#deps.drains.updateStandby();
     this.#deps.calls.factsChanged();
+    this.#deps.tasks.factsChanged();
     this.#deps.updates.schedule.changed();
   }
 }

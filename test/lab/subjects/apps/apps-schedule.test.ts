@@ -154,6 +154,36 @@ t.test('its node, then the controller, then a second node are lost', async (t) =
   t.ok(await alert(/Task tick of jobs was missed/));
 });
 
+t.test('a host that is paused when the run is due does not double it', async (t) => {
+  await apply();
+  async function marked() {
+    const marks = await Promise.all(
+      nodes.map((node) => node.exec('ls /run/shoal-task*/*.chosen', { check: false })),
+    );
+    const [node, another] = nodes.filter((_, index) => marks[index]?.code === 0);
+    return another === undefined ? node : undefined;
+  }
+  for (const [from, seconds] of [
+    [55.4, 5],
+    [40, 25],
+  ] as const) {
+    const at = Math.floor((Date.now() + (70 - from) * 1000) / 60_000) + 1;
+    await reach(at - 1, from - 3);
+    const paused = await lab.waitFor(marked, { what: 'one chosen node' });
+    await reach(at - 1, from);
+    await paused.pause(true);
+    await reach(at - 1, from + seconds);
+    await paused.pause(false);
+    await reach(at, 20);
+    const seen = await ran('tick', at);
+    t.same(
+      seen.map((name) => name === paused.name),
+      [seconds === 5],
+      `${paused.name} paused for ${seconds} s: ran on ${seen}`,
+    );
+  }
+});
+
 t.test('in a partition each side runs it, and the record says so', async (t) => {
   const [alone = controller, ...others] = nodes;
   for (const other of others) await lab.cut(alone, other);

@@ -23,6 +23,8 @@ export interface TemplateFacts {
   readonly membersFrozen?: boolean;
   /** This node has started and hasn't found any of the members yet that it knew before. Default false. */
   readonly isRejoining?: boolean;
+  /** Whether a member has left the gossip by itself, instead of failing. Default: none has. */
+  readonly hasLeft?: (name: string) => boolean;
   readonly lease: Grant;
   /** Absent: the agent answers no health checks. */
   readonly health?: HealthFacts;

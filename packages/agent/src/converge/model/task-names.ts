@@ -21,3 +21,6 @@ export const recorderUnit = (name: TaskName, instance: string): string =>
 
 /** The step after which a task can run. */
 export const taskStep = (task: string): string => `task.${task}`;
+
+/** How long a task's recorder trusts the mark that its node is chosen: at least this, and less than a second more. */
+export const taskMarkSeconds: number = 8;

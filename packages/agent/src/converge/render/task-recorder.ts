@@ -1,5 +1,10 @@
 import { taskOutputBytes } from '@shoal/common';
-import { liveOutputDirectory, segmentBytes, taskRuntimeDirectory } from '../model/task-names.js';
+import {
+  liveOutputDirectory,
+  segmentBytes,
+  taskMarkSeconds,
+  taskRuntimeDirectory,
+} from '../model/task-names.js';
 
 /** A shell function that stores its input in the directory $1. If that is full, the task must still be able to write. */
 export const writeSegments: string = `write_segments() {
@@ -33,7 +38,9 @@ if [ "$id" = schedule ]; then
   [ -e "$key.paused" ] && exit 0
   if [ "$nodes" = one ]; then
     # While this node is the chosen one, its agent renews this file.
-    chosen=$(cat "$runtime.chosen" 2> /dev/null) && [ $(($(cut -d. -f1 /proc/uptime) - chosen)) -le 6 ] || exit 0
+    chosen=$(cat "$runtime.chosen" 2> /dev/null) && [ $(($(cut -d. -f1 /proc/uptime) - chosen)) -le ${taskMarkSeconds} ] || exit 0
+    # The uptime of a virtual machine can stand still during a pause.
+    renewed=$(stat -c %Y "$runtime.chosen") && [ $(($(date +%s) - renewed)) -le ${taskMarkSeconds} ] || exit 0
   fi
   run=$key.$(printf %.12s "$INVOCATION_ID") minute=$(($(date +%s) / 60)) last=$(cat "$key.last" 2> /dev/null)
   note trigger=schedule "started=$(now)"

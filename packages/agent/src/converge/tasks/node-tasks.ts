@@ -16,7 +16,8 @@ import { isStopped } from '../model/state.js';
 import { liveOutputDirectory, recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
 import { LiveOutput } from './live-output.js';
 import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
-import { isChosen, markChosen } from './task-node.js';
+import { markChosen } from './task-node.js';
+import { TaskTurn } from './task-turn.js';
 
 export interface NodeTasksOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock' | 'state' | 'paths'>;
@@ -29,6 +30,8 @@ export interface NodeTasksOptions {
 }
 
 const intervalMs = 2000;
+/** The shortest time between two looks at the turns, however often the members change. */
+const leastIntervalMs = 200;
 /** How many runs of a task wait for the controller. */
 const mostWaiting = 200;
 
@@ -41,6 +44,8 @@ export class NodeTasks {
   readonly #queue = new SerialQueue();
   /** The result that the controller has, by id. */
   readonly #reported = new Map<string, string>();
+  #turns = new Map<string, TaskTurn>();
+  #factsChanged = new AbortController();
   #loops: Promise<unknown> | undefined;
 
   constructor(options: NodeTasksOptions) {
@@ -53,8 +58,14 @@ export class NodeTasks {
     if (this.#inForce().length > 0) this.#beginLoops();
   }
 
+  /** Members have changed, so another node may be about to take a turn over. */
+  factsChanged(): void {
+    this.#factsChanged.abort();
+  }
+
   /** Resolves once the agent is stopping and others can take over. */
   async ended(): Promise<void> {
+    this.#factsChanged.abort();
     await this.#loops;
     for (const task of this.#loops ? this.#inForce() : []) await markChosen(task, false).catch(() => {});
   }
@@ -136,21 +147,48 @@ export class NodeTasks {
 
   /** Turns have a loop of their own, so that a slow controller can't delay them. */
   #beginLoops(): void {
-    this.#loops ??= Promise.all([this.#repeat(() => this.#markTurns()), this.#repeat(() => this.#collect())]);
+    const { host, stopping } = this.#options;
+    this.#loops ??= Promise.all([
+      this.#repeat(
+        () => this.#markTurns(),
+        () => this.#awaitTurns(),
+      ),
+      this.#repeat(
+        () => this.#collect(),
+        () => host.clock.sleep(intervalMs, stopping),
+      ),
+    ]);
   }
 
-  async #repeat(work: () => Promise<void>): Promise<void> {
-    const { host, stopping, logger } = this.#options;
+  async #awaitTurns(): Promise<void> {
+    const { host, stopping } = this.#options;
+    const ms = Math.min(intervalMs, ...[...this.#turns.values()].map(({ againInMs }) => againInMs));
+    await Promise.all([
+      host.clock.sleep(ms, this.#factsChanged.signal),
+      host.clock.sleep(leastIntervalMs, stopping),
+    ]);
+  }
+
+  async #repeat(work: () => Promise<void>, pause: () => Promise<void>): Promise<void> {
+    const { stopping, logger } = this.#options;
     while (!stopping.aborted) {
       await work().catch((err: unknown) => logger.warn({ err }, 'tasks could not be checked'));
-      await host.clock.sleep(intervalMs, stopping);
+      if (!stopping.aborted) await pause();
     }
   }
 
   async #markTurns(): Promise<void> {
     const { host, facts } = this.#options;
-    for (const task of this.#inForce()) {
-      if (task.scheduledOn === 'one') await markChosen(task, isChosen(task, facts()));
+    if (this.#factsChanged.signal.aborted) this.#factsChanged = new AbortController();
+    const tasks = this.#inForce();
+    this.#turns = new Map(
+      tasks
+        .filter(({ scheduledOn }) => scheduledOn === 'one')
+        .map((task) => [taskKey(task), this.#turns.get(taskKey(task)) ?? new TaskTurn(task, host.clock)]),
+    );
+    for (const task of tasks) {
+      const turn = this.#turns.get(taskKey(task));
+      if (turn !== undefined) await markChosen(task, turn.look(facts()));
       if (task.scheduledOn) await this.#files.pause(task, isStopped(task.service, host.state.current));
     }
   }

@@ -6,17 +6,9 @@ import { type TaskName, taskKey, taskRuntimeDirectory } from '../model/task-name
 import { templateMember } from '../template/context.js';
 
 /**
- * Whether this node runs a task that is scheduled on one node. Nodes that see the same members agree, and each task
- * ranks them differently. A node that hasn't found the others again after its start leaves it to them.
+ * The name of the member that should run a task that is scheduled on one node. That takes its agent. Nodes that see the
+ * same members agree, and each task ranks them differently.
  */
-export function isChosen(
-  task: TaskName,
-  { members, node, isRejoining }: Pick<TemplateFacts, 'members' | 'node' | 'isRejoining'>,
-): boolean {
-  return isRejoining !== true && taskNode(task, members) === node.name;
-}
-
-/** The name of the member that should run such a task. That takes its agent. */
 export function taskNode(task: TaskName, members: TemplateFacts['members']): string | undefined {
   const online = members.filter(({ isOffline }) => !isOffline);
   const ranks = servingMembers(online.map(templateMember), task.service).map(
@@ -29,6 +21,7 @@ export function taskNode(task: TaskName, members: TemplateFacts['members']): str
 export async function markChosen(task: TaskName, isIt: boolean): Promise<void> {
   const path = `${taskRuntimeDirectory}/${taskKey(task)}.chosen`;
   if (!isIt) return rm(path, { force: true });
+  const mark = `${Math.floor(uptime())}\n`;
   await mkdir(taskRuntimeDirectory, { recursive: true, mode: 0o700 });
-  await writeFileAtomic(path, `${Math.floor(uptime())}\n`);
+  await writeFileAtomic(path, mark);
 }
