@@ -33,7 +33,7 @@ const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
   'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy|locations-(database|minority)':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory':
+  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory|locations-nat':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),

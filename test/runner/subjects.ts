@@ -286,6 +286,17 @@ export const subjects: readonly Subject[] = [
   subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
   subject(
     [
+      blueprints('redis openldap files/ keepalived/ app/ haproxy/ nginx shared/host/'),
+      agent('converge/ports/ membership/address-watch.'),
+    ],
+    [lab('locations/locations-nat.')],
+  ),
+  subject(
+    [blueprints('haproxy/ nginx shared/web/'), agent('converge/rehearsal/ membership/own-address.')],
+    [lab('locations/locations-ipv6.')],
+  ),
+  subject(
+    [
       blueprints(
         'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/',
       ),

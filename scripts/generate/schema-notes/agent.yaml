@@ -16,7 +16,7 @@ cluster.tokenFile:
   description: File that contains the join token, as an alternative to `token`.
   examples: [/etc/shoal/join-token]
 gossip: The gossip protocol, by which nodes find each other and detect failures.
-gossip.listen: Address and port on which the agent listens for gossip, over both UDP and TCP.
+gossip.listen: Address and port on which the agent listens for gossip, over both UDP and TCP. On a host that only has IPv6 or announces an IPv6 address, 0.0.0.0 includes IPv6.
 gossip.advertise:
   description: "Address at which other nodes reach this one. Default: the `listen` address. If that is 0.0.0.0, the local address from which the agent connects to the controller."
   examples: ["10.0.0.5:9896"]

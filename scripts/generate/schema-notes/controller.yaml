@@ -22,12 +22,12 @@ http.keyFile:
   description: File with the private key for `certificateFile`, as PEM without a passphrase.
   examples: [/etc/shoal/console.key]
 grpc: The gRPC server, to which agents, the `shoal` command and API clients connect. It always uses TLS. Clients authenticate with a certificate or a token.
-grpc.listen: Address and port of the gRPC server.
+grpc.listen: Address and port of the gRPC server. On a host that only has IPv6, 0.0.0.0 includes IPv6.
 grpc.advertise:
   description: Host names or addresses at which others reach this controller. Agents receive them ahead of the host's own addresses. The `shoal` command on other hosts uses the first one.
   examples: [["controller.example.com:9898"]]
 gossip: The gossip protocol, by which nodes find each other and detect failures.
-gossip.listen: Address and port on which the controller listens for gossip, over both UDP and TCP.
+gossip.listen: Address and port on which the controller listens for gossip, over both UDP and TCP. On a host that only has IPv6, 0.0.0.0 includes IPv6.
 gossip.advertise:
   description: "Address to which nodes send gossip for the controller. Default: the `listen` address. If that is 0.0.0.0, the host's address in the nodes' network."
   examples: ["10.0.0.1:9896"]

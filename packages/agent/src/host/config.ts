@@ -15,6 +15,7 @@ import {
   proxySchema,
   readConfig,
   ShoalError,
+  withIPv6,
 } from '@shoal/common';
 
 /**
@@ -203,6 +204,7 @@ function complete({ cluster, ...read }: ConfigFile): AgentConfig {
   return {
     ...read,
     ...(cluster === undefined ? {} : { cluster: clusterOf(cluster) }),
+    gossip: { ...read.gossip, listen: withIPv6(read.gossip.listen) },
     health: { listen: read.health.listen, drainWaitMs: parseDuration(read.health.drainWait) },
     spool: { maxBytes },
     logFiles: { maxBytes: fileBytes },

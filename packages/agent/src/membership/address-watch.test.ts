@@ -108,6 +108,21 @@ t.test('the new address of a configured name is announced', async (t) => {
   t.equal(host.announced, '10.0.0.6:9896');
 });
 
+t.test('an IPv6 address gives way to an IPv4 one only shortly after the start', async (t) => {
+  for (const [checks, expected] of [
+    [3, '10.0.0.5:9896'],
+    [100, '[2001:db8::5]:9896'],
+  ] as const) {
+    const host = world(anywhere, '127.0.0.1:9896');
+    [host.addresses, host.routed] = [['127.0.0.1', '2001:db8::5'], '2001:db8::5'];
+    for (let done = 0; done < checks; done++) await host.watch.check();
+    t.equal(host.announced, '[2001:db8::5]:9896');
+    [host.addresses, host.routed] = [[...host.addresses, '10.0.0.5'], '10.0.0.5'];
+    await host.watch.check();
+    t.equal(host.announced, expected);
+  }
+});
+
 t.test('behind NAT, the private address is the one that leads to the router', async (t) => {
   const host = world({ ...anywhere, advertise: '203.0.113.7:9896' }, '203.0.113.7:9896');
   await host.watch.prepare();

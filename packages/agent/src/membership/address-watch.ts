@@ -31,6 +31,9 @@ export interface AddressWatchOptions {
   readonly intervalMs?: number;
 }
 
+/** For how many checks an IPv6 address remains a guess. */
+const ipv4Checks = 60;
+
 const hostNetwork: HostNetwork = {
   addresses: hostAddresses,
   routed: routedAddress,
@@ -52,6 +55,7 @@ export class AddressWatch {
   #had = false;
   /** The address is a guess until there is a route to the controller. */
   #isGuess: boolean;
+  #ipv6Checks = 0;
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
 
@@ -102,11 +106,17 @@ export class AddressWatch {
     if (has ? !this.#isGuess : !this.#had) return;
     const present = await this.#present();
     if (this.#stopped) return;
-    if (present !== undefined) this.#isGuess = false;
+    if (present !== undefined && !this.#mayGetIPv4(present)) this.#isGuess = false;
     if (present !== undefined && present !== host) {
       this.#options.logger.warn({ before: host, now: present }, "this host's address has changed");
       this.#options.changed(formatAddress({ host: present, port }));
     } else if (!has) this.#report(host);
+  }
+
+  /** At boot, IPv6 can be ready before IPv4, which comes first if the controller's name has both. */
+  #mayGetIPv4(present: string): boolean {
+    this.#ipv6Checks += 1;
+    return isIP(present) === 6 && this.#ipv6Checks < ipv4Checks;
   }
 
   /** A change restarts services, so the address stays while the host has it, or has no route. */

@@ -10,6 +10,7 @@ import {
   memberView,
   parseAddress,
   ShoalError,
+  withIPv6,
 } from '@shoal/common';
 import { Gossip, GossipError, type GossipOptions, type GossipStats } from '@shoal/gossip';
 import { ClaimListener } from './claim-listener.js';
@@ -89,7 +90,8 @@ export class Membership {
     try {
       this.#gossip = await Gossip.start({
         name: this.#name,
-        bind: parseAddress(this.#options.listen),
+        // The host may have got its IPv6 address after the start, or reach the controller only by that.
+        bind: parseAddress(withIPv6(this.#options.listen, this.#advertise?.startsWith('[') ?? false)),
         ...(this.#advertise === undefined ? {} : { advertise: parseAddress(this.#advertise) }),
         tags,
         keys,

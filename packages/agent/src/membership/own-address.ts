@@ -1,5 +1,5 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { formatAddress, parseAddress, routedAddress } from '@shoal/common';
+import { formatAddress, ipv6OnlyAddress, parseAddress, routedAddress } from '@shoal/common';
 import type { AgentConfig } from '../host/config.js';
 import { confirmedAddress, type NodeIdentity } from '../trust/enroll/stored-identity.js';
 
@@ -40,7 +40,7 @@ export async function ownAddress(
   if (hints.advertise !== undefined) return hints.advertise;
   if (host !== '0.0.0.0' && host !== '::') return hints.listen;
   const routed = hints.controller === undefined ? undefined : await routedAddress(hints.controller);
-  return formatAddress({ host: routed ?? firstAddress() ?? '127.0.0.1', port });
+  return formatAddress({ host: routed ?? ipv6OnlyAddress() ?? firstAddress() ?? '127.0.0.1', port });
 }
 
 /** The chosen address, if the host has it and the gossip listens on it. */

@@ -1,5 +1,5 @@
 import type { StatusView } from '@shoal/common';
-import { type Cluster, createCluster } from '../../cluster/cluster.js';
+import { type Cluster, type ClusterOptions, createCluster } from '../../cluster/cluster.js';
 import type { Suite } from '../../machine/base.js';
 import type { Host } from '../../machine/host.js';
 import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/repository-layer.js';
@@ -70,6 +70,7 @@ export class DirectoryLab {
     nodes: readonly string[],
     bare: readonly string[] = [],
     newer: readonly string[] = [],
+    sites: NonNullable<ClusterOptions['sites']> = {},
   ): Promise<DirectoryLab> {
     const backups = sharedBackups();
     const made = await ensureDirectoryLayers(newer.length > 0 ? 'bookworm' : undefined);
@@ -78,7 +79,9 @@ export class DirectoryLab {
       all.map((name) => [name, bare.includes(name) ? made.bare : made.installed]),
     );
     for (const name of newer) layers[name] = (await ensureDirectoryLayers('trixie')).installed;
-    return new DirectoryLab(await createCluster({ nodes: all, layers, shared: { '/mnt/backups': backups } }));
+    return new DirectoryLab(
+      await createCluster({ nodes: all, layers, sites, shared: { '/mnt/backups': backups } }),
+    );
   }
 
   /** Applies one spec with these parts, and returns the command's output. */

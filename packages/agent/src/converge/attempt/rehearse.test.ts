@@ -38,6 +38,14 @@ t.test('a bad change is found and undone while load balancers avoid the service'
   t.equal(await fetchText(s.url), '200');
 });
 
+t.test('a new load balancer that refuses all connections fails', async (t) => {
+  const s = await scene(t, 18_631);
+  const deaf = { ...toy(s, 18_631, 200), ports: [{ name: 'http', port: '18631', address: '127.41.0.2' }] };
+  const { failure } = await change(s, 1, [{ ...deaf, kind: 'load-balancer' }], gate(false));
+  t.match(failure, { step: 'rehearsal', message: 'refuses all connections at http://127.41.0.2:18631' });
+  t.equal((await change(s, 2, [deaf], gate(false))).runningRevision, 2, 'another kind is only not verified');
+});
+
 t.test('the report names the evidence, and the steps that can not be undone', async (t) => {
   const s = await scene(t, 18_612);
   await change(s, 1, [toy(s, 18_612, 200)]);

@@ -1,4 +1,12 @@
-import { acceptable, type CodedText, coded, gateRules, isIdle, type Rehearsal } from '@shoal/common';
+import {
+  acceptable,
+  type CodedText,
+  coded,
+  gateRules,
+  isIdle,
+  kindOfService,
+  type Rehearsal,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { throwIfStopped } from '../context/signals.js';
 import type { RenderedService } from '../model/rendered.js';
@@ -14,6 +22,7 @@ import {
   nameOf,
   type RehearsalResult,
   type Rehearsed,
+  refusedByBalancer,
 } from '../rehearsal/compare.js';
 import { originsOf, type Stage, stagesOf } from '../rehearsal/origins.js';
 import { PageLoader } from '../rehearsal/page-loader.js';
@@ -97,9 +106,14 @@ export async function rehearse(
     return origin === undefined ? [] : { ...request, question: { ...request.question, origin } };
   });
   const isDrained = atCopy !== undefined || attempt.drains.has(name) || attempt.drains.phases.isHeld(name);
-  const result = judgeRehearsal(await compare(requests, name, isDrained, attempt), rules);
+  const compared = await compare(requests, name, isDrained, attempt);
+  const result = judgeRehearsal(compared, rules);
+  const isBalancer = journal.begin.manifest.services.some(
+    (one) => one.name === name && kindOfService(one) === 'load-balancer',
+  );
   const problem =
     result.problem ??
+    (isBalancer ? refusedByBalancer(compared) : undefined) ??
     (isChecked ? await checkBackends(service, old.backends, attempt) : undefined) ??
     (rules.changedAnswers === 'stop' ? closed : undefined);
   if (problem !== undefined) throw new StepFailed(name, step, new StepError(problem));

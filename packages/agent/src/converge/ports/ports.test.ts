@@ -88,10 +88,8 @@ t.test('a floating address is not refused, nor is a service that listens already
   t.equal(await refusals({ ...floating, steps: [sysctl, ...floating.steps] }), 0);
 
   await one.converge(manifestOf(1, toy(directory, 18536)));
-  t.equal(await refusals(floating), 1, 'it listens at another address');
-  await otherProgram(t, 18538, { host: '0.0.0.0' });
-  const stated = toy(directory, 18538, { address: '203.0.113.7' });
-  t.match((await one.converger.check(manifestOf(2, stated))).at(-1), { problem: /is in use by node/ });
+  t.equal(await refusals(floating), 0, 'it listens on all addresses');
+  t.equal(await refusals(toy(directory, 18538, { address: '203.0.113.7' })), 1, 'but not at a new port');
 });
 
 t.test('what leaves room for the service is no conflict', async (t) => {

@@ -112,6 +112,13 @@ export function judgeRehearsal(compared: readonly Compared[], rules: GateRules):
   return { found: `saw only redirects (${seen})${cause}`, ...warning };
 }
 
+/** A load balancer answers even without backends, so nobody can use one that refuses each connection. */
+export function refusedByBalancer(all: readonly Compared[]): CodedText | undefined {
+  if (all.length === 0 || all.some(({ after }) => after.error !== 'ECONNREFUSED')) return undefined;
+  const origins = listed([...new Set(all.map(({ question }) => question.origin))], 3);
+  return coded('balancer-refuses', { origins });
+}
+
 const untrustedWords = `the service seems to ignore X-Forwarded-Proto from ${rehearsalAddress}`;
 
 function ignoresHeaders({ question, after }: Compared): boolean {

@@ -12,6 +12,8 @@ export const failureTexts = {
   'copy-failed': 'the second copy, which must listen on port {port}, failed: {cause}',
   'proxy-not-ready': '{detail}',
   'rehearsal-worse': '{detail}',
+  'balancer-refuses':
+    'the load balancer refuses all connections at {origins}. Let it listen on that address; for IPv6, set ipv6: true',
   'backends-lost': '{detail}',
   'port-closed': '{origin} no longer answers, and the service had {requests} requests in the last minute',
   'requests-failed': '{detail}',

@@ -12,6 +12,7 @@ import {
   type SettingValues,
   ShoalError,
   sizeSchema,
+  withIPv6,
 } from '@shoal/common';
 import { type HttpSettings, publicHttpProperties, readHttpSettings } from './http-settings.js';
 import { checkEtcdSettings, type StoreSettings, storeSchema } from './store-settings.js';
@@ -244,6 +245,8 @@ function read(file: BaseFile): BaseConfig {
   return {
     ...rest,
     http: readHttpSettings(file.http),
+    grpc: { ...file.grpc, listen: withIPv6(file.grpc.listen) },
+    gossip: { ...file.gossip, listen: withIPv6(file.gossip.listen) },
     retention: {
       logs: retentionOf('retention.logs', kept.logs),
       stats: retentionOf('retention.stats', kept.stats),
