@@ -20,6 +20,15 @@ t.test('values stay text in any kind of empty file', async (t) => {
   }
 });
 
+t.test('behind NAT, the public address is announced, unless another one is set', async (t) => {
+  const announced = (text: string, isControllerHost = false) =>
+    parse(new AgentConfig(text).with({ ...settings, isControllerHost, publicAddress: '203.0.113.7' })).gossip
+      .advertise;
+  t.equal(announced(''), '203.0.113.7:9896');
+  t.equal(announced('', true), '203.0.113.7:9895');
+  t.equal(announced('gossip: { advertise: "web.example:19896" }'), 'web.example:19896');
+});
+
 t.test('other settings and comments are kept', async (t) => {
   const config = new AgentConfig('# ours\ndataDir: /srv/a\ncluster: { controller: old, tokenFile: /old }\n');
   t.match(config, { dataDir: '/srv/a', hasCluster: true });

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ProxySettings, ShoalError } from '@shoal/common';
+import { formatAddress, type ProxySettings, parseAddress, ShoalError } from '@shoal/common';
 import { type Document, isMap, parseDocument } from 'yaml';
 
 /** The file that the agent's unit reads. */
@@ -16,6 +16,8 @@ export interface JoinSettings {
   /** Undefined: it has an identity already. */
   readonly token: string | undefined;
   readonly isControllerHost: boolean;
+  /** Behind NAT: the IP address to announce. */
+  readonly publicAddress?: string | undefined;
 }
 
 /** A host's agent.yaml. Changes keep the operator's other settings and comments. */
@@ -54,7 +56,7 @@ export class AgentConfig {
   }
 
   /** The file's text with these settings. */
-  with({ name, site, controller, token, isControllerHost }: JoinSettings): string {
+  with({ name, site, controller, token, isControllerHost, publicAddress }: JoinSettings): string {
     const document = this.#document.clone();
     const set = (section: string, key: string, value: string): void => {
       if (!isMap(document.get(section))) document.set(section, document.createNode({}));
@@ -67,6 +69,10 @@ export class AgentConfig {
     if (token !== undefined) set('cluster', 'token', token);
     if (isControllerHost && !document.hasIn(['gossip', 'listen']))
       set('gossip', 'listen', gossipBesideController);
+    if (publicAddress !== undefined && !document.hasIn(['gossip', 'advertise'])) {
+      const { port } = parseAddress(String(document.getIn(['gossip', 'listen']) ?? publicAddress), 9896);
+      set('gossip', 'advertise', formatAddress({ host: publicAddress, port }));
+    }
     return document.toString({ lineWidth: 0 });
   }
 }

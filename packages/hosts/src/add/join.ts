@@ -79,7 +79,7 @@ export class Join {
 
   async #configure(config: AgentConfig, words: readonly string[]): Promise<void> {
     const job = this.#job;
-    const { name, site, controller } = this.#check;
+    const { name, site, controller, address, behindNat } = this.#check;
     const { clusterId } = await job.ask(() => this.#cluster.call('status.get', {}));
     const readIdentities = () => job.run(identitiesScript, { args: [config.dataDir] });
     const identities = await readIdentities();
@@ -107,6 +107,7 @@ export class Join {
       controller,
       token,
       isControllerHost: words.includes('controller'),
+      publicAddress: (behindNat && address) || undefined,
     });
     await job.run(writeConfigScript, { args: [text] });
     // The agent would otherwise return with the identity of a node that was removed.

@@ -38,6 +38,18 @@ t.test('each fault of a host gives one finding', async (t) => {
   }
 });
 
+t.test('a cluster with public addresses reaches a host behind NAT where SSH does', async (t) => {
+  // The world takes a host's number from the last two bytes of its address.
+  const targets = [{ name: 'h1', host: '198.51.0.1' }];
+  const probed = new Set<string>();
+  const world = worldWith({ probed });
+  t.match(await world.check(1, { targets }), [{ ready: true, address: '198.51.0.1', behindNat: true }]);
+  t.same([...probed], ['198.51.0.1']);
+  const partners = [{ name: 'controller', site: null, address: '10.0.0.9:9896', ping: 'AA==' }];
+  const [neighbor] = await worldWith({ requirements: { partners } }).check(1, { targets });
+  t.same([neighbor?.address, neighbor?.behindNat], ['10.0.0.1', undefined], 'a private one does not');
+});
+
 t.test('only the node itself can have its name, also after an interrupted enrollment', async (t) => {
   const check = (h1: string, address: string) =>
     worldWith({

@@ -1,8 +1,10 @@
+import { isIPv4 } from 'node:net';
 import {
   formatAddress,
   type HostCheckTopic,
   type HostCheckView,
   type HostRequirementsView,
+  isPublicAddress,
   parseAddress,
   ShoalError,
 } from '@shoal/common';
@@ -34,6 +36,18 @@ function mayTakePart(host: ExaminedHost, { hosts, clusterId }: HostRequirementsV
   );
 }
 
+/** A cluster with public addresses can't reach a host's private one. Then the one that SSH uses is tried. */
+function publicAddressOf(
+  { address, facts }: ExaminedHost,
+  { host }: Target,
+  { partners }: HostRequirementsView,
+): string | undefined {
+  const isTranslated =
+    address !== undefined && !isPublicAddress(address) && isIPv4(host) && !facts.addresses.includes(host);
+  const others = partners.map((partner) => parseAddress(partner.address).host);
+  return isTranslated && [host, ...others].every(isPublicAddress) ? host : undefined;
+}
+
 async function measureGroup(
   targets: readonly Target[],
   requirements: HostRequirementsView,
@@ -46,7 +60,8 @@ async function measureGroup(
   const visit = async (target: Target) => {
     const remote = await connect(target, signal);
     remotes.set(target, remote);
-    return examine(remote, controllers, clock, signal);
+    const host = await examine(remote, controllers, clock, signal);
+    return { ...host, publicAddress: publicAddressOf(host, target, requirements) };
   };
   try {
     const visited = await Promise.all(

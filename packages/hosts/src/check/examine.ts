@@ -26,6 +26,8 @@ export interface ExaminedHost {
   readonly unresolved: readonly string[];
   /** Its address in the network that leads to the controller. The agent chooses the same one. */
   readonly address: string | undefined;
+  /** Behind NAT: the address at which the cluster reaches it instead. */
+  readonly publicAddress?: string | undefined;
 }
 
 /** The controller's time now, as the range that the delay of its answer leaves; ms since the epoch. */

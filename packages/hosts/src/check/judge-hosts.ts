@@ -54,7 +54,8 @@ function judgeHost(
     member,
     system: facts.system,
     controller: host.controllers.find(({ reached }) => reached)?.reached ?? null,
-    address: host.address ?? null,
+    address: host.publicAddress ?? host.address ?? null,
+    ...(host.publicAddress !== undefined && { behindNat: true }),
     adoptable: isManaged ? [] : adoptablePrograms(facts),
     findings: [
       about('ssh').ok("The login works, with root's rights"),
@@ -92,7 +93,9 @@ export function judgeHosts(
   }
   const members = [
     ...requirements.partners.map(({ address }) => parseAddress(address, 0).host),
-    ...measured.flatMap(({ host }) => (ShoalError.is(host) ? [] : (host.address ?? []))).slice(0, 20),
+    ...measured
+      .flatMap(({ host }) => (ShoalError.is(host) ? [] : (host.publicAddress ?? host.address ?? [])))
+      .slice(0, 20),
   ];
   const context = {
     members,

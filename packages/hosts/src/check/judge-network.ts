@@ -1,4 +1,4 @@
-import { type HostFinding, listed, probePort } from '@shoal/common';
+import { type HostFinding, isPublicAddress, listed, probePort } from '@shoal/common';
 import type { ExaminedHost } from './examine.js';
 import { about } from './finding.js';
 import type { Path } from './measure-paths.js';
@@ -46,6 +46,10 @@ export function judgePaths(host: ExaminedHost, protocol: Protocol, pathsOf: Path
     return measured.length > 0 && measured.every((other) => isBlocked(other, protocol));
   };
   const label = protocol.toUpperCase();
+  const mayBeTranslated = host.publicAddress === undefined && !isPublicAddress(host.address ?? '');
+  const natAdvice = mayBeTranslated
+    ? '. If it is behind NAT, name it by its public IP address; or add it with --ignore tcp,udp and set gossip.advertise'
+    : '';
   if (pathsOf(host.name).length === 0) return [];
   return (['to', 'from'] as const).flatMap((far) => {
     const paths = pathsOf(host.name).filter((path) => path[far] !== host.name && !failsWithAll(path, far));
@@ -59,7 +63,7 @@ export function judgePaths(host: ExaminedHost, protocol: Protocol, pathsOf: Path
       const ports = [...new Set(blocked.map(({ port }) => `${port}/${protocol}`))].join(', ');
       const remedy =
         far === 'from'
-          ? `Open port ${probePort}, TCP and UDP, in the firewalls of the network and of this host`
+          ? `Open port ${probePort}, TCP and UDP, in the firewalls of the network and of this host${natAdvice}`
           : `Allow ${ports} and its answers in the firewalls of both hosts and of the network`;
       return problem(`${label} ${far} ${namesOf(blocked, far)} gets no answer`, remedy);
     }

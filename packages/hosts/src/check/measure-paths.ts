@@ -76,10 +76,10 @@ function pairUp(hosts: readonly Participant[]): (host: Participant) => CheckPart
   return (host) =>
     hosts
       .filter((other) => chosen.get(host)?.includes(other) || chosen.get(other)?.includes(host))
-      .map(({ name, site, address }) => ({
+      .map(({ name, site, address, publicAddress }) => ({
         name,
         site,
-        address: formatAddress({ host: address, port: probePort }),
+        address: formatAddress({ host: publicAddress ?? address, port: probePort }),
         ping,
       }));
 }
@@ -136,7 +136,7 @@ export async function measurePaths(
     const inCluster = (host: Participant) => clusterPartners(host, requirements, hosts.indexOf(host));
     const inGroup = pairUp(free.filter((_, index) => listeners[index] !== undefined));
     const inward = free.flatMap((host) => inCluster(host).map(({ name: from }) => ({ from, host })));
-    const probes = inward.map(({ from, host }) => ({ from, to: host.address }));
+    const probes = inward.map(({ from, host }) => ({ from, to: host.publicAddress ?? host.address }));
     const [answer, outward] = await Promise.all([
       probes.length === 0 ? undefined : cluster.probe({ probes }),
       Promise.all(hosts.map((host) => pathsFrom(host, [...inCluster(host), ...inGroup(host)], signal))),

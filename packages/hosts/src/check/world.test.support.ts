@@ -24,6 +24,8 @@ export class World {
   /** Answers to the questions `first` and `name`. */
   answers: Record<string, string> = { first: '0', name: '192.0.2.1' };
   path: (from: string, to: string, protocol: string) => ProbeOutcome = () => 'answered';
+  /** The addresses that the cluster has probed. */
+  probed: Set<string> = new Set();
   connections = 0;
   listeners = 0;
 
@@ -39,6 +41,7 @@ export class World {
         requirements: async ({ hosts }) => this.#requirements(hosts),
         probe: async ({ probes }) => ({
           results: probes.map(({ from, to }) => {
+            this.probed.add(to);
             const name = `h${Buffer.from(to.split('.').map(Number)).readUInt16BE(2)}`;
             return { tcp: this.path(from, name, 'tcp'), udp: this.path(from, name, 'udp') };
           }),

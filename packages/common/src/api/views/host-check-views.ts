@@ -49,6 +49,8 @@ export interface HostCheckView {
   readonly controller: string | null;
   /** The IP address that it will announce; null: unknown. */
   readonly address: string | null;
+  /** The host doesn't have `address` itself, so its agent needs `gossip.advertise`. Default false. */
+  readonly behindNat?: boolean;
   /** Programs that run there and can be adopted: `nginx`, `haproxy`, `krakend`. */
   readonly adoptable: readonly string[];
   /** A topic without findings wasn't checked. */
