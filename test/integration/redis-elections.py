@@ -113,6 +113,7 @@ class Host:
             **dict.fromkeys(["CALLS", "PORT", "SENTINEL", "SERVICE", "password_rules"]),
             NODE=name,
             ADDRESS=name,
+            LISTEN_ADDRESS=name,
             USER="shoal",
             HOME=home,
             DATA=home / "data",
