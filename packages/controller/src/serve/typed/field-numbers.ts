@@ -240,7 +240,7 @@ export const fieldNumbers: FieldNumbers = {
   'GossipKeysUseRequest': 'ignore fingerprint',
   'GossipKeysView': 'encrypted members keys rotation',
   'Hash': 'hash revision',
-  'HostCheck': 'name site ready member system controller address adoptable findings',
+  'HostCheck': 'name site ready member system controller address adoptable findings behind_nat',
   'HostFinding': 'topic status text remedy',
   'HostFinding.Status': 'ok skipped warning problem',
   'HostFinding.Topic': 'ssh system packages disk clock ports names tcp udp identity license',

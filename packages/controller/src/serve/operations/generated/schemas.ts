@@ -5666,6 +5666,11 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'The IP address that it will announce; null: unknown.',
       },
+      behindNat: {
+        type: 'boolean',
+        description:
+          "The host doesn't have `address` itself, so its agent needs `gossip.advertise`. Default false.",
+      },
       adoptable: {
         type: 'array',
         items: { type: 'string' },
