@@ -194,18 +194,18 @@ variables:
     shoal.releases {{ name }}_ 127.0.0.1 1 {{ service.releases.asks[name] | default: 0 | plus: 1 }}
     {% endfor -%}
     {% for target in params.compiled.targets -%}
-    {% assign serving = members | serving: target.service, target.port -%}
-    {% for member in serving -%}
-    {{ target.pool }} s {{ member.host }} {{ member.port | default: target.port }} 1
-    {% endfor -%}
+    #include fragments/tiers.liquid service="target.service" port="target.port" sticky="params.sticky" primaryOnly="false"
+    {%- for tier in tiers %}{% for member in tierMembers[forloop.index0] -%}
+    {{ target.pool }} {{ tier }}s {{ member.host }} {{ member.port | default: target.port }} 1
+    {% endfor %}{% endfor -%}
     {% endfor -%}
     {% for group in params.compiled.pools -%}
     {% assign backend = params.backends[group.backend] -%}
     {% unless backend.service %}{% continue %}{% endunless -%}
-    {% assign serving = members | serving: backend.service, backend.port -%}
-    {% for member in serving -%}
-    {{ group.name }} {{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
-    {% endfor -%}
+    #include fragments/tiers.liquid service="backend.service" port="backend.port" sticky="backend.sticky" primaryOnly="backend.primaryOnly"
+    {%- for tier in tiers %}{% for member in tierMembers[forloop.index0] -%}
+    {{ group.name }} {{ tier }}{{ backend.service }}_{{ backend.port }}_ {{ member.host }} {{ member.port | default: backend.port }} {{ backend.weights[member.name] | default: 1 }}
+    {% endfor %}{% endfor -%}
     {% endfor -%}
   # Places for each pool of `backends`, by the nodes that run its service.
   groupPlaces: >-

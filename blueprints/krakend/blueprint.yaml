@@ -193,6 +193,12 @@ parameters:
     description: >-
       Services by the host names that backends have in configuration or hosts. The service still gets that name as Host
       header, and its certificate is verified for it
+  preferSite:
+    type: boolean
+    default: false
+    description: >-
+      For all services that service and hostServices name: call only the instances in the gateway's own location, while
+      at least half of them are healthy
   configuration:
     type: object
     default: {}

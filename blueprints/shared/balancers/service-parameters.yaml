@@ -46,6 +46,12 @@ paths:
   description: >-
     Path prefixes that go to other services, for requests that match no virtual host. The longest matching prefix
     wins
+preferSite:
+  type: boolean
+  default: false
+  description: >-
+    Send traffic only to the instances in the load balancer's own location, while at least half of them are healthy.
+    Instances elsewhere are backups. It applies to all backends that are services
 listenPort:
   type: integer
   basic: true

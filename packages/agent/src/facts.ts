@@ -19,6 +19,7 @@ export function templateFacts(
     },
     facts,
     members: membership.pool.nodes(),
+    lost: () => membership.pool.lost(),
     enrolled: membership.pool.nodeList.nodes,
     membersFrozen: lease.demands.pools === 'frozen',
     isRejoining: membership.pool.isRejoining,

@@ -247,6 +247,7 @@ export * from './model/spec-folder/spec-directory.js';
 export type { FolderEntry, SpecFiles } from './model/spec-folder/spec-files.js';
 export * from './model/template/condition.js';
 export * from './model/template/order-variables.js';
+export * from './model/template/prefer-site.js';
 export * from './model/template/render-template.js';
 export * from './model/template/service-tags.js';
 export * from './model/template/serving.js';

@@ -118,6 +118,11 @@ export class PoolKeeper {
     return poolNodes(this.#poolQuestion());
   }
 
+  /** The nodes whose agents are offline. `nodes` only has those of them whose services still answer. */
+  lost(): readonly MemberView[] {
+    return offlineNodes(this.#poolQuestion());
+  }
+
   /** Whether this node has started and hasn't found any of the members yet that it knew before. */
   get isRejoining(): boolean {
     return isRejoining(this.#poolQuestion());

@@ -44,6 +44,35 @@ services:
   await t.rejects(plan(), { message: /^cluster.yaml:4:.*needs systemd, but the agent on a has/ });
 });
 
+t.test('an agent that would ignore a setting for locations is too old for it', async (t) => {
+  const controller = await startController(options(fixture(t)));
+  t.teardown(() => controller.stop());
+  const { planner, nodes } = controller.parts;
+  const [agent] = (await agents(t, controller, ['a'], true)) as [FakeAgent];
+  agent.disconnect();
+  await until('the link to close', () => !nodes.view('a').connected);
+  await Object.assign(agent, { runsApplications: true, proxiesCalls: false }).connect();
+  const plan = (blueprint: string, params: object) => {
+    const own = { blueprint, nodes: ['a'], params: { service: 'web', ...params } };
+    const spec = JSON.stringify({
+      cluster: 'shoal',
+      services: { web: { blueprint: 'nginx', count: 0 }, own },
+    });
+    return planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, admin);
+  };
+  for (const blueprint of ['haproxy', 'nginx-lb']) {
+    await t.resolves(plan(blueprint, {}));
+    await t.rejects(plan(blueprint, { preferSite: true }), {
+      message: /too old for the parameter "preferSite"/,
+    });
+  }
+  const dns = { names: ['shop.test'], command: '/bin/hook' };
+  await t.resolves(plan('dns-failover', dns));
+  await t.rejects(plan('dns-failover', { ...dns, database: { address: 'web' } }), {
+    message: /too old for the database check/,
+  });
+});
+
 t.test('secrets that would not reach a node are refused by the plan', async (t) => {
   const controller = await startController(options(fixture(t)));
   t.teardown(() => controller.stop());

@@ -1,3 +1,4 @@
+import type { MemberView } from '@shoal/common';
 import type { EnrolledNodes } from '../../membership/enrolled.js';
 import type { PoolMember } from '../../membership/pool.js';
 import type { Grant } from '../../trust/lease/lease-states.js';
@@ -17,6 +18,8 @@ export interface TemplateFacts {
   readonly facts: Readonly<Record<string, string>>;
   /** Living members including this node, sorted by name; never empty. */
   readonly members: readonly PoolMember[];
+  /** Nodes that have failed, with their last tags. The gossip remembers them for a day. Default: none. */
+  readonly lost?: () => readonly MemberView[];
   /** Limits remembered pools and proxies. Absent: this node has no list. */
   readonly enrolled?: EnrolledNodes | undefined;
   /** This node has left the gossip, so the members' tags may be outdated. Default false. */

@@ -2,6 +2,8 @@
 import {
   backendId,
   formatAddress,
+  type Locality,
+  preferSite,
   servingMembers,
   sha256,
   type TemplateMember,
@@ -40,8 +42,15 @@ export interface PoolParams {
 const mostServersInPool = 256;
 const mostServers = 2048;
 
-/** By the name of the upstream. A pool is missing if only a reload can give it its present members. */
-export function poolVariants(params: PoolParams, members: Members): Record<string, PoolVariants> {
+/**
+ * By the name of the upstream. A pool is missing if only a reload can give it its present members. With `locality`, each
+ * upstream has its own backups.
+ */
+export function poolVariants(
+  params: PoolParams,
+  members: Members,
+  locality?: Locality,
+): Record<string, PoolVariants> {
   const backends = Object.entries(params.backends ?? {}).map(([name, backend]) => ({
     ...backend,
     pool: `${name}_pool`,
@@ -52,7 +61,7 @@ export function poolVariants(params: PoolParams, members: Members): Record<strin
   const limit = Math.min(mostServersInPool, mostServers / pools.length);
   return Object.fromEntries(
     pools.flatMap((one) => {
-      const variants = variantsOf(one, members, limit / serverCost(one));
+      const variants = variantsOf(one, members, limit / serverCost(one), locality);
       return variants ? [[one.pool, variants]] : [];
     }),
   );
@@ -73,13 +82,16 @@ function variantsOf(
   { service = '', port = 0 }: Pool,
   members: Members,
   limit: number,
+  locality: Locality | undefined,
 ): PoolVariants | undefined {
   const all = members.filter(({ services }) => Object.hasOwn(services, service));
   if (all.length === 0) return undefined;
   const subsets = largestSubsets(all, limit);
   const keys = [all, ...subsets].map(keyOf);
   const choice = choose(keys, servingMembers(withSurges(all, service, port), service));
-  return choice === undefined ? undefined : { id: sha256(keys.join(';')).slice(-12), all, subsets, choice };
+  if (choice === undefined) return undefined;
+  const marked = (pool: Members): Members => (locality ? preferSite(pool, service, locality) : pool);
+  return { id: sha256(keys.join(';')).slice(-12), all: marked(all), subsets: subsets.map(marked), choice };
 }
 
 const keyOf = (members: Members): string => members.map(backendId).join();

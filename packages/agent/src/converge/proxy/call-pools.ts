@@ -1,6 +1,7 @@
 import {
   callHoldSeconds,
   type MemberView,
+  preferSite,
   servingMembers,
   type TemplateMember,
   withSurges,
@@ -9,12 +10,13 @@ import { stillEnrolled } from '../../membership/enrolled.js';
 import type { TemplateFacts } from '../model/facts.js';
 import { awaitedInstance } from '../model/release-routing.js';
 import type { CallLink } from '../model/rendered.js';
-import { templateMember } from '../template/context.js';
+import { nodeLocality, templateMember } from '../template/context.js';
 
-type Instance = MemberView & Pick<TemplateMember, 'port'>;
+type Instance = MemberView & Pick<TemplateMember, 'port'> & { readonly isBackup?: boolean };
 
 /** The instances that calls to one port of a service go to. */
 export interface CallPool {
+  /** `isBackup` only applies to links with `preferSite`. */
   readonly instances: readonly Instance[];
   /** While its only instance restarts: until when calls wait, in seconds since the epoch. Otherwise 0. */
   readonly heldUntil: number;
@@ -29,19 +31,21 @@ export const poolKey = ({ service, port }: Pick<CallLink, 'service' | 'port'>): 
 /** The pools of these links, as a load balancer would have them. While no node runs a service, its `last` pool stays. */
 export function callPools(
   links: readonly CallLink[],
-  { members, enrolled }: Pick<TemplateFacts, 'members' | 'enrolled'>,
+  facts: Pick<TemplateFacts, 'node' | 'members' | 'lost' | 'enrolled'>,
   last: CallPools,
   nowMs: number,
 ): CallPools {
-  const all = members.map(templateMember);
+  const all = facts.members.map(templateMember);
+  const locality = links.some((link) => link.preferSite) ? nodeLocality(facts) : undefined;
   return Object.fromEntries(
     links.map((link) => {
       const { service, port } = link;
       const { instances: known = [], heldUntil = 0 } = last[poolKey(link)] ?? {};
       const serving = servingMembers(withSurges(all, service, port), service);
+      const marked = locality ? preferSite(serving, service, locality) : serving;
       const isHeld = awaitedInstance(all, service) !== undefined;
       const pool: CallPool = {
-        instances: (serving.length > 0 ? serving : stillEnrolled(known, enrolled)).map(instanceOf),
+        instances: (serving.length > 0 ? marked : stillEnrolled(known, facts.enrolled)).map(instanceOf),
         heldUntil: isHeld ? heldUntil || Math.floor(nowMs / 1000) + callHoldSeconds : 0,
       };
       return [poolKey(link), pool];
@@ -50,6 +54,7 @@ export function callPools(
 }
 
 /** Leaves out what changes without changing the pool. */
-export function instanceOf({ name, address, port }: Instance): Instance {
-  return { name, address, state: 'alive', incarnation: 0, since: 0, tags: {}, ...(port && { port }) };
+export function instanceOf({ name, address, port, isBackup }: Instance): Instance {
+  const own = { ...(port && { port }), ...(isBackup && { isBackup }) };
+  return { name, address, state: 'alive', incarnation: 0, since: 0, tags: {}, ...own };
 }

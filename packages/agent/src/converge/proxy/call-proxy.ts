@@ -63,9 +63,10 @@ export class CallProxy {
   follow(pools: CallPools): Promise<void> {
     const members = this.links.map((link) => {
       const { instances = [], heldUntil = 0 } = pools[poolKey(link)] ?? {};
-      const servers = instances.map(({ address, port = link.port }) => ({
+      const servers = instances.map(({ address, port = link.port, isBackup }) => ({
         ...parseAddress(address, 0),
         port,
+        isBackup: Boolean(link.preferSite && isBackup),
       }));
       return { pool: poolOf(link), heldUntil, servers };
     });

@@ -229,6 +229,7 @@ function serversOf(link: ConfiguredLink, kind: Kind, checked: string): string[] 
   });
   return [
     'use-server chosen if { var(txn.host) -m found }',
+    ...(link.preferSite ? [`use-server %[lua.preferred(${poolOf(link)})] if TRUE`] : []),
     ...(options.length === 0 ? [] : [`default-server ${options.join(' ')}`]),
     ...servers,
     // It keeps no idle connections, because a drain couldn't tell to which instance they lead.

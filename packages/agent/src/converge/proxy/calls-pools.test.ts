@@ -196,3 +196,50 @@ t.test('only what is safe is repeated, and every failure is answered and logged'
     t.equal(failed.length, 4);
   }
 });
+
+t.test(
+  'calls stay in their site, and spill over while too few instances serve there',
+  { skip },
+  async (t) => {
+    const [a, b, c, x] = await Promise.all([...'abcx'].map((name) => instance(t, named(name))));
+    if (!(a && b && c && x)) throw new Error('no instances');
+    const [here, drained] = [{ site: 'here' }, { site: 'here', drain: 'api' }];
+    const far = x.member({ site: 'there' });
+    const all = [a.member(here), b.member(here), c.member(here), far];
+    const caller = await Caller.start(t, all, { preferSite: true });
+    t.same(await caller.shares(12), { '200 a': 4, '200 b': 4, '200 c': 4 });
+    t.ok(
+      (await caller.proxies.usage('api', [caller.name], []))?.backends.has(x.host),
+      'a drain waits for it',
+    );
+    await caller.follow(a.member(drained), b.member(here), c.member(here), far);
+    t.same(await caller.shares(12), { '200 b': 6, '200 c': 6 });
+    await caller.follow(a.member(drained), b.member(drained), c.member(here), far);
+    t.same(Object.keys(await caller.shares(12)).sort(), ['200 c', '200 x']);
+    await caller.follow(...all);
+    t.same(await caller.shares(12), { '200 a': 4, '200 b': 4, '200 c': 4 });
+    t.equal(caller.reloads, 0);
+
+    await caller.stopAgent();
+    for (const local of [a, b, c]) local.end();
+    const answers = await Promise.all(Array.from({ length: 12 }, () => caller.call('/', { method: 'POST' })));
+    t.same([...new Set(answers)], ['200 x'], 'all of them fail at once, without the agent');
+    const back = named('back').listen(port, b.host);
+    t.teardown(() => back.close());
+    await until('the calls to return', async () => (await caller.shares(6))['200 back'] === 6);
+  },
+);
+
+t.test('TCP sessions prefer their site too, but not those of another link', { skip }, async (t) => {
+  const [a, x] = [await instance(t, named('a')), await instance(t, named('x'))];
+  const members = [a.member({ site: 'here' }), x.member({ site: 'there' })];
+  const caller = await Caller.start(t, members, { preferSite: true, protocol: 'tcp' });
+  const other = caller.link({ isPortSet: true });
+  await caller.proxies.add(caller.name, [other], []);
+  const reached = async (host: string) => {
+    const answers = await Promise.all(Array.from({ length: 8 }, () => caller.call('/', { host })));
+    return [...new Set(answers)].sort();
+  };
+  t.same(await reached(caller.address.host), ['200 a']);
+  t.same(await reached(other.host), ['200 a', '200 x']);
+});

@@ -179,7 +179,7 @@ export class Caller {
     const state = Object.defineProperty({}, 'current', { get: current });
     return new CallProxies({
       host: { run, clock: systemClock, state },
-      facts: () => ({ members: this.members, node: { name: 'self' }, facts: {} }),
+      facts: () => ({ members: this.members, node: { name: 'self', site: 'here' }, facts: {} }),
       file: join(this.#directory, 'calls.json'),
       directoryOf: (unit: string) => join(this.#directory, unit),
       clusterCa: () => '',

@@ -4,21 +4,24 @@ import { type Address, callHoldSeconds, formatAddress } from '@shoal/common';
 export interface LinkMembers {
   /** See `poolOf`. */
   readonly pool: string;
-  readonly servers: readonly Address[];
+  readonly servers: readonly (Address & { readonly isBackup: boolean })[];
   /** Calls wait until then, in seconds since the epoch. 0: they don't. */
   readonly heldUntil: number;
 }
 
 /** The file `members`, which the proxy reads while it runs. */
 export function callMembersFile(links: readonly LinkMembers[]): string {
+  const wordOf = (server: LinkMembers['servers'][number]): string =>
+    formatAddress(server) + (server.isBackup ? '/backup' : '');
   const lineOf = ({ pool, heldUntil, servers }: LinkMembers): string =>
-    `${[pool, heldUntil, ...servers.map(formatAddress)].join(' ')}\n`;
+    `${[pool, heldUntil, ...servers.map(wordOf)].join(' ')}\n`;
   return links.map(lineOf).join('');
 }
 
 /** The file `follow-members.lua`. Decision 0125 explains why it exists. */
 export const followMembers: string = String.raw`-- Written by Shoal. Changes are overwritten.
 -- A line of the file "members" has a pool, the time until which its calls are held, and its members as host:port.
+-- Those that only get calls which the others can't take end in "/backup".
 
 -- A place is the servers with the same name in the backends of a pool. The first of them is checked.
 local pools, text, read_at = {}, nil, 0
@@ -68,8 +71,17 @@ local function update(pool)
             place[1]:set_maint()
             for _, server in ipairs(place) do server:set_addr(host_and_port(member)) end
             place[1]:set_ready()
-            place.member, place.left_at, place.timeouts = member, nil, 0
+            place.member, place.left_at, place.timeouts, place.is_down = member, nil, 0, false
         end
+    end
+    -- "preferred" chooses the server for a first attempt. The weights lead the retries to the backups.
+    pool.preferred = {}
+    for number, place in ipairs(pool.places) do
+        local weight = pool.backups[place.member] and "256" or "1"
+        for _, server in ipairs(weight ~= (place.weight or "1") and place or {}) do server:set_weight(weight) end
+        place.weight = weight
+        local is_usable = place.member and not place.left_at and not place.is_down
+        if next(pool.backups) and is_usable and weight == "1" then table.insert(pool.preferred, "s" .. number) end
     end
 end
 
@@ -81,11 +93,14 @@ local function read_members()
     file:close()
     if found == text then return end
     text = found
-    for _, pool in pairs(pools) do pool.members, pool.held_until = {}, 0 end
+    for _, pool in pairs(pools) do pool.members, pool.backups, pool.held_until = {}, {}, 0 end
     for name, held_until, members in text:gmatch("(%S+) (%d+)([^\n]*)\n") do
-        local pool = pools[name] or { members = {} }
+        local pool = pools[name] or { members = {}, backups = {} }
         pool.held_until = tonumber(held_until)
-        for member in members:gmatch("%S+") do table.insert(pool.members, member) end
+        for member, mark in members:gmatch("([^%s/]+)(%S*)") do
+            table.insert(pool.members, member)
+            if mark ~= "" then pool.backups[member] = true end
+        end
     end
     for _, pool in pairs(pools) do update(pool) end
 end
@@ -101,6 +116,7 @@ end
 local function watch(place)
     local stats = place[1]:get_stats()
     local check = stats.check_status or ""
+    place.is_down = stats.status:find("^DOWN") ~= nil
     if check:find("OK") or (stats.last_chk or ""):find("refused") then place.timeouts = 0 end
     if check:find("L4TOUT") then place.timeouts = place.timeouts + 1 end
     if place.timeouts >= 4 then
@@ -117,7 +133,7 @@ core.register_init(function()
         for name, backend in pairs(core.backends) do
             name = name:match("^(.*)%." .. kind .. "$")
             for id, server in pairs(name and backend.servers or {}) do
-                pools[name] = pools[name] or { places = {}, members = {}, held_until = 0, turn = 0 }
+                pools[name] = pools[name] or { places = {}, members = {}, backups = {}, preferred = {}, held_until = 0, turn = 0 }
                 local places, number = pools[name].places, tonumber(id:match("%d+"))
                 if number then
                     places[number] = places[number] or { unlimited = {} }
@@ -135,15 +151,23 @@ core.register_task(function()
         core.msleep(1000)
         pcall(read_members)
         for _, pool in pairs(pools) do
-            pcall(update, pool)
             for _, place in ipairs(pool.places) do
                 if place.member then pcall(watch, place) end
             end
+            pcall(update, pool)
         end
     end
 end)
 
 core.register_action("read-members", { "http-req" }, read_members)
+
+-- Without a name, or if that server has just gone down, haproxy chooses by itself.
+core.register_fetches("preferred", function(_, name)
+    local pool = pools[name]
+    if #pool.preferred == 0 then return "" end
+    pool.turn = pool.turn % #pool.preferred + 1
+    return pool.preferred[pool.turn]
+end)
 
 -- If an attempt times out, haproxy closes a reused connection without an answer. So none is made at a lost host.
 local function reachable(pool)

@@ -1,7 +1,15 @@
 import { userInfo } from 'node:os';
-import type { ManifestService, MemberView, NodeSelector, PoolMemory, TemplateMember } from '@shoal/common';
+import type {
+  Locality,
+  ManifestService,
+  MemberView,
+  NodeSelector,
+  PoolMemory,
+  TemplateMember,
+} from '@shoal/common';
 import {
   drainingOfTags,
+  localityOf,
   parseAddress,
   poolMemory,
   servicesOfTags,
@@ -35,11 +43,13 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
     readonly nodes: number;
     readonly peers: readonly string[];
     readonly healthAddress: string;
+    readonly proxyStatus?: Readonly<Record<string, string>>;
     readonly releases?: { readonly address: string; readonly asks: AskLevels } | undefined;
     readonly poolVariants?: Readonly<Record<string, PoolVariants>>;
   };
   readonly [poolMemory]: PoolMemory;
   /** Hidden from templates. */
+  readonly [localityOf]?: () => Locality;
   readonly [digestOf]: DigestOf;
   readonly [outerWaitOf]: () => number | undefined;
   readonly [usedAsks]: AskLevels;
@@ -66,6 +76,8 @@ export function templateContext(
     readonly pools: PoolMemory;
     readonly sizeOf: SizeOf;
     readonly proxiesOn: ProxiesOn;
+    /** Where the proxies to primaries show their status, by their addresses. Default: none. */
+    readonly proxyStatus?: Readonly<Record<string, string>>;
   },
 ): TemplateContext {
   const members = facts.members.map(templateMember);
@@ -76,6 +88,11 @@ export function templateContext(
   const used: Record<string, number> = {};
   const params = withCompiled(service.adapter, service.params);
   let variants: Record<string, PoolVariants> | undefined;
+  let locality: Locality | undefined;
+  const ownLocality = (): Locality => {
+    locality ??= nodeLocality(facts);
+    return locality;
+  };
   return {
     params,
     node: { ...facts.node, listenAddress: facts.node.listenAddress ?? facts.node.address },
@@ -90,6 +107,7 @@ export function templateContext(
       directory: options.directory,
       nodes: options.sizeOf(name, members),
       peers: service.peers ?? [],
+      proxyStatus: options.proxyStatus ?? {},
       // A service that uses the address passes the agent's answers on to load balancers outside the cluster.
       get healthAddress(): string {
         isChecked ||= address !== '';
@@ -100,13 +118,14 @@ export function templateContext(
         return address === '' ? undefined : { address, asks };
       },
       get poolVariants() {
-        variants ??= poolVariants(params, members);
+        variants ??= poolVariants(params, members, params['preferSite'] ? ownLocality() : undefined);
         return variants;
       },
     },
     nodeBinary: process.execPath,
     agentUser: userName(),
     [poolMemory]: options.pools,
+    [localityOf]: ownLocality,
     [usedAsks]: used,
     [outerWaitOf]: () => (isChecked ? drainWaitMs : undefined),
     [digestOf]: service.secrets === undefined ? sha256 : (options.keyedDigest ?? sha256),
@@ -138,6 +157,15 @@ export function templateMember(member: MemberView): TemplateMember {
     services: withoutVotes(servicesOfTags(tags), tags),
     draining: drainingOfTags(tags),
   };
+}
+
+/** What `preferSite` needs on this node. */
+export function nodeLocality({
+  node,
+  members,
+  lost,
+}: Pick<TemplateFacts, 'node' | 'members' | 'lost'>): Locality {
+  return { site: node.site, nodes: [...members, ...(lost?.() ?? [])].map(templateMember) };
 }
 
 /** A user id may have no name in the user database. */

@@ -30,6 +30,7 @@ export interface TestHost {
   readonly supply: TestSupply;
   /** What the templates see; tests change it. */
   members: MemberView[];
+  lost?: readonly MemberView[];
   membersFrozen: boolean;
   lease: TemplateFacts['lease'];
   health?: TemplateFacts['health'];
@@ -76,7 +77,8 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
     if (members.length > 1) accompanied.add(dataDir);
     const isRejoining = wasAccompanied && members.length < 2 && performance.now() - startedAt < rejoinMs;
     const node = { name: 'one', site: 'here', address };
-    return { node, facts: {}, members, membersFrozen, isRejoining, lease, ...(health && { health }) };
+    const lost = () => host.lost ?? [];
+    return { node, facts: {}, members, lost, membersFrozen, isRejoining, lease, ...(health && { health }) };
   };
   const converger = createRecordedConverger(t.name, {
     supervisor: 'process',

@@ -85,6 +85,8 @@ export interface CallOptions {
   readonly tls?: { readonly serverName: string; readonly ca?: string };
   /** Replaces the Host header. Default: `tls.serverName`, or what the caller sent. */
   readonly hostHeader?: string;
+  /** Calls stay in the caller's site while enough instances serve there. Default false. */
+  readonly preferSite?: boolean;
 }
 
 /** A service that another one calls through its local proxy. It names no nodes, so scaling changes no caller. */

@@ -134,6 +134,19 @@ t.test("KrakenD's own hosts become calls that keep their Host header and verifie
   t.equal(first?.joins?.length, 3);
 });
 
+t.test("KrakenD's preferSite applies to each way of naming a service", async (t) => {
+  const { first } = await checked({
+    gateway: gateway({
+      preferSite: true,
+      service: 'api',
+      endpoints: [{ path: '/', backends: [{ urlPattern: '/', hosts: ['users'] }] }],
+      hostServices: { users: { service: 'api', port: 81 } },
+    }),
+    api,
+  });
+  t.match(first?.calls, { length: 2, 0: { preferSite: true }, 1: { preferSite: true } });
+});
+
 t.test("mistakes in KrakenD's services are reported where the service is named", async (t) => {
   const withBackend = (backend: object) => ({
     endpoints: [{ path: '/', backends: [{ urlPattern: '/', ...backend }] }],

@@ -61,6 +61,11 @@ export const callOptionsSchema = {
       expected: 'a host name, with or without a port',
       description: 'Replaces the Host header. Default: tls.serverName, or what the caller sent.',
     },
+    preferSite: {
+      type: 'boolean',
+      description:
+        "Call only the instances in the caller's location, while at least half of them are healthy. Default: false.",
+    },
   },
   additionalProperties: false,
 } as const;

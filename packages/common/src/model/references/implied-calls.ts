@@ -17,13 +17,15 @@ export interface ImpliedCall {
   readonly urlPath?: string;
 }
 
-/** The implied calls among the places of these resolved parameters. */
+/** The implied calls among the places of these resolved parameters. The parameter `preferSite` applies to all of them. */
 export function impliedCalls(places: readonly SchemaPlace[], params: Params): ImpliedCall[] {
-  return places.flatMap(({ path, schema: { refersTo, mappedBy }, value }) => {
+  const calls = places.flatMap(({ path, schema: { refersTo, mappedBy }, value }): ImpliedCall | [] => {
     if (typeof value !== 'string' || value === '') return [];
     if (refersTo === 'call') return { place: path, path, name: value };
     return typeof mappedBy === 'string' ? (mappedUrl(value, path, mappedBy, params[mappedBy]) ?? []) : [];
   });
+  if (params['preferSite'] !== true) return calls;
+  return calls.map((call) => ({ ...call, options: { ...call.options, preferSite: true } }));
 }
 
 /** The proxy does what the program would have done with the URL's host: send it as Host, and verify it for HTTPS. */

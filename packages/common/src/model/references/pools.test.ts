@@ -50,6 +50,7 @@ t.test('pools and routes follow from the parameters', (t) => {
     { balancer: 'lb', service: 'web', port: 1, protocol: 'https', isSticky: true },
     { balancer: 'lb', service: 'web', port: 2, protocol: 'tcp', isSticky: false },
   ]);
+  t.match(poolsOf(spec({ service: 'web', preferSite: true }), blueprints), [{ prefersSite: true }]);
   t.same(
     routesOf(params).map(({ host, path }) => host + path),
     ['www.shop.example/a', 'www.shop.example/'],

@@ -15,6 +15,8 @@ export interface Pool {
   readonly protocol: 'http' | 'https' | 'tcp';
   /** The load balancer keeps clients on one node, so a node may get no requests. */
   readonly isSticky: boolean;
+  /** Nodes in other sites than the load balancer's may get no requests either. */
+  readonly prefersSite?: true;
   /** `balancer` is a caller, whose local proxy has the pool. */
   readonly isCall?: true;
 }
@@ -35,9 +37,17 @@ export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: Bluepr
       ),
     );
   });
-  for (const { caller, service, port, protocol, tls } of callsOf({ services }, blueprints)) {
+  for (const { caller, service, port, protocol, tls, preferSite } of callsOf({ services }, blueprints)) {
     const spoken = protocol === 'tcp' ? protocol : tls ? 'https' : 'http';
-    pools.push({ balancer: caller, service, port, protocol: spoken, isSticky: false, isCall: true });
+    const pool = {
+      balancer: caller,
+      service,
+      port,
+      protocol: spoken,
+      isSticky: false,
+      isCall: true,
+    } as const;
+    pools.push({ ...pool, ...(preferSite && { prefersSite: true }) });
   }
   return [...new Map(pools.map((pool) => [JSON.stringify(pool), pool])).values()];
 }
@@ -76,7 +86,16 @@ function poolAt(balancer: string, service: string, params: Params, path: Documen
   const isHttp = !isNamed || routesOf(params).some(({ backends }) => backends.includes(String(path[1])));
   const protocol = isHttp ? (beside['tls'] ? 'https' : 'http') : 'tcp';
   const isSticky = ((isNamed ? beside : params)['sticky'] ?? 'none') !== 'none';
-  return [{ balancer, service, port, protocol, isSticky }];
+  return [
+    {
+      balancer,
+      service,
+      port,
+      protocol,
+      isSticky,
+      ...(params['preferSite'] === true && { prefersSite: true }),
+    },
+  ];
 }
 
 /** A route of a load balancer. */

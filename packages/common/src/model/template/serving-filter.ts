@@ -1,6 +1,13 @@
 import type { FilterImplOptions } from 'liquidjs';
-import { type PoolMemory, poolMemory, servingMembers } from './serving.js';
+import { type Locality, localityOf, preferSite } from './prefer-site.js';
+import { type PoolMemory, poolMemory, servingMembers, type TemplateMember } from './serving.js';
 import { withSurges } from './surge.js';
+
+interface FilterContext {
+  readonly members?: unknown;
+  readonly [poolMemory]?: PoolMemory;
+  readonly [localityOf]?: () => Locality;
+}
 
 /**
  * `members | serving: "gateway"`: applies `servingMembers`. For the full list of members, an empty result is
@@ -8,11 +15,15 @@ import { withSurges } from './surge.js';
  *
  * `members | serving: "gateway", 8080` also names the port that requests go to. So a node whose agent is
  * offline stays a member while this port accepts connections.
+ *
+ * `members | serving: "gateway", 8080, true` also applies `preferSite`. It is no filter of its own, because older agents
+ * refuse a template with an unknown filter, even if it isn't used.
  */
 export const servingFilter: FilterImplOptions = function (
   members: unknown,
   service: unknown,
   port?: unknown,
+  prefersSite?: unknown,
 ) {
   if (!Array.isArray(members) || typeof service !== 'string') {
     throw new Error('serving: expected a list of members and a service\'s name: members | serving: "web"');
@@ -20,14 +31,23 @@ export const servingFilter: FilterImplOptions = function (
   this.context.memoryLimit.use(members.length);
   const instances = port === undefined ? members : withSurges(members, service, Number(port));
   const pool = servingMembers(instances, service);
-  const context = this.context.environments as { members?: unknown; [poolMemory]?: PoolMemory };
+  const context = this.context.environments as FilterContext;
   const memory = context[poolMemory];
   if (port !== undefined) memory?.usesPort(service, portOf(port));
-  if (members !== context.members || memory === undefined) return pool;
+  const kept = members === context.members && memory ? remembered(pool, service, memory) : pool;
+  const locality = prefersSite === true ? context[localityOf]?.() : undefined;
+  return locality ? preferSite(kept, service, locality) : kept;
+};
+
+function remembered(
+  pool: readonly TemplateMember[],
+  service: string,
+  memory: PoolMemory,
+): readonly TemplateMember[] {
   const kept = pool.length > 0 ? pool : (memory.last(service) ?? []);
   memory.took(service, kept);
   return kept;
-};
+}
 
 function portOf(value: unknown): number {
   const port = Number(value);

@@ -14,7 +14,16 @@ export const templateNames: Readonly<Record<string, readonly string[] | null>> =
   acme: ['thumbprint', 'hosts'],
   lease: ['tier', 'limits'],
   supervisor: [],
-  service: ['name', 'directory', 'nodes', 'peers', 'healthAddress', 'releases', 'poolVariants'],
+  service: [
+    'name',
+    'directory',
+    'nodes',
+    'peers',
+    'healthAddress',
+    'releases',
+    'poolVariants',
+    'proxyStatus',
+  ],
   nodeBinary: [],
   agentUser: [],
 };

@@ -2,6 +2,7 @@ import {
   type Capability,
   type ErrorReason,
   hasLongStop,
+  kindOfService,
   type ManifestService,
   ShoalError,
 } from '@shoal/common';
@@ -25,6 +26,9 @@ const features: readonly [
   ['runsApplications', 'blueprint or parameters', needsApplications],
   ['runsLocalProxies', 'local proxy', ({ addresses }) => addresses?.some(({ proxy }) => proxy)],
   ['proxiesCalls', 'calls through a local proxy', ({ calls }) => calls],
+  // These came with the same version as calls.
+  ['proxiesCalls', 'parameter "preferSite"', prefersSite],
+  ['proxiesCalls', 'database check', readsProxyStatus],
   ['streamsTasks', 'task with arguments', ({ tasks }) => tasks?.some((task) => task.arguments)],
   ['fetchesUploads', 'upload or download headers', needsUploads],
   ['waitsForLongStops', 'stopTimeout above 90s', hasLongStop],
@@ -58,6 +62,16 @@ export function agentTooOld(
       return new ShoalError('secret-agent-too-old', text(`large secret "${long.name}"`, name));
   }
   return undefined;
+}
+
+function prefersSite(service: ManifestService): boolean {
+  return service.params['preferSite'] === true && kindOfService(service) === 'load-balancer';
+}
+
+function readsProxyStatus({ addresses, variables }: ManifestService): boolean {
+  return (
+    addresses !== undefined && Object.values(variables).some((text) => text.includes('service.proxyStatus'))
+  );
 }
 
 /** A template counts as unused while the parameter that it is made from is empty. */

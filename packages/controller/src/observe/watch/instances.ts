@@ -212,7 +212,8 @@ async function askWitnesses(
 ): Promise<(node: string) => ControlGroup | undefined> {
   const pools = topology.httpPools(service);
   const isSpread =
-    isDeepStrictEqual(old?.httpPools(service), pools) && !pools.some(({ isSticky }) => isSticky);
+    isDeepStrictEqual(old?.httpPools(service), pools) &&
+    !pools.some((pool) => pool.isSticky || pool.prefersSite);
   const silent = instances.filter(({ after }) => (after?.requests ?? 0) === 0);
   if (!isSpread || silent.length === 0) return () => undefined;
   const names = topology.nodesOf(service, nodes.places()).map(({ name }) => name);
