@@ -39,7 +39,7 @@ const slowParts = {
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
   'safety-redis': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
-  'protection-|truth-logs|manual-(balancers|sites)': async () =>
+  'protection-|locations-local|truth-logs|manual-(balancers|sites)': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),

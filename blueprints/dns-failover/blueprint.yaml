@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: dns-failover
-version: 1.2.0
+version: 1.3.0
+kind: other
 description: Moves the A and AAAA records of names away from locations that fail or are drained
 checks: checks.liquid
 
@@ -96,6 +97,14 @@ parameters:
     expected: a time from 1s to 10s
     default: 2s
     description: How long a probe waits for its answer
+  database:
+    type: string
+    pattern: "^(|([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\]):[1-9][0-9]{0,4})$"
+    expected: "{ address: SERVICE, via: proxy }, or host:port"
+    default: ""
+    description: >-
+      Leave out a location whose nodes can't reach this database: { address: SERVICE, via: proxy } for the primary of a
+      service, or the host:port of another server
   servers:
     type: array
     maxItems: 5
@@ -165,6 +174,7 @@ variables:
   program: "{{ config }}/program"
   python: /usr/bin/python3 -B -E -s -u {{ program }}/main.py
   monitor: http://127.0.0.1:{{ params.healthPort }}
+  proxyStatus: "{{ service.proxyStatus[params.database] | default: '' }}"
 
 steps:
   #include shared/python/supported-step.yaml name="dns-failover"
@@ -187,6 +197,11 @@ steps:
     content: "{{ params | json }}"
     group: dns-failover
     mode: "0640"
+    notify: restart
+  - id: node
+    type: file
+    path: "{{ config }}/node.json"
+    content: '{ "site": {{ node.site | json }}, "proxyStatus": "{{ proxyStatus }}" }'
     notify: restart
   # Only for new settings: a key that is revoked later must not block other changes on this node.
   - id: verify

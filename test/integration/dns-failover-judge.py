@@ -150,21 +150,100 @@ class Publishing(unittest.TestCase):
         self.assertEqual(world.zone.get(f"{NAME}.", "A").values, {B})
 
 
+class CutOff(unittest.TestCase):
+    """The sites a and b have a node each, with its own measurements."""
+
+    def setUp(self):
+        self.world = World(A, B)
+        self.has_database = {"a": True, "b": True}
+        self.is_linked = True
+        self.running = ["a", "b"]
+        entered(self, mock.patch("sites.time.monotonic", lambda: self.world.now))
+        entered(self, mock.patch("sites.probe", self.probe))
+        self.read = entered(self, mock.patch("sites.read"))
+        self.sites = {site: self.start(site) for site in "ab"}
+        self.run_for(80)
+
+    def start(self, site):
+        settings = {"addresses": {"a": [A], "b": [B]}, "standby": [], "recoverAfter": "1m", "interval": "2s"}
+        return sites.Sites(settings | {"site": site, "database": "db:1", "proxyStatus": ""}, mock.Mock(all=dict))
+
+    def probe(self, address, settings):
+        site = settings["site"]
+        works = self.has_database[site] if address == "db" else self.is_linked or address == {"a": A, "b": B}[site]
+        return None if works else "timed out"
+
+    def run_for(self, seconds):
+        for _ in range(seconds // 2):
+            self.world.now += 2
+            for site in self.world.random.sample(self.running, len(self.running)):
+                members = {one: {"site": one, "address": address, "state": HEALTHY} for one, address in zip("ab", (A, B))}
+                self.read.return_value = members if self.is_linked else {site: members[site]}
+                publisher = self.world.nodes["ab".index(site)]
+                self.sites[site].measure(True, publisher.cut_off)
+                publisher.work(self.sites[site].findings, True)
+        return self.world.zone.history
+
+    def test_a_site_that_answers_without_its_database_stays_out_until_it_has_recovered(self):
+        self.has_database["a"] = False
+        self.assertEqual(self.run_for(32), [{B}])
+        self.assertIn("cut off from the database", self.world.nodes[1].rows(self.sites["b"].findings)[0]["problem"])
+        self.sites["a"] = self.start("a")
+        self.assertEqual(self.run_for(3600), [{B}])
+        self.has_database["a"] = True
+        self.assertEqual(self.run_for(50), [{B}])
+        self.assertEqual(self.run_for(20), [{B}, {A, B}])
+        self.assertFalse(self.world.zone.get(f"_shoal-failover.{NAME}.", "TXT").values)
+
+    def test_a_minority_that_had_the_primary_is_removed_and_never_publishes_itself(self):
+        self.is_linked = self.has_database["b"] = False
+        self.run_for(16)
+        self.has_database["a"] = False
+        self.run_for(10)
+        self.has_database["b"] = True
+        self.assertEqual(self.run_for(600), [{B}])
+        self.running = ["a"]
+        self.assertEqual(self.run_for(600), [{B}])
+        self.has_database["a"] = True
+        self.assertEqual(self.run_for(10), [{B}, {A}])
+
+    def test_a_site_without_its_database_removes_no_other(self):
+        self.is_linked = self.has_database["a"] = False
+        self.run_for(8)
+        self.running = ["a"]
+        self.assertEqual(self.run_for(600), [])
+
+    def test_an_outage_of_the_database_changes_nothing(self):
+        self.has_database = {"a": False, "b": False}
+        self.run_for(900)
+        self.assertIn("no other address serves", self.world.nodes[0].rows(self.sites["a"].findings)[0]["problem"])
+        self.has_database["a"] = True
+        self.run_for(10)
+        self.has_database["b"] = True
+        self.assertEqual(self.run_for(200), [])
+
+    def test_a_site_returns_if_its_node_is_gone(self):
+        self.has_database["a"] = False
+        self.run_for(40)
+        self.running = ["b"]
+        self.assertEqual(self.run_for(400), [{B}, {A, B}])
+
+
 class Measuring(unittest.TestCase):
     def setUp(self):
         self.read = entered(self, mock.patch("sites.read"))
         entered(self, mock.patch("sites.probe", return_value=None))
-        settings = {"addresses": {}, "standby": [], "recoverAfter": "1m", "interval": "2s"}
+        settings = {"addresses": {}, "standby": [], "recoverAfter": "1m", "interval": "2s", "database": "", "site": "a"}
         self.sites = sites.Sites(settings, mock.Mock(all=dict))
 
     def measure(self, name, site, state):
         self.read.return_value = {name: {"site": site, "address": A, "state": state}}
-        self.sites.measure(True)
+        self.sites.measure(True, set())
 
     def test_a_failed_measurement_leaves_no_old_findings(self):
         self.measure("a1", "a", HEALTHY)
         self.read.side_effect = OSError
-        self.assertRaises(OSError, self.sites.measure, True)
+        self.assertRaises(OSError, self.sites.measure, True, set())
         self.assertIsNone(self.sites.findings)
 
     def test_a_balancer_with_a_new_name_and_site_replaces_the_old_one(self):

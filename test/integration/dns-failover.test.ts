@@ -32,6 +32,7 @@ t.test('mistakes in the spec are refused', async (t) => {
     [{ command: '', url: 'https://a:b@dns.test' }, /without credentials/],
     [{ ...bind, names: ['www.myshop.test'] }, /www.myshop.test isn't in the zone shop.test/],
     [{ ...bind, secret: '' }, /needs the secret of the TSIG key/],
+    [{ database: 'db' }, /address: SERVICE, via: proxy/],
     [{ probe: 'tcp' }, /needs a port/],
     [{ addresses: { east: ['192.0.2.256'] } }, /an IP address such as/],
     [{ addresses: { east: ['192.0.2.1'], west: ['192.0.2.1'] } }, /192.0.2.1 is listed twice/],

@@ -444,6 +444,14 @@ export const subjects: readonly Subject[] = [
     [lab('calls/calls-proxy. calls/calls-power. calls/calls-hosts.')],
   ),
   subject(
+    [
+      agent('converge/proxy/ converge/model/pool-variants.'),
+      common('model/template/prefer-site.'),
+      blueprints('haproxy/ nginx-lb/ dns-failover/'),
+    ],
+    [lab('locations/locations-local.')],
+  ),
+  subject(
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
     [lab('together/together-guards. deploy/deploy-surge.')],
   ),

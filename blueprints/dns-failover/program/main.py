@@ -24,6 +24,12 @@ STATUS = Path("/run", UNIT, "status.json")
 AGENT_SILENCE = 15
 # Seconds after which the last round's result is outdated.
 STALE_AFTER = 180
+# Of all local proxies.
+PROXY_PORT = 9893
+
+
+def read_settings() -> dict[str, Any]:
+    return {**read("settings.json"), **read("node.json")}
 
 
 def provider_of(settings: dict[str, Any]) -> Provider:
@@ -64,7 +70,7 @@ class Service:
     def _measure(self) -> None:
         has_gossip = time.monotonic() - self._watch.asked_at < AGENT_SILENCE
         try:
-            self._sites.measure(has_gossip)
+            self._sites.measure(has_gossip, self._publisher.cut_off)
         finally:
             self._is_settled |= has_gossip or time.monotonic() - self._started_at > AGENT_SILENCE
 
@@ -113,7 +119,9 @@ class Service:
 
 def verify() -> None:
     """Fails a rollout for mistakes, but not for an outage of the provider."""
-    settings = read("settings.json")
+    settings = read_settings()
+    if settings["database"].endswith(f":{PROXY_PORT}") and not settings["proxyStatus"]:
+        raise Refused("The parameter database names a service without a primary. Use one such as PostgreSQL or Redis.")
     listed = [address for addresses in settings["addresses"].values() for address in addresses]
     try:
         addresses = [str(ip_address(address)) for address in listed]
@@ -158,4 +166,4 @@ if __name__ == "__main__":
     waiting = command.add("wait", "Wait until a site isn't published and its time to live has passed", wait)
     waiting.add_argument("site")
     waiting.add_argument("--timeout", type=int, default=900, metavar="SECONDS", help="default: 900")
-    command.main({"run": lambda: Service(read("settings.json")).run(), "verify": verify})
+    command.main({"run": lambda: Service(read_settings()).run(), "verify": verify})

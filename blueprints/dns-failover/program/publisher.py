@@ -27,7 +27,8 @@ def describe(address: str, findings: Findings) -> str:
     if found.site is None:
         return f"{address} belongs to no site"
     cause = f" ({found.error})" if found.state == judge.UNREACHABLE else ""
-    return f"{address} of {'standby ' if found.is_standby else ''}site {found.site} is {found.state}{cause}"
+    state = "cut off from the database" if found.state == judge.CUT_OFF else found.state
+    return f"{address} of {'standby ' if found.is_standby else ''}site {found.site} is {state}{cause}"
 
 
 class Publisher:
@@ -50,6 +51,8 @@ class Publisher:
         self._wanted: dict[tuple[str, str], frozenset[str]] = {}
         self.errors: list[str] = []
         self.changes = 0
+        # The addresses that a doubt calls cut off, as last read.
+        self.cut_off: set[str] = set()
 
     def work(self, findings: Findings, is_settled: bool) -> None:
         """One round. Until `is_settled`, it only takes part in the doubts."""
@@ -85,6 +88,7 @@ class Publisher:
                 return
             # Known from now on, so that a deletion before the next round is noticed.
             self._dispute = self._dispute.after(following, findings, published, self._clock())
+        self.cut_off = self._dispute.cut_off()
         if not is_settled:
             return
         for (name, kind), before in current.items():
@@ -146,7 +150,7 @@ class Publisher:
         for address in [*findings, *sorted(published - set(findings))]:
             found = findings.get(address, UNKNOWN)
             left = self._cached_until.get(address, self._cached_at_start) - self._clock()
-            problem = describe(address, findings) if found.state in (judge.UNREACHABLE, judge.UNHEALTHY) else None
+            problem = describe(address, findings) if found.state in (judge.UNREACHABLE, judge.UNHEALTHY, judge.CUT_OFF) else None
             if address in published and found.state in judge.REJECTED:
                 if self._dispute.is_contested(address):
                     problem = f"{describe(address, findings)}, but stays published because another node finds it healthy"

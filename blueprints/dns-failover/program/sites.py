@@ -5,6 +5,7 @@ import socket
 import ssl
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from ipaddress import ip_address
 from typing import Any
 
@@ -47,6 +48,13 @@ def probe(address: str, settings: dict[str, Any]) -> str | None:
     return None if status[1][:1] in b"23" else f"port {port}: status {status[1].decode()}"
 
 
+def probe_database(settings: dict[str, Any]) -> str | None:
+    """A proxy accepts connections even without a primary, so its status is requested instead."""
+    host, _, port = (settings["proxyStatus"] or settings["database"]).rpartition(":")
+    own = {"probe": "http" if settings["proxyStatus"] else "tcp", "probePort": int(port), "probePath": "/"}
+    return probe(host.strip("[]"), settings | own)
+
+
 class Sites:
     def __init__(self, settings: dict[str, Any], memory: Memory) -> None:
         self._settings = settings
@@ -54,13 +62,15 @@ class Sites:
         self._memory = memory
         self._known: dict[str, list[str]] = memory.all().get("balancers", {})
         self._histories: dict[str, History] = {}
+        self._database = History()
         self._pool = ThreadPoolExecutor(64)
         # By address; None before the first measurement, and after one that failed.
         self.findings: dict[str, Finding] | None = None
 
-    def measure(self, has_gossip: bool) -> None:
+    def measure(self, has_gossip: bool, reported: set[str]) -> None:
+        """`reported`: the addresses that are cut off from the database, according to their sites."""
         try:
-            self.findings = self._find(has_gossip)
+            self.findings = self._find(has_gossip, reported if self._settings["database"] else set())
         except Exception:
             # With old findings, this node would keep a failed site published.
             self.findings = None
@@ -68,16 +78,23 @@ class Sites:
         # Last, because a full disk must not stop the measurement.
         self._memory.remember(balancers=self._known)
 
-    def _find(self, has_gossip: bool) -> dict[str, Finding]:
+    def _find(self, has_gossip: bool, reported: set[str]) -> dict[str, Finding]:
         settings = self._settings
         targets = judge.targets(self._addresses, settings["standby"], self._balancers(has_gossip))
+        database = self._pool.submit(probe_database, settings) if settings["database"] else None
         errors = list(self._pool.map(lambda address: probe(address, settings), targets))
         now, recover_after = time.monotonic(), seconds_of(settings["recoverAfter"])
-        self._histories = {
-            address: self._histories.get(address, History()).after(error, target.gossip, now)
-            for (address, target), error in zip(targets.items(), errors)
-        }
-        return {one: judge.finding(target, self._histories[one], now, recover_after) for one, target in targets.items()}
+        if database:
+            self._database = self._database.after(database.result(), None, now)
+        histories, findings = {}, {}
+        for (address, target), error in zip(targets.items(), errors):
+            history = self._histories.get(address, History()).after(error, target.gossip, now)
+            has_database = self._database.answers if target.site == settings["site"] else None
+            found = judge.with_database(judge.finding(target, history, now, recover_after), has_database, address in reported)
+            histories[address] = replace(history, good_since=None) if found.state == judge.CUT_OFF else history
+            findings[address] = found
+        self._histories = histories
+        return findings
 
     def _balancers(self, has_gossip: bool) -> list[Balancer]:
         """Includes those that left the gossip: a balancer can serve without its agent."""

@@ -38,6 +38,13 @@ export function localProxies({
   return [...new Map(proxies.map((proxy) => [proxy.service, proxy])).values()];
 }
 
+/** The `status` of each of these proxies, by the address for its clients. */
+export function proxyStatuses(service: ManifestService): Record<string, string> {
+  return Object.fromEntries(
+    localProxies(service).map(({ host, status }) => [`${host}:${proxyPort}`, status]),
+  );
+}
+
 /** An address in `network`.0.0.0/8 that only depends on the name. */
 export function addressIn(network: number, name: string): string {
   return [network, ...Buffer.from(sha256(name).slice(0, 6), 'hex').map((byte) => 1 + (byte % 254))].join('.');

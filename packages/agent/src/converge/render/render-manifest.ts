@@ -7,6 +7,7 @@ import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
+import { proxyStatuses } from '../proxy/local-proxy.js';
 import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
 import { admittedAddresses, firewallSteps } from './firewall.js';
@@ -41,7 +42,8 @@ export async function renderManifest(
     const directory = options.directoryOf(service.name);
     const supplied = await options.suppliedOf?.(service);
     const pools = withOwnNode(service.name, options.pools, facts, services);
-    const context = templateContext(supplied?.service ?? service, facts, { ...options, directory, pools });
+    const own = { directory, pools, proxyStatus: proxyStatuses(service) };
+    const context = templateContext(supplied?.service ?? service, facts, { ...options, ...own });
     try {
       const whole = withFirewall(withProxies(service, facts, options.supervisor), facts);
       services.push(await renderService(whole, context, supplied, options.runsDirectory));
