@@ -15,6 +15,7 @@ import { ensureContainersLayers } from '../lab/subjects/containers/containers-la
 import { ensureDependencies } from '../lab/subjects/deploy/frameworks.js';
 import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.js';
 import { ensureDirectoryLayers } from '../lab/subjects/directory/directory-lab.js';
+import { ensureSiteLayers } from '../lab/subjects/locations/shop-scene.js';
 import { ensureProtectionLayers } from '../lab/subjects/protection/protection-layer.js';
 import { ensureCaddyLayer } from '../lab/subjects/truth/truth-scene.js';
 import { root } from '../runner/repository.js';
@@ -26,6 +27,7 @@ const shownNetwork = '10.0.0.';
 
 const layersWith: Record<Scene['packages'], () => Promise<string>> = {
   frameworks: ensureFrameworksLayers,
+  sites: ensureSiteLayers,
   directory: async () => (await ensureDirectoryLayers()).installed,
   protection: async () => (await ensureProtectionLayers()).installed,
   caddy: ensureCaddyLayer,

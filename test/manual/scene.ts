@@ -21,7 +21,7 @@ export interface Scene {
   /** False: the free tier. */
   readonly license: boolean;
   /** Which packages the lab's hosts have. */
-  readonly packages: 'frameworks' | 'directory' | 'protection' | 'caddy' | 'containers' | 'servers';
+  readonly packages: 'frameworks' | 'directory' | 'protection' | 'caddy' | 'containers' | 'servers' | 'sites';
   /** A script that runs before the page. What follows a line `# on HOST,HOST` runs there, if there are hosts. */
   readonly setup: string;
   /** Scripts that run once, before a command. */

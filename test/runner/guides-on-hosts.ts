@@ -11,6 +11,6 @@ export const guidesOnHosts = {
   hosts: 'hosts remove-hosts hosts-file http-proxy firewalls adopt change-nodes system-updates',
   controller: 'restore move-controller recover-controller reverse-proxy signed-packages',
   monitoring: 'doctor full-disk alerts prometheus log-collector',
-  sites: 'https bans dns-failover containers',
+  sites: 'https bans dns-failover containers encryption',
   python: 'python second-application recipes calls',
 } as const;

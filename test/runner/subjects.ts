@@ -133,6 +133,15 @@ export const subjects: readonly Subject[] = [
 
   // The cluster
   subject(
+    [
+      agent('upkeep/network/ create-network. converge/render/firewall.'),
+      controller('fleet/network/'),
+      cli('commands/fleet/network.'),
+      docs('guides/two-providers.md'),
+    ],
+    [lab('locations/locations-tunnel. locations/alone/locations-providers.')],
+  ),
+  subject(
     [['packages/gossip/'], agent('membership/'), controller('fleet/gossip-keys/')],
     [
       lab('membership/partition. membership/alone/gateway-loss. rollouts/cluster. membership/addresses.'),

@@ -9,6 +9,7 @@ import type { Telemetry } from './observe/telemetry.js';
 import type { IdentityKeeper } from './trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from './trust/lease/lease-keeper.js';
 import type { HostNames } from './upkeep/names/host-names.js';
+import type { NodeNetwork } from './upkeep/network/node-network.js';
 import type { RestartWatch } from './upkeep/restarts/restart-watch.js';
 
 /**
@@ -32,6 +33,8 @@ export interface AgentModules {
   readonly bans: BanStore;
   /** The nodes' names in /etc/hosts. */
   readonly hostNames: HostNames;
+  /** The tunnel to other nodes, and the ways to its neighbors. */
+  readonly network: NodeNetwork;
   /** The restarts that the host's updates require. Undefined if this agent isn't the host's system service. */
   readonly restarts: RestartWatch | undefined;
   readonly telemetry: Telemetry;

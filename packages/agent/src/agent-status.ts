@@ -29,6 +29,9 @@ export function agentStatus(modules: AgentModules, config: AgentConfig, startedA
     problems: [
       ...lossProblems(modules),
       ...[...telemetry.exportProblems].map(([service, problem]) => `service ${service}: ${problem}`),
+      ...(modules.network.problem
+        ? [`the network between nodes isn't set up: ${modules.network.problem}`]
+        : []),
       ...source.problems.map(({ text }) => text).filter((text) => text !== ''),
     ],
     damagedFiles: modules.damage.sentences,

@@ -155,6 +155,7 @@ export class Agent {
     await running.start('health', this.#ports.health);
     if (source.mode !== 'standalone') await source.prepare();
     await running.start('converger', converger);
+    if (source.mode !== 'standalone') await running.start('network', this.#modules.network);
     this.#health.open();
     running.add('samples', () => telemetry.stopSampling());
     telemetry.startSampling();

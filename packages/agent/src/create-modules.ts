@@ -8,6 +8,7 @@ import { Standalone } from './cluster/standalone/standalone.js';
 import type { Converger } from './converge/converger.js';
 import { createConverger } from './converge/create-converger.js';
 import { ReleaseRouter } from './converge/release/release-router.js';
+import { createNetwork } from './create-network.js';
 import { gossipFacts, healthFacts, templateFacts } from './facts.js';
 import { systemClock } from './host/clock.js';
 import { runCommand } from './host/command.js';
@@ -95,6 +96,7 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
       hostNames.membersChanged();
       if (releases.update()) membership.factsChanged();
     },
+    listChanged: () => network.update(),
     controllerSeen: () => source.connection?.link.controllerSeen(),
     ...(hooks.gossip === undefined ? {} : { gossip: hooks.gossip }),
   });
@@ -140,9 +142,11 @@ export function createModules(deps: AgentDeps, hooks: AgentTestHooks): AgentModu
     members: () => membership.members(),
     problemChanged: () => source.connection?.link.reportChanged(),
   });
+  const network = createNetwork(deps, () => parts);
   const workers = {
     node,
     bans,
+    network,
     hostNames,
     restarts: createRestartWatch(deps, () => parts),
     identity,

@@ -5,10 +5,10 @@ import { type AgentConfig, type AgentConfigSources, readAgentConfig } from './ho
 export type { AgentConfig, AgentConfigSources } from './host/config.js';
 export { type InspectedAgent, inspectAgent } from './inspect.js';
 export type { AgentStatus } from './local-api/status.js';
+export { resetAgent } from './reset-agent.js';
 export { restoreHosts } from './restore-hosts.js';
 export { stopServices } from './stop-services.js';
 export { trimLogs } from './trim-logs.js';
-export { resetAgent } from './trust/enroll/reset.js';
 
 /** An agent in this process. */
 export interface RunningAgent {

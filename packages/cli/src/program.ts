@@ -17,6 +17,7 @@ import { addDriftCommand } from './commands/fleet/drift.js';
 import { addGossipKeyCommands } from './commands/fleet/gossip-key.js';
 import { addLicenseCommands } from './commands/fleet/license.js';
 import { addMembersCommand } from './commands/fleet/members.js';
+import { addNetworkCommand } from './commands/fleet/network.js';
 import { addNodeCommands } from './commands/fleet/node.js';
 import { addRolloutCommands } from './commands/fleet/rollout.js';
 import { addSigningKeyCommands } from './commands/fleet/signing-key.js';
@@ -85,6 +86,7 @@ export function createProgram(): Command {
   addNodeCommands(program);
   addHostCommands(program);
   addMembersCommand(program);
+  addNetworkCommand(program);
   addApiTokenCommands(program);
   addTokenCommands(program);
   addLoginCommands(program);

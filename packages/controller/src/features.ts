@@ -13,6 +13,7 @@ import type { FeatureContext } from './feature-context.js';
 import { gossipKeys } from './fleet/gossip-keys/feature.js';
 import { signingKeys } from './fleet/key-rotation/feature.js';
 import { license } from './fleet/license/feature.js';
+import { network } from './fleet/network/feature.js';
 import { fetchingAhead, oldRevisions } from './fleet/rollout/feature.js';
 import { alerts } from './observe/alerts/feature.js';
 import { exporting } from './observe/export/feature.js';
@@ -57,6 +58,7 @@ export const features = new FeatureList<FeatureContext>()
   .add(blueprints)
   .add(license)
   .add(gossipKeys)
+  .add(network)
   .add(counts)
   .add(watch)
   .add(oldRevisions)

@@ -253,6 +253,28 @@ Nodes:
     means: The agent can't write the names of the cluster's nodes to `/etc/hosts`, so they may resolve to old addresses.
     remedy: Fix the problem with the file that the message names. The agent retries every minute.
 
+Network:
+  plain-traffic:
+    shows: ["Traffic … crosses between sites or public addresses as plain text"]
+    means: Services connect to each other without TLS, and their nodes are in different sites or have public addresses. Anyone on the way can read passwords and cookies.
+    remedy: "[Encrypt the traffic between nodes](../guides/encryption.md). If your own VPN already does, set `network.encryption` to `external`."
+  ports-open:
+    shows: ["Strangers can connect to … unless a firewall stops them"]
+    means: A service on a node with a public address has ports that only the cluster needs, and Shoal doesn't close them. Shoal doesn't know your provider's firewall.
+    remedy: "[Close them with `publicPorts`](../guides/backend-ports.md#close-internal-ports). List those that clients outside the cluster need."
+  encryption-pending:
+    shows: ["Traffic between nodes isn't encrypted yet", "The tunnel between nodes is being turned off"]
+    means: Turning the tunnel on or off takes several phases, and each needs all nodes. The message says what stops the next one.
+    remedy: Remove that obstacle. The change then continues by itself. `shoal network --wait` follows it.
+  tunnel-failing:
+    shows: ["Services on some nodes can't reach each other"]
+    means: The tunnel carries the services' traffic, but doesn't work between some nodes. Shoal never falls back to plain text.
+    remedy: Follow the message, which names the nodes and the likely cause. You can also [turn the tunnel off](../guides/encryption.md#turn-it-off).
+  network-failing:
+    shows: ["Setting up the network failed on …"]
+    means: A node behind NAT couldn't set up the rules by which it reaches its neighbors' private addresses. It uses their public ones.
+    remedy: Fix what the message names. The agent keeps retrying. To do without, set `network.privateAddresses` to `false`.
+
 Rollouts:
   change-bad:
     shows: ["… answers worse |after revision …"]

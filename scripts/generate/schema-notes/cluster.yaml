@@ -44,6 +44,7 @@ services.*.drift:
 services.*.reachableFrom:
   description: Who may connect to the service's port. Its nodes refuse connections from all hosts except those of its load balancers, of the services that refer to its address, or of both.
   default: all
+services.*.publicPorts: The only ports of the service that hosts outside the cluster can reach. With an empty list, only the cluster's nodes can connect. By default, all its ports are open.
 services.*.logs: Which log lines of the service are collected, and where they are sent. By default, all go to the controller.
 services.*.logs.sample: Collect only errors, slow requests and a sample of the other lines of the access log. Traffic metrics still count all requests.
 services.*.logs.sample.share:
@@ -99,6 +100,11 @@ services.*.params: "Values for the blueprint's parameters, on every node. { secr
 services.*.perSite: Parameters for single locations, by the location's name. They override `params`.
 services.*.perNode: Parameters for single nodes, by the node's name. They override `params` and `perSite`.
 hostsFile: { description: List all nodes in /etc/hosts on every node., default: false }
+network: How the services on different nodes reach each other.
+network.encryption: With wireguard, their traffic goes through a tunnel. With external, your own network already encrypts it. Only external and none turn a tunnel off; without this key, it stays as it is.
+network.port: { description: The tunnel's UDP port on each node., default: 9894 }
+network.mtu: { description: "The largest packet in the tunnel, in bytes. The network must carry 60 more, or 80 with IPv6.", default: 1380 }
+network.privateAddresses: Nodes of one site that are behind NAT reach each other at their private addresses. By default true, except in clusters that were created before 0.4.0.
 signingKeys: "Sets of keys that sign tokens, by name. Parameters refer to them as { signingKey: NAME }."
 signingKeys.*.algorithm:
   description: The algorithm that signs tokens. Changing it starts a rotation.

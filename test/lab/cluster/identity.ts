@@ -5,6 +5,7 @@ import { parseDocument } from 'yaml';
 import type { LoginOptions, LoginReport } from '../../load/logins/report.js';
 import { type Load, startLoadProgram } from '../../load/start-load.js';
 import type { Host } from '../machine/host.js';
+import type { Lab } from '../machine/lab.js';
 import { ensureDatabaseLayer } from '../machine/repository-layer.js';
 import { type Cluster, createCluster } from './cluster.js';
 import { keycloakFiles } from './keycloak.js';
@@ -44,6 +45,11 @@ export async function serveFolder(host: Host, folder: string, port: number): Pro
 /** Serves Keycloak's archives from /mnt/mirror on the controller's host. Returns the value for `downloadFrom`. */
 export function serveKeycloak({ controller }: Cluster): Promise<string> {
   return serveFolder(controller, '/mnt/mirror', 8000);
+}
+
+/** Logs in from inside the lab's network. */
+export function startLogins({ fabric }: Lab, options: LoginOptions): Load<LoginReport> {
+  return startLoadProgram<LoginReport>(program, options, fabric.enter());
 }
 
 /** Values by their dotted paths in the spec; `undefined` removes one. */
@@ -112,7 +118,7 @@ export class IdentityCluster {
     const addresses = this.cluster.nodes.map(({ address }) => address);
     const login = { realm: 'demo', username: 'demo', password };
     const all = { host: 'id.example.com', addresses, ca: this.#ca, ...login, perSecond: 0, ...options };
-    return startLoadProgram<LoginReport>(program, all, this.cluster.lab.fabric.enter());
+    return startLogins(this.cluster.lab, all);
   }
 
   /** One login. Throws if it fails. */

@@ -35,6 +35,7 @@ export class ClusterNode {
     this.#options = options;
     const changed = (address: string) => {
       membership.announceAt(address);
+      options.network.update();
       this.#connection?.addressChanged();
     };
     const choice = new AddressChoice({
@@ -59,7 +60,9 @@ export class ClusterNode {
       announced: () => membership.address,
       changed,
       translated: () => {
-        if (this.#connection !== undefined) options.converger.factsChanged();
+        if (this.#connection === undefined) return;
+        options.converger.factsChanged();
+        options.network.update();
       },
     });
   }

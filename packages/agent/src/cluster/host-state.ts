@@ -8,6 +8,7 @@ export function hostState({
   membership,
   identity,
   hostNames,
+  network,
   damage,
   telemetry,
 }: ClusterOptions): NonNullable<NodeReport['host']> {
@@ -22,6 +23,7 @@ export function hostState({
     nodeList: membership.pool.nodeList.digest,
     gossipAddress: membership.address,
     damagedFiles: damage.sentences,
+    network: network.report(),
     logs: telemetry.backlog.status,
   };
 }

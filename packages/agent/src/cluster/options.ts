@@ -8,6 +8,7 @@ import type { IdentityKeeper } from '../trust/enroll/identity-keeper.js';
 import type { LeaseKeeper } from '../trust/lease/lease-keeper.js';
 import type { SecretStore } from '../trust/secrets/secret-store.js';
 import type { HostNames } from '../upkeep/names/host-names.js';
+import type { NodeNetwork } from '../upkeep/network/node-network.js';
 import type { RestartWatch } from '../upkeep/restarts/restart-watch.js';
 
 /** What a node needs to take part in its cluster. */
@@ -19,6 +20,7 @@ export interface ClusterOptions {
   readonly lease: LeaseKeeper;
   readonly membership: Membership;
   readonly hostNames: HostNames;
+  readonly network: Pick<NodeNetwork, 'report' | 'update'>;
   readonly restarts: RestartWatch | undefined;
   readonly converger: Converger;
   readonly telemetry: Telemetry;

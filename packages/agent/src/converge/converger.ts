@@ -98,6 +98,8 @@ export interface Converger {
   readonly hasParts?: boolean;
   /** The packages whose versions the manifest in force sets. Rejects if it can't be rendered. */
   pinnedPackages(): Promise<readonly string[]>;
+  /** Installs a package for the agent's own use, without those that it recommends. Rejects with a StepError. */
+  install?(name: string): Promise<void>;
   observed(): readonly ObservedService[];
   /** Services that load balancers shouldn't use, for the gossip; `*` alone: all services of this node. */
   draining(): readonly string[];

@@ -154,6 +154,7 @@ export function createConverger(options: ConvergerOptions): Converger {
   return new HostConverger({
     ...parts,
     loop,
+    locks: attempts.locks,
     updates,
     driftRepair,
     driftWatch,

@@ -39,7 +39,9 @@ import type { HostRendering } from './render/host-rendering.js';
 import { buildReport, type ReportDeps } from './reports/report.js';
 import type { ServiceReports } from './reports/service-reports.js';
 import { restoreHostsLines } from './steps/hosts-lines.js';
+import { installOwnPackage } from './steps/own-package.js';
 import type { NodeTasks } from './tasks/node-tasks.js';
+import type { HostLocks } from './workers/host-locks.js';
 import type { Workers } from './workers/workers.js';
 
 /** How long to wait for the services' health at the start, in milliseconds, before members are followed. */
@@ -50,6 +52,7 @@ export interface ConvergerDeps extends ReportDeps {
   readonly secrets: SecretStore;
   readonly updates: ServiceUpdates;
   readonly workers: Workers;
+  readonly locks: HostLocks;
   readonly driftRepair: DriftRepair;
   readonly driftWatch: DriftWatch;
   readonly check: ManifestCheck;
@@ -232,6 +235,11 @@ export class HostConverger implements Converger {
     if (manifest === null) return [];
     const steps = (await rendering.render(manifest)).services.flatMap((service) => service.steps);
     return steps.flatMap((step) => (step.type === 'package' && step.version !== undefined ? step.name : []));
+  }
+
+  install(name: string): Promise<void> {
+    const { host, locks, stop } = this.#deps;
+    return locks.forStep('package', () => installOwnPackage(name, host, stop.stopping));
   }
 
   observed(): readonly ObservedService[] {

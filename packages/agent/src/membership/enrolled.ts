@@ -18,7 +18,7 @@ export function withChange(
   const after = new Map(base === '' ? [] : before);
   for (const [name, node] of Object.entries(nodes)) {
     if (node === null) after.delete(name);
-    else after.set(name, { site: node.site, host: node.host || (before?.get(name)?.host ?? '') });
+    else after.set(name, node.host ? node : { host: '', ...before?.get(name), site: node.site });
   }
   return after;
 }
@@ -56,4 +56,23 @@ export function stillEnrolled<T extends MemberView>(
 
 function withSite<T extends MemberView>(member: T, site: string): T {
   return member.tags['site'] === site ? member : { ...member, tags: { ...member.tags, site } };
+}
+
+/**
+ * The private addresses from which nodes connect to this one instead of from the addresses that they announce, by those.
+ * `own`: this node's name.
+ */
+export function privateSources(list: EnrolledNodes | undefined, own: string): Map<string, string> {
+  const self = list?.get(own);
+  const near = self?.isTranslated ? [...(list?.values() ?? [])].filter(({ site }) => site === self.site) : [];
+  return new Map(
+    near.flatMap(({ host, privateHost, isTranslated }) =>
+      isTranslated && privateHost ? [[host, privateHost]] : [],
+    ),
+  );
+}
+
+/** These announced addresses with the private ones in `sources`, sorted. */
+export function withPrivateSources(hosts: readonly string[], sources: ReadonlyMap<string, string>): string[] {
+  return [...new Set(hosts.flatMap((host) => [host, sources.get(host) ?? host]))].sort();
 }

@@ -1,6 +1,7 @@
 import {
   type ListedNode,
   type Logger,
+  type NetworkPlan,
   readIfExists,
   SerialQueue,
   type SignedNodeList,
@@ -14,6 +15,7 @@ interface HeldList {
   readonly clusterId: string;
   readonly digest: string;
   readonly nodes: EnrolledNodes;
+  readonly network?: NetworkPlan | undefined;
 }
 
 export function saveNodeList(path: string, list: HeldList): Promise<void> {
@@ -37,6 +39,11 @@ export class NodeListKeeper {
   /** Undefined: this node has no list. */
   get nodes(): EnrolledNodes | undefined {
     return this.#held?.nodes;
+  }
+
+  /** Undefined: this node has no list, or its controller is older. */
+  get network(): NetworkPlan | undefined {
+    return this.#held?.network;
   }
 
   /** Empty: this node has no list. */
@@ -69,7 +76,12 @@ export class NodeListKeeper {
       // After a missed change, the old digest brings the whole list on the next connection.
       const digest = change.base === '' || change.base === this.digest ? change.digest : this.digest;
       if (digest !== '')
-        this.#use({ clusterId: trust.clusterId, digest, nodes: withChange(this.nodes, change) });
+        this.#use({
+          clusterId: trust.clusterId,
+          digest,
+          nodes: withChange(this.nodes, change),
+          network: change.network,
+        });
     } catch (err) {
       this.#logger.error({ err }, "the controller's node list was rejected; the previous one stays in force");
     }

@@ -1,5 +1,6 @@
+import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { formatAddress, ipv6OnlyAddress, parseAddress, routedAddress } from '@shoal/common';
+import { formatAddress, ipv6OnlyAddress, isPublicAddress, parseAddress, routedAddress } from '@shoal/common';
 import type { AgentConfig } from '../host/config.js';
 import { confirmedAddress, type NodeIdentity } from '../trust/enroll/stored-identity.js';
 
@@ -61,6 +62,16 @@ export const tunnelInterface = 'shoal0';
 /** All present addresses of the host. */
 export function hostAddresses(): string[] {
   return interfaces().map(({ address }) => address);
+}
+
+/** The host's first private address of the same family as `like`, except those for containers and virtual machines. */
+export function privateCardAddress(like: string): string | undefined {
+  const cards = Object.entries(networkInterfaces()).filter(
+    ([name]) => !/^(lo$|shoal|podman|cni|docker|br-|virbr|lxc|lxd|veth)/.test(name),
+  );
+  return cards
+    .flatMap(([, addresses = []]) => addresses.map(({ address }) => address))
+    .find((one) => isIP(one) === isIP(like) && !isPublicAddress(one) && !/^(fe80:|169\.254\.)/.test(one));
 }
 
 function firstAddress(): string | undefined {

@@ -19,6 +19,8 @@ export interface PoolOptions {
   readonly logger: Logger;
   /** The nodes that templates see changed, or their tags. */
   changed(): void;
+  /** The controller's list changed. */
+  listChanged?(): void;
 }
 
 /**
@@ -60,6 +62,7 @@ export class PoolKeeper {
       // Templates also get remembered pools, which can change although the present nodes don't.
       this.#lastNodes = '';
       this.#poolChanged();
+      options.listChanged?.();
     });
   }
 

@@ -21,6 +21,7 @@ import type { ImageOperations } from './operations/image-operations.js';
 import type { LicenseOperations } from './operations/license-operations.js';
 import type { MaintenanceOperations } from './operations/maintenance-operations.js';
 import type { NameOperations } from './operations/name-operations.js';
+import type { NetworkOperations } from './operations/network-operations.js';
 import type { PackageOperations } from './operations/package-operations.js';
 import type { RecoveryOperations } from './operations/recovery-operations.js';
 import type { ReleaseOperations } from './operations/release-operations.js';
@@ -74,6 +75,7 @@ export type {
   LicenseOperations,
   MaintenanceOperations,
   NameOperations,
+  NetworkOperations,
   NewFactor,
   PackageOperations,
   PoolOperations,
@@ -113,6 +115,7 @@ export interface OperationTypes
     HostCheckOperations,
     AdoptionOperations,
     NameOperations,
+    NetworkOperations,
     GossipKeyOperations,
     TakeoverOperations,
     ControllerChangeOperations,

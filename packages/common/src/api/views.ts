@@ -33,6 +33,7 @@ export type * from './views/gossip-key-views.js';
 export type * from './views/host-check-views.js';
 export type * from './views/license-views.js';
 export type * from './views/maintenance-views.js';
+export type * from './views/network-views.js';
 export type * from './views/node-views.js';
 export type * from './views/operation-views.js';
 export type * from './views/recovery-views.js';

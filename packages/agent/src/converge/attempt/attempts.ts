@@ -48,7 +48,7 @@ type Parts = Omit<AttemptContext, 'journal'>;
 export class Attempts {
   readonly #options: AttemptsOptions;
   readonly #tried = new RolledBackIntervals();
-  readonly #locks = new HostLocks();
+  readonly locks: HostLocks = new HostLocks();
   readonly #running = new Set<AttemptContext>();
   readonly #revisions = new Set<Parts>();
 
@@ -200,7 +200,7 @@ export class Attempts {
       signals: attemptSignals(stop, superseded),
       progress: new AttemptProgress(progress, begin),
       workers: new Reservations(workers, trigger === 'in-place' ? undefined : begin.service),
-      locks: this.#locks,
+      locks: this.locks,
       rendering: new AttemptRendering(this.#options),
       revisions,
       tried: this.#tried,

@@ -5,6 +5,7 @@ import {
   messageOf,
   parseAddress,
 } from '@shoal/common';
+import { privateSources } from '../../membership/enrolled.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedDrain } from '../model/rendered.js';
@@ -123,7 +124,12 @@ export class OpenRequests {
     this.problem = '';
     this.#lister ??= connectionLister(run, [...ports], process?.container).then((list) => {
       const foreign = this.#foreignHosts(ports);
-      return async () => (await list()).filter(({ host }) => !foreign.has(host));
+      const { enrolled, node } = this.#deps.facts();
+      const announced = new Map([...privateSources(enrolled, node.name)].map(([host, near]) => [near, host]));
+      return async () =>
+        (await list())
+          .filter(({ host }) => !foreign.has(host))
+          .map((one) => ({ ...one, peer: announced.get(one.peer) ?? one.peer }));
     });
     try {
       return await (await this.#lister)();

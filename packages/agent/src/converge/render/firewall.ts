@@ -31,19 +31,30 @@ export function admittedAddresses(
   return [...new Set([...listed, ...living].map(({ host }) => host))].filter((host) => host !== '').sort();
 }
 
+/** Ports that only these addresses can connect to. */
+export interface ClosedPorts {
+  readonly ports: readonly number[];
+  readonly addresses: readonly string[];
+  /** Also the containers on this host can. */
+  readonly admitsContainers?: true;
+}
+
 /**
- * Refuses new connections to these ports, except from this host and from these addresses. It comes before destination
- * NAT, so it also covers a container's published ports.
+ * Refuses new connections to these ports, except from this host and from their addresses. Those of a group can also use
+ * the ports of later groups. It comes before destination NAT, so it also covers a container's published ports.
  */
-function rulesOf(table: string, ports: readonly number[], addresses: readonly string[]): string {
+function rulesOf(table: string, groups: readonly ClosedPorts[]): string {
   const accept = (family: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : [`${family} saddr { ${all.join(', ')} } accept`];
   const rules = [
     'type filter hook prerouting priority -150; policy accept;',
     'iif lo accept',
-    ...accept('ip', addresses.filter(isIPv4)),
-    ...accept('ip6', addresses.filter(isIPv6)),
-    `tcp dport { ${ports.join(', ')} } tcp flags & (syn | ack) == syn fib daddr type local reject with tcp reset`,
+    ...groups.flatMap(({ ports, addresses, admitsContainers }) => [
+      ...(admitsContainers ? ['iifname "podman*" accept', 'iifname "cni-podman*" accept'] : []),
+      ...accept('ip', addresses.filter(isIPv4)),
+      ...accept('ip6', addresses.filter(isIPv6)),
+      `tcp dport { ${ports.join(', ')} } tcp flags & (syn | ack) == syn fib daddr type local reject with tcp reset`,
+    ]),
   ];
   const chain = rules.map((rule) => `    ${rule}`).join('\n');
   // Replaces the table in one transaction, whether it exists or not.
@@ -51,18 +62,25 @@ function rulesOf(table: string, ports: readonly number[], addresses: readonly st
   return `# Written by Shoal. Changes are overwritten.\n${head}${chain} comment "${sha256(chain).slice(0, 16)}"\n  }\n}\n`;
 }
 
-/** The steps that close a service's ports to all but these addresses, now and after a reboot. */
-export function firewallSteps(
-  service: string,
-  ports: readonly number[],
-  addresses: readonly string[],
-): Step[] {
+/** A drop-in for nftables.service that loads the rules at `path` again while `unit` is active. */
+export function restoreDropin(unit: string, path: string): string {
+  const restore = `-/bin/sh -c 'if systemctl -q is-active ${unit}; then nft -f ${path}; fi'`;
+  return `# Written by Shoal. This unit deletes all rules when it starts, reloads or stops.
+[Service]
+ExecStartPost=${restore}
+ExecReload=${restore}
+ExecStopPost=${restore}
+`;
+}
+
+/** The steps that close a service's ports, now and after a reboot. */
+export function firewallSteps(service: string, groups: readonly ClosedPorts[]): Step[] {
   const [table, unit, path] = [
     `shoal_firewall_${service}`,
     firewallUnit(service),
     `/etc/shoal-firewall/${service}.nft`,
   ];
-  const rules = rulesOf(table, ports, addresses);
+  const rules = rulesOf(table, groups);
   const [, digest = ''] = / comment "(\w+)"/.exec(rules) ?? [];
   const unitText = `# Written by Shoal. Changes are overwritten.
 [Unit]
@@ -80,13 +98,6 @@ ExecStop=-/usr/sbin/nft delete table inet ${table}
 
 [Install]
 WantedBy=multi-user.target
-`;
-  const restore = `-/bin/sh -c 'if systemctl -q is-active ${unit}; then nft -f ${path}; fi'`;
-  const dropin = `# Written by Shoal. This unit deletes all rules when it starts, reloads or stops.
-[Service]
-ExecStartPost=${restore}
-ExecReload=${restore}
-ExecStopPost=${restore}
 `;
   return [
     { id: 'firewall.package', type: 'package', name: 'nftables' },
@@ -114,7 +125,7 @@ ExecStopPost=${restore}
       type: 'dropin',
       unit: 'nftables.service',
       name: `shoal-${service}`,
-      content: dropin,
+      content: restoreDropin(unit, path),
       notify: 'nothing',
     },
     { id: 'firewall.enable', type: 'unit', unit, enabled: true, state: 'started' },

@@ -1,4 +1,5 @@
 import type { Manifest, ManifestService } from '@shoal/common';
+import { privateSources, withPrivateSources } from '../../membership/enrolled.js';
 import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { DryRunCredentials } from '../certificates/service-supply.js';
@@ -89,7 +90,7 @@ export class HostRendering {
         now,
       });
       for (const node of nodes) proxies.set(node.name, node);
-      return proxyAddresses(nodes);
+      return withPrivateSources(proxyAddresses(nodes), privateSources(facts.enrolled, facts.node.name));
     };
     const suppliedOf = async (service: ManifestService) => {
       const supplied = await supply.services.prepare(service, borrowed).catch((thrown: unknown) => {

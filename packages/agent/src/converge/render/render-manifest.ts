@@ -1,7 +1,16 @@
 import { mkdir } from 'node:fs/promises';
-import { coded, type Manifest, type ManifestService, type PoolMemory } from '@shoal/common';
+import {
+  coded,
+  exposedPorts,
+  kindOfService,
+  type ListeningPort,
+  type Manifest,
+  type ManifestService,
+  type PoolMemory,
+} from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
+import { privateSources, withPrivateSources } from '../../membership/enrolled.js';
 import type { SuppliedCredentials } from '../certificates/supplied.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
@@ -10,7 +19,7 @@ import { StepFailed } from '../model/step-failed.js';
 import { proxyStatuses } from '../proxy/local-proxy.js';
 import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
-import { admittedAddresses, firewallSteps } from './firewall.js';
+import { admittedAddresses, type ClosedPorts, firewallSteps } from './firewall.js';
 import { RenderError, renderService } from './render-service.js';
 import type { RenderedPools } from './rendered-pools.js';
 
@@ -45,8 +54,10 @@ export async function renderManifest(
     const own = { directory, pools, proxyStatus: proxyStatuses(service) };
     const context = templateContext(supplied?.service ?? service, facts, { ...options, ...own });
     try {
-      const whole = withFirewall(withProxies(service, facts, options.supervisor), facts);
-      services.push(await renderService(whole, context, supplied, options.runsDirectory));
+      const render = (one: ManifestService) => renderService(one, context, supplied, options.runsDirectory);
+      const open = withProxies(service, facts, options.supervisor);
+      const ports = service.publicPorts && (await render(open)).ports;
+      services.push(await render(withFirewall(open, facts, ports)));
       await mkdir(directory, { recursive: true, mode: 0o700 });
     } catch (thrown) {
       throw StepFailed.of(service.name, thrown instanceof RenderError ? thrown.step : 'render', thrown);
@@ -71,13 +82,26 @@ function withProxies(
 /** The rules come first, so that the port is never open. Throws StepError on a host that can't enforce them. */
 function withFirewall(
   service: ManifestService,
-  { facts, members, enrolled }: TemplateFacts,
+  { facts, members, enrolled, node }: TemplateFacts,
+  ports: readonly ListeningPort[] = [],
 ): ManifestService {
-  const { name, firewall, steps } = service;
-  if (firewall === undefined) return service;
+  const { name, firewall, publicPorts = [], steps } = service;
+  const internal = exposedPorts(kindOfService(service), ports).filter((port) => !publicPorts.includes(port));
+  if (firewall === undefined && internal.length === 0) return service;
   if (facts['firewall'] === undefined) throw new StepError(coded('firewall-unavailable', {}));
-  const addresses = admittedAddresses(firewall, members.map(templateMember), enrolled);
-  return { ...service, steps: [...firewallSteps(name, firewall.ports, addresses), ...steps] };
+  const admitted = (who: Parameters<typeof admittedAddresses>[0]): string[] =>
+    withPrivateSources(
+      admittedAddresses(who, members.map(templateMember), enrolled),
+      privateSources(enrolled, node.name),
+    );
+  const groups: ClosedPorts[] = firewall ? [{ ports: firewall.ports, addresses: admitted(firewall) }] : [];
+  if (internal.length > 0)
+    groups.push({
+      ports: internal,
+      addresses: admitted({ nodes: ['all'], services: [] }),
+      admitsContainers: true,
+    });
+  return { ...service, steps: [...firewallSteps(name, groups), ...steps] };
 }
 
 /**

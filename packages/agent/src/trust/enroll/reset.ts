@@ -24,7 +24,7 @@ const ofTheCluster: readonly DataFile[] = [
  *
  * @throws ShoalError `failed_precondition` while the agent is running
  */
-export async function resetAgent(
+export async function resetIdentity(
   options: AgentConfigSources,
 ): Promise<{ readonly node: string | undefined }> {
   const { dataDir } = await readAgentConfig(options);

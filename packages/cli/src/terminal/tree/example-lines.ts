@@ -167,6 +167,8 @@ shoal token ls
 shoal token revoke 3f9a1c2e
 shoal members
 shoal members --local # Ask this host's agent
+shoal network
+shoal network --wait # Until encryption is on or off
 shoal system-update --dry-run # Show the updates of each host
 shoal system-update web-1 web-2
 shoal maintenance show --follow

@@ -37,6 +37,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     drift: 'Show and repair configuration drift',
     doctor: 'Check this host and its cluster, and suggest fixes',
     members: 'List the hosts that take part in the gossip',
+    network: 'Show whether traffic between nodes is encrypted',
     alert: 'Test the receivers of alerts',
   },
   'Certificates and protection:': {

@@ -1,7 +1,7 @@
 /** The recipe "Application with a database". This module works in browsers. */
 
 import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
-import { addDatabase, databaseQuestion, databaseServices } from './database.js';
+import { addDatabase, databaseQuestion, databaseServices, voterQuestion } from './database.js';
 import { serviceChoices } from './neighbors.js';
 import { toPort } from './ports.js';
 import { chosenVariables, type Question } from './question.js';
@@ -225,6 +225,7 @@ export const application: Recipe = {
       ...serviceChoices(databaseServices(around), around, nodes),
       { value: 'none', label: 'None, or the one in my variables' },
     ]),
+    voterQuestion,
     ...balancerQuestions(around, nodes),
     ...advancedQuestions.map((question) => ({ ...question, isAdvanced: true })),
   ],

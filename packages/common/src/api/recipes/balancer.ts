@@ -1,6 +1,5 @@
 /** HTTPS for a recipe: a virtual host of an existing load balancer, or a new one. This module works in browsers. */
 
-import { runsOn } from '../../model/manifest/resolve-params.js';
 import type { Backend, BalancerParams } from '../../model/routing/sites.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
 import {
@@ -15,6 +14,7 @@ import { freePort, takenPorts, toPort } from './ports.js';
 import type { Question, Texts } from './question.js';
 import { freeName, type RecipeContext } from './recipe.js';
 import type { RecipeBuilder } from './recipe-builder.js';
+import { canFilter, hasSeveralSites, nodesOn } from './spread.js';
 
 /** The load balancer that a recipe uses. */
 export interface Entrance {
@@ -154,6 +154,7 @@ export function expose(
     builder.append([...params, 'sites'], { hosts: host ? [host] : [], tls, backend: key });
     if (Number(present) !== tlsPort) builder.set([...params, 'tlsPort'], tlsPort);
     builder.balancer = shared.name;
+    builder.uses(shared.nodes);
     return;
   }
   if (balancer && balancer !== newService)
@@ -166,6 +167,7 @@ export function expose(
     listenPort: newPort(builder, 'httpPort', 80, 8880),
     tlsPort,
     tlsCertificate: tls,
+    ...(hasSeveralSites(nodesOn(around, builder.nodes)) && { preferSite: true }),
     ...(around.isOneMachine && { listenOn: 'node', adminPort: builder.port(9181) }),
     ...(host && { backends: { [name]: backend }, sites: [{ hosts: [host], tls, backend: name }] }),
   });
@@ -173,7 +175,6 @@ export function expose(
 
 /** Only if all nodes of the main service can enforce it. */
 function restrictToBalancers(builder: RecipeBuilder): void {
-  const own = (builder.around.nodes ?? []).filter((node) => runsOn(builder, node));
-  if (own.length > 0 && own.every(({ facts }) => facts['firewall'] !== undefined))
+  if (canFilter(nodesOn(builder.around, builder.nodes)))
     builder.set(['services', builder.name, 'reachableFrom'], 'balancers');
 }

@@ -1,6 +1,6 @@
 /** A recipe's database, in an existing PostgreSQL service or in a new one. This module works in browsers. */
 
-import { type NamedService, neighbors, shareable } from './neighbors.js';
+import { type NamedService, neighbors, newService, shareable } from './neighbors.js';
 import type { Choice, Question } from './question.js';
 import { freeName, type RecipeContext } from './recipe.js';
 import type { RecipeBuilder } from './recipe-builder.js';
@@ -37,6 +37,16 @@ export function databaseQuestion(choices: readonly Choice[]): Question {
   };
 }
 
+/** With it, a new database at two sites survives the loss of either. */
+export const voterQuestion: Question = {
+  key: 'voter',
+  label: 'Voter',
+  hint: 'Optional. A small node at a third site, which helps to elect the database’s primary and holds no data.',
+  isAdvanced: true,
+  when: ({ database }) => database === newService,
+  at: /\/params\/voters/,
+};
+
 /** Adds the database. `nameIfAlone`: its name in a new service. Default: the recipe's name. */
 export function addDatabase(builder: RecipeBuilder, nameIfAlone?: string): Database {
   // PostgreSQL reserves these.
@@ -47,7 +57,15 @@ export function addDatabase(builder: RecipeBuilder, nameIfAlone?: string): Datab
   const shared = databaseServices(builder.around).find(({ name }) => name === builder.texts['database']);
   if (shared === undefined) {
     const [name, identity] = [nameIfAlone ?? wanted, builder.identity('-db')];
-    builder.service('-db', 'postgresql', { ...identity, databases: { [name]: { password } } });
+    const { voter } = builder.texts;
+    const { nodes } = builder;
+    const params = { ...identity, ...(voter && { voters: [voter] }), databases: { [name]: { password } } };
+    builder.service(
+      '-db',
+      'postgresql',
+      params,
+      voter && Array.isArray(nodes) ? { nodes: [...new Set([...nodes, voter])] } : {},
+    );
     return { service: `${builder.name}-db`, hostname: identity.hostname, name, password };
   }
   const taken = Object.keys(shared.params?.['databases'] ?? {});

@@ -3,7 +3,7 @@
 import { proxyPort } from '../../model/references/proxy-port.js';
 import type { NodeSelector } from '../../model/spec/spec.js';
 import { balancerQuestions, chooseEntrance, expose, hostQuestion } from './balancer.js';
-import { addDatabase, databaseQuestion, databaseServices, hostnameOf } from './database.js';
+import { addDatabase, databaseQuestion, databaseServices, hostnameOf, voterQuestion } from './database.js';
 import { type NamedService, neighbors, serviceChoices } from './neighbors.js';
 import { blueprintName } from './ports.js';
 import { chosenNodes, type Question } from './question.js';
@@ -225,7 +225,10 @@ function addKeycloak(builder: RecipeBuilder): void {
     ...(javaOptions && { javaOptions: words(javaOptions) }),
     realms: addRealm(builder, directory),
   };
-  builder.service('', 'keycloak', params, directory && { needs: [directory.service] });
+  builder.service('', 'keycloak', params, {
+    ...(directory && { needs: [directory.service] }),
+    ...(external && { publicPorts: [port, checkPort] }),
+  });
   if (entrance === undefined) {
     builder.notes.push(
       `Your load balancer must send HTTPS to port ${port} of the nodes, with sticky sessions, and check https://NODE:${checkPort}/health/ready.`,
@@ -287,6 +290,7 @@ export const identityCluster: Recipe = {
   questions: (around, { nodes = 'all' } = {}) => [
     ...entranceQuestions(around, nodes),
     databaseQuestion(serviceChoices(usableDatabases(around, nodes), around, nodes)),
+    voterQuestion,
     ...realmQuestions,
     ...(around.consoleUrl ? [consoleQuestion] : []),
     ...directoryQuestions,

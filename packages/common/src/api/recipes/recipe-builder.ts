@@ -5,6 +5,7 @@ import { neighbors } from './neighbors.js';
 import { defaultPorts, freePort, takenPorts } from './ports.js';
 import type { Answers, Texts } from './question.js';
 import { type Addition, freeName, type RecipeContext, type SpecEdit, usedNames } from './recipe.js';
+import { canFilter, isExposed, nodesOn } from './spread.js';
 
 /** The parameters by which the nodes of a service recognize each other. */
 export interface PeerIdentity {
@@ -25,6 +26,7 @@ export class RecipeBuilder implements Answers {
   /** The existing load balancer that gets a virtual host. */
   balancer: string | undefined;
   readonly #edits: SpecEdit[] = [];
+  readonly #used: NodeSelector[] = [];
   readonly #passwords: Record<string, string> = {};
   /** What this builder has handed out. */
   readonly #ports: Set<number>;
@@ -55,19 +57,49 @@ export class RecipeBuilder implements Answers {
     this.#edits.push({ op: 'append', path, value });
   }
 
-  /** Adds a service, whose name is the recipe's and `suffix`. Ports that `params` doesn't set move if they are taken. */
+  /**
+   * Adds a service, whose name is the recipe's and `suffix`. Ports that `params` doesn't set move if they are taken.
+   * `publicPorts`: those that stay open on exposed nodes. Default: none, or all of a load balancer.
+   */
   service(
     suffix: string,
     blueprint: string,
     params: object,
-    { nodes = this.nodes, ...more }: Partial<Pick<ServiceSpec, 'nodes' | 'needs'>> = {},
+    {
+      nodes = this.nodes,
+      publicPorts = [],
+      ...more
+    }: Partial<Pick<ServiceSpec, 'nodes' | 'needs' | 'publicPorts'>> = {},
   ): void {
     const moved = Object.entries(defaultPorts[blueprint] ?? {}).flatMap(([key, usual]) => {
       const port = key in params ? usual : this.port(usual, usual, nodes);
       return port === usual ? [] : [[key, port]];
     });
-    const service = { blueprint, nodes, ...more, params: { ...params, ...Object.fromEntries(moved) } };
+    const own = nodesOn(this.around, nodes);
+    const closed = suffix !== '-lb' && isExposed(own) && canFilter(own) && { publicPorts };
+    const service = {
+      blueprint,
+      nodes,
+      ...more,
+      ...closed,
+      params: { ...params, ...Object.fromEntries(moved) },
+    };
     this.set(['services', this.name + suffix], service);
+    this.uses(nodes);
+  }
+
+  /** Encrypts the traffic between the nodes that the recipe uses if they need that, unless the spec has decided. */
+  uses(nodes: NodeSelector): void {
+    const { spec, nodes: all = [] } = this.around;
+    this.#used.push(nodes);
+    const used = nodesOn(this.around, ...this.#used);
+    const isDecided =
+      spec.network?.encryption !== undefined || this.#edits.some(({ path }) => path[0] === 'network');
+    if (isDecided || used.length < 2 || !isExposed(used) || !canFilter(all)) return;
+    this.set(['network', 'encryption'], 'wireguard');
+    this.notes.push(
+      'The nodes have public addresses or several sites, so the spec encrypts the traffic between all nodes. Allow UDP port 9894 between them.',
+    );
   }
 
   /** Keeps `port` from being handed out. */

@@ -11,14 +11,15 @@ export type SpecEdit = ChangeOperations['spec.edit']['input']['edits'][number];
 
 /** What a recipe must know about the cluster. */
 export interface RecipeContext {
-  readonly spec: Pick<Spec, 'services' | 'create' | 'rollout' | 'signingKeys'>;
+  readonly spec: Pick<Spec, 'services' | 'create' | 'rollout' | 'signingKeys' | 'network'>;
   /** Those that are stored. A recipe never replaces one. */
   readonly secrets: readonly string[];
   readonly certificates: readonly Pick<CertificateView, 'name' | 'source' | 'hosts'>[];
   /** The nodes share a machine, as in the demo. Each needs its own address, and ports that don't need root. */
   readonly isOneMachine: boolean;
   /** The cluster's nodes. Default: they aren't known. */
-  readonly nodes?: readonly Pick<NodeView, 'name' | 'site' | 'facts'>[];
+  readonly nodes?: readonly (Pick<NodeView, 'name' | 'site' | 'facts'> &
+    Partial<Pick<NodeView, 'address'>>)[];
   /** The console's address, if the user may set up its single sign-on. */
   readonly consoleUrl?: string | undefined;
 }

@@ -8,6 +8,7 @@ export interface NoticeSubject {
     | 'git'
     | 'gossip-key'
     | 'license'
+    | 'network'
     | 'node'
     | 'protection'
     | 'rollout'

@@ -91,6 +91,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
       ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(firewall && { firewall }),
+      ...(service.publicPorts && { publicPorts: service.publicPorts }),
       ...compileLogPolicy(name, service, secrets, problems),
       ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),

@@ -10,9 +10,10 @@ import { knownPoolsOf, type Pool } from '../references/pools.js';
 import type { Spec } from '../spec/spec.js';
 import { withNeed } from './logins.js';
 
-/** A mistake in a service's `reachableFrom`. */
+/** A mistake in who may connect to a service. */
 export interface ReachabilityMistake {
   readonly service: string;
+  readonly key: 'reachableFrom' | 'publicPorts';
   readonly message: string;
 }
 
@@ -104,15 +105,29 @@ export function withBackendsFirst(spec: Spec, blueprints: BlueprintSet): Spec {
     .reduce((next, { balancer, service }) => withNeed(next, balancer, service, blueprints), spec);
 }
 
-/** Where the setting would do nothing, or lock out a service. `unable`: the nodes that can't enforce it. */
+/** Where a setting would do nothing, or lock out a service. `unable`: the nodes that can't enforce it. */
 export function reachabilityMistakes(
   spec: Spec,
   blueprints: BlueprintSet,
   unable: readonly NodePlace[],
 ): ReachabilityMistake[] {
-  return closedServices(spec).flatMap((service) => {
-    const { ports = [], services: admitted = [] } = firewallOf(service, spec, blueprints) ?? {};
+  const unenforced = (service: string): string | false => {
     const lacking = unable.filter((node) => runsOn({ nodes: spec.services[service]?.nodes ?? [] }, node));
+    const names = lacking.map(({ name }) => name);
+    return (
+      names.length > 0 &&
+      `${listed(names, 5)} can't enforce this. It needs an agent of 0.3.0 or newer, systemd, and the right to change the firewall (CAP_NET_ADMIN)`
+    );
+  };
+  const ofPorts = Object.entries(spec.services).flatMap(([service, { blueprint, publicPorts }]) => {
+    const found = publicPorts && blueprints.get(blueprint);
+    if (!found) return [];
+    const isUnknown = found.ports === undefined && found.process.container === undefined;
+    const message = isUnknown ? `blueprint "${found.name}" doesn't declare its ports` : unenforced(service);
+    return message ? { service, key: 'publicPorts' as const, message } : [];
+  });
+  const ofClients = closedServices(spec).flatMap((service) => {
+    const { ports = [], services: admitted = [] } = firewallOf(service, spec, blueprints) ?? {};
     const lockedOut = (clients: readonly (readonly [name: string, port: number | undefined])[]) => {
       const refused = clients.filter(([name, port = 0]) => !admitted.includes(name) && ports.includes(port));
       return listed([...new Set(refused.map(([name]) => name))], 5);
@@ -124,16 +139,15 @@ export function reachabilityMistakes(
     const messages = [
       ports.length === 0 &&
         'the service has no parameter listenPort or port, and no load balancer or call names a port of it',
-      lacking.length > 0 &&
-        `${listed(
-          lacking.map(({ name }) => name),
-          5,
-        )} can't enforce this. It needs an agent of 0.3.0 or newer, systemd, and the right to change the firewall (CAP_NET_ADMIN)`,
+      unenforced(service),
       callers !== '' &&
         `this would lock out ${callers}, which uses { address: ${service} }. To admit callers too, write "reachableFrom: balancers-and-callers"`,
       balancers !== '' &&
         `this would lock out the load balancer ${balancers}. To admit it too, write "reachableFrom: balancers-and-callers"`,
     ];
-    return messages.flatMap((message) => (message ? { service, message } : []));
+    return messages.flatMap((message) =>
+      message ? { service, key: 'reachableFrom' as const, message } : [],
+    );
   });
+  return [...ofClients, ...ofPorts];
 }

@@ -161,6 +161,8 @@ export interface ManifestService {
   readonly proxies?: readonly NodeSelector[];
   /** Absent: any host can connect to it. */
   readonly firewall?: ManifestFirewall;
+  /** Only nodes can connect to its other ports. Absent: any host can. */
+  readonly publicPorts?: readonly number[];
   /** Other services refer to it. Only set without `proxies`, and on nodes whose services may not fit into the tags. */
   readonly pooled?: true;
   /** The names of all nodes of the service, sorted; absent if its blueprint has no `peers`. */

@@ -8,7 +8,44 @@ export interface ListedNode {
   readonly site: string;
   /** See `normalHost`. Empty: the controller doesn't know it yet. */
   readonly host: string;
+  /** Its address in a private network, if that isn't `host`. Only while the cluster uses it. */
+  readonly privateHost?: string;
+  /** A router forwards `host` to `privateHost`, port by port. */
+  readonly isTranslated?: true;
+  /** Its public key for the tunnel, in Base64. */
+  readonly key?: string;
 }
+
+/**
+ * The steps to an encrypted cluster, in order. No node is ever more than one of them ahead of another.
+ *
+ * - `trial`: the tunnel only carries probes.
+ * - `moved`: the services' traffic is sent through it.
+ * - `on`: plain traffic between nodes is refused.
+ */
+export const tunnelPhases = ['off', 'trial', 'moved', 'on'] as const;
+export type TunnelPhase = (typeof tunnelPhases)[number];
+
+/** How nodes reach each other's services. */
+export interface NetworkPlan {
+  readonly phase: TunnelPhase;
+  /** Rises with each phase. A node ignores a lower one, so a restored controller can't turn the tunnel off. */
+  readonly serial: number;
+  readonly port: number;
+  readonly mtu: number;
+  /** The ports of SSH, the gossip and the controllers, whose traffic is never redirected. */
+  readonly outside: readonly number[];
+  readonly privateAddresses: boolean;
+}
+
+/** What `network` in a spec means by default. */
+export const tunnelDefaults = { port: 9894, mtu: 1380 } as const;
+
+/** The UDP port on which agents answer each other's probes, inside the tunnel. */
+export const tunnelProbePort = 9892;
+
+/** Whether a text is a key of WireGuard. */
+export const isTunnelKey = (text: string): boolean => /^[A-Za-z0-9+/]{43}=$/.test(text);
 
 /** The enrolled nodes, or changes to them. */
 export interface NodeListChange {
@@ -18,6 +55,8 @@ export interface NodeListChange {
   readonly base: string;
   /** By name. Null removes a node. */
   readonly nodes: Readonly<Record<string, ListedNode | null>>;
+  /** Absent: the controller is older, and nodes leave their network as it is. */
+  readonly network?: NetworkPlan;
 }
 
 /** `NodeList` in proto/shoal/v1/link.proto. */

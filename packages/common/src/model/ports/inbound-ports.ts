@@ -44,6 +44,16 @@ const failureDetectionOffset = 50_000;
 /** Whether other hosts could reach a program that listens on this address. */
 export const isExposed = (address: string): boolean => !/^(127\.|::1$|localhost$)/.test(address);
 
+/** The TCP ports of a service that other hosts could reach, sorted. */
+export function exposedPorts(kind: BlueprintKind, ports: readonly ListeningPort[]): number[] {
+  const found = ports
+    .filter(({ address, protocol }) => protocol === 'tcp' && isExposed(address))
+    .flatMap(({ name, port }) =>
+      kind === 'identity-server' && name === 'cache' ? [port, port + failureDetectionOffset] : port,
+    );
+  return [...new Set(found)].filter((port) => port <= 65_535).sort((a, b) => a - b);
+}
+
 /** The gossip's port, which each of these members connects to. */
 export function gossipInbound(port: number, from: readonly string[]): InboundPort[] {
   return (['tcp', 'udp'] as const).map((protocol) => ({

@@ -146,8 +146,12 @@ export function checkSpec(
   for (const { path, message } of signingKeyFindings(spec, blueprints, hasController)) report(path, message);
   for (const { path, message } of loginMistakes(spec, blueprints, hasController))
     report(path, `${formatPath(path)}: ${message}`);
-  for (const { service, message } of reachabilityMistakes(spec, blueprints, present.withoutFirewall ?? []))
-    report(['services', service, 'reachableFrom'], `services.${service}.reachableFrom: ${message}`);
+  for (const { service, key, message } of reachabilityMistakes(
+    spec,
+    blueprints,
+    present.withoutFirewall ?? [],
+  ))
+    report(['services', service, key], `services.${service}.${key}: ${message}`);
   checkCycle(withImpliedNeeds(spec, blueprints), report);
   checkServicesOnNodes(spec, context.nodes, report);
   checkRollout(spec, context, report);

@@ -97,6 +97,11 @@ const service: JsonSchema = {
     placement,
     needs: { type: 'array', items: serviceName, uniqueItems: true },
     reachableFrom: { type: 'string', enum: ['all', 'balancers', 'callers', 'balancers-and-callers'] },
+    publicPorts: {
+      type: 'array',
+      items: { type: 'integer', minimum: 1, maximum: 65_535 },
+      uniqueItems: true,
+    },
     drift: { type: 'string', enum: ['report', 'repair'] },
     restartAfterUpdates: { type: 'string', enum: ['safe', 'always', 'never'] },
     rollout: serviceRolloutSchema,
@@ -108,6 +113,18 @@ const service: JsonSchema = {
   },
   if: { required: ['extends'] },
   else: { required: ['blueprint'], if: { required: ['count'] }, else: { required: ['nodes'] } },
+  additionalProperties: false,
+};
+
+const network: JsonSchema = {
+  type: 'object',
+  properties: {
+    encryption: { type: 'string', enum: ['wireguard', 'external', 'none'] },
+    // Higher ones are also the source ports of other connections.
+    port: { type: 'integer', minimum: 1, maximum: 32_767 },
+    mtu: { type: 'integer', minimum: 1000, maximum: 8900 },
+    privateAddresses: { type: 'boolean' },
+  },
   additionalProperties: false,
 };
 
@@ -129,6 +146,7 @@ export const specSchema: JsonSchema = {
     signingKeys: signingKeysSchema,
     rollout: rolloutSchema,
     hostsFile: { type: 'boolean' },
+    network,
   },
   // For anchors that services merge; ignored otherwise.
   patternProperties: { '^x-': {} },

@@ -74,6 +74,8 @@ export interface ServiceSpec {
   readonly restartAfterUpdates?: RestartAfterUpdates;
   /** Its nodes refuse connections to its port from all hosts except those of these services. Default `all`. */
   readonly reachableFrom?: 'all' | 'balancers' | 'callers' | 'balancers-and-callers';
+  /** Of its ports, hosts outside the cluster can only reach these. Default: all. */
+  readonly publicPorts?: readonly number[];
   /** Default: all lines go to the controller. */
   readonly logs?: LogPolicy;
   /** Values of the blueprint's parameters on all nodes. */
@@ -195,6 +197,21 @@ export interface CreateSpec {
   readonly certificates?: Readonly<Record<string, { readonly hosts: readonly string[] }>>;
 }
 
+/** How the nodes' services reach each other. */
+export interface NetworkSpec {
+  /**
+   * `wireguard`: through a tunnel. `external`: the network is secure already, such as a VPN. Only `external` and `none`
+   * turn a tunnel off. Default: as it is.
+   */
+  readonly encryption?: 'wireguard' | 'external' | 'none';
+  /** The tunnel's UDP port on each node. Default: 9894. */
+  readonly port?: number;
+  /** The largest packet in the tunnel, in bytes. Default: 1380. */
+  readonly mtu?: number;
+  /** Nodes of one site behind NAT use their private network. Default: true, except in clusters from before 0.4.0. */
+  readonly privateAddresses?: boolean;
+}
+
 /** A duration: `500ms`, `10s`, `5m`, `24h`, `7d`. */
 export type Duration = string;
 
@@ -212,4 +229,5 @@ export interface Spec {
   readonly rollout?: RolloutPolicy;
   /** List all nodes in /etc/hosts on every node. Default: false. */
   readonly hostsFile?: boolean;
+  readonly network?: NetworkSpec;
 }

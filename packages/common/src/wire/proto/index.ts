@@ -34,6 +34,7 @@ export type { LogBatch, LogBatch__Output } from './generated/shoal/v1/LogBatch.j
 export type { LogRecord, LogRecord__Output } from './generated/shoal/v1/LogRecord.js';
 export type { ManifestDelta, ManifestDelta__Output } from './generated/shoal/v1/ManifestDelta.js';
 export type { MembersResult, MembersResult__Output } from './generated/shoal/v1/MembersResult.js';
+export type { NetworkState, NetworkState__Output } from './generated/shoal/v1/NetworkState.js';
 export type { NodeList, NodeList__Output } from './generated/shoal/v1/NodeList.js';
 export type { NodeReport, NodeReport__Output } from './generated/shoal/v1/NodeReport.js';
 export type { Offer, Offer__Output } from './generated/shoal/v1/Offer.js';

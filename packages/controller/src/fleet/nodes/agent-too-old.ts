@@ -29,6 +29,7 @@ const features: readonly [
   // These came with the same version as calls.
   ['proxiesCalls', 'parameter "preferSite"', prefersSite],
   ['proxiesCalls', 'database check', readsProxyStatus],
+  ['closesPorts', 'setting "publicPorts"', ({ publicPorts }) => publicPorts],
   ['streamsTasks', 'task with arguments', ({ tasks }) => tasks?.some((task) => task.arguments)],
   ['fetchesUploads', 'upload or download headers', needsUploads],
   ['waitsForLongStops', 'stopTimeout above 90s', hasLongStop],

@@ -10,6 +10,7 @@ import type { MeasuredState } from './report.js';
  * - `report`: it has reported, perhaps the same as before.
  * - `health`: its services, their drift, or its last failure.
  * - `names`: its address, or the digests of its node list and of /etc/hosts.
+ * - `network`: its tunnel, or its private address.
  * - `gossipKeys`, `supply`: see `MeasuredState`.
  */
 export type NodeSubject = (typeof allSubjects)[number];
@@ -22,6 +23,7 @@ export const allSubjects = [
   'report',
   'health',
   'names',
+  'network',
   'gossipKeys',
   'supply',
 ] as const;
@@ -33,6 +35,7 @@ export interface ReportedState {
   /** Digests; undefined: not reported. */
   readonly nodeList: string | undefined;
   readonly hostNames: string | undefined;
+  readonly network?: object | undefined;
 }
 
 /** What a report has changed on an open connection. */
@@ -48,5 +51,6 @@ export function changedSubjects(before: ReportedState, after: ReportedState): re
   if (differs('supply')) subjects.push('supply');
   const hasSameLists = before.nodeList === after.nodeList && before.hostNames === after.hostNames;
   if (before.address !== after.address || !hasSameLists) subjects.push('names');
+  if (JSON.stringify(before.network) !== JSON.stringify(after.network)) subjects.push('network');
   return subjects;
 }

@@ -11,7 +11,7 @@ import type { EventBus } from './event-bus.js';
 import { HostReports } from './host-reports.js';
 import type { KeyHolder } from './key-holder.js';
 import type { Entry } from './node-entry.js';
-import { nodeView } from './node-view.js';
+import { type NodeFacts, nodeView } from './node-view.js';
 import type { RolloutQuery } from './observe.js';
 import { observeEntries } from './observe-entries.js';
 import type { ObservedNode, Presence } from './observed-node.js';
@@ -95,6 +95,11 @@ export abstract class NodeDirectory {
   /** What the node last reported about its host; empty if it never connected. */
   facts(name: string): Readonly<Record<string, string>> {
     return this.entries.get(name)?.facts?.facts ?? {};
+  }
+
+  /** What the node last reported about its network; undefined if it never connected, or its agent is too old. */
+  network(name: string): NodeFacts['network'] {
+    return this.entries.get(name)?.facts?.network;
   }
 
   /** Name and site of a node; undefined if there is none with this name. */

@@ -1,4 +1,4 @@
-import type { DriftView, HashView, MemberState, NodeView } from '@shoal/common';
+import type { DriftView, HashView, MemberState, NetworkState__Output, NodeView } from '@shoal/common';
 import { certificateExpiry, isReadmitted, type NodeRecord } from '../../records/cluster/node-record.js';
 import type { Mutable } from './mutable.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
@@ -9,6 +9,8 @@ export interface NodeFacts {
   /** Gossip address, host:port. */
   readonly address: string;
   readonly facts: Readonly<Record<string, string>>;
+  /** Absent: its agent is too old. */
+  readonly network?: NetworkState__Output;
 }
 
 export interface KnownNode {

@@ -199,6 +199,8 @@ export class Nodes extends NodeDirectory {
     }
     const address = report.host?.gossipAddress;
     if (address && entry.facts !== null) entry.facts = { ...entry.facts, address };
+    const network = report.host?.network;
+    if (network && entry.facts !== null) entry.facts = { ...entry.facts, network };
     if (report.host) this.hosts.reported(name, report.host);
     entry.measured = mergeReport(entry.measured, report);
     this.primaries.reported(name, before.measured, entry.measured, this.#deps.now());
@@ -210,7 +212,7 @@ export class Nodes extends NodeDirectory {
 
   #reportedBy({ record: { name }, measured, facts }: Entry): ReportedState {
     const [nodeList, hostNames] = [this.hosts.nodeList(name), this.hosts.naming(name)?.hostsDigest];
-    return { measured, address: facts?.address, nodeList, hostNames };
+    return { measured, address: facts?.address, nodeList, hostNames, network: facts?.network };
   }
 
   /** Offers the node its manifest if it needs it. Errors are logged, so that other nodes still get theirs. */

@@ -29,6 +29,8 @@ export interface ClusterIdentity {
   readonly restoreApplications?: true | undefined;
   /** Default of `apply.parallelRollouts`, likewise. */
   readonly parallelRollouts?: number | undefined;
+  /** Default of the spec's `network.privateAddresses`, likewise. */
+  readonly privateAddresses?: true | undefined;
 }
 
 interface StoredIdentity
@@ -40,6 +42,7 @@ interface StoredIdentity
     | 'brokenCallers'
     | 'restoreApplications'
     | 'parallelRollouts'
+    | 'privateAddresses'
   > {
   readonly id: string;
   readonly name: string;
@@ -64,6 +67,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     brokenCallers: 'stop',
     restoreApplications: true,
     parallelRollouts: 20,
+    privateAddresses: true,
   };
 }
 
@@ -107,5 +111,6 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
     brokenCallers: stored.brokenCallers,
     restoreApplications: stored.restoreApplications,
     parallelRollouts: stored.parallelRollouts,
+    privateAddresses: stored.privateAddresses,
   };
 }

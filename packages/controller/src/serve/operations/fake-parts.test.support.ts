@@ -77,6 +77,7 @@ function fakeCluster(
   | 'moves'
   | 'readmissions'
   | 'nodeNames'
+  | 'network'
   | 'membership'
 > {
   return {
@@ -156,6 +157,12 @@ function fakeCluster(
     },
     readmissions: { approve: async () => [] },
     moves: { approve: async () => undefined },
+    network: {
+      view: async () => ({
+        ...{ encryption: 'none', phase: 'off', isSettled: true, isEncrypted: false },
+        ...{ obstacles: [], exposure: [], nodes: [] },
+      }),
+    },
     nodeNames: {
       rename: async (_, name) => ({ name, revision: 2, warnings: [] }),
       readdress: async (name, address) => ({ name, address, previous: node.address }),

@@ -1,6 +1,7 @@
 import type { Logger, SerialQueue } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
 import type { SpecChanges } from '../../changes/spec-changes.js';
+import type { ClusterNetwork } from '../../fleet/network/cluster-network.js';
 import type { DrainRequests } from '../../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { Targets } from '../../fleet/nodes/targets.js';
@@ -15,6 +16,7 @@ import type { Maintenance } from '../maintenance/maintenance.js';
 export interface NamesDeps {
   readonly store: Store;
   readonly nodes: Nodes;
+  readonly network: Pick<ClusterNetwork, 'plan' | 'listing' | 'onChange'>;
   readonly targets: Pick<Targets, 'load'>;
   readonly drains: Pick<DrainRequests, 'load'>;
   readonly membership: Pick<Membership, 'member'>;

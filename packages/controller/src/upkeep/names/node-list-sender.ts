@@ -16,6 +16,8 @@ export class NodeListSender {
   /** The last digest that was sent on each connection. */
   readonly #sent = new WeakMap<Session, string>();
   #list: SignedList | undefined;
+  /** What it was made from. */
+  #listings: ReadonlyMap<string, ListedNode> = new Map();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -25,7 +27,8 @@ export class NodeListSender {
     const look = (name: string): void => {
       if (this.#timer === undefined && this.#isDue(name)) this.#schedule();
     };
-    nodes.onChange(look, ['presence', 'names']);
+    nodes.onChange(look, ['presence', 'names', 'network']);
+    deps.network.onChange(() => this.#schedule());
     nodes.holds.onReleased(() => this.#schedule());
   }
 
@@ -37,7 +40,7 @@ export class NodeListSender {
 
   /** Called for each change, so it looks at one node only. */
   #isDue(name: string): boolean {
-    if (!isSameListing(this.#listing(name), this.#list?.nodes.get(name))) return true;
+    if (!isSameListing(this.#listing(name), this.#listings.get(name))) return true;
     const session = this.#deps.nodes.connection(name);
     const digest = session === null ? undefined : this.#digestAt(session);
     return digest !== undefined && digest !== this.#list?.digest;
@@ -59,9 +62,9 @@ export class NodeListSender {
   }
 
   async #send(): Promise<void> {
-    const { nodes, privateKeyPem } = this.#deps;
+    const { nodes, network, privateKeyPem } = this.#deps;
     // A restored controller may lack nodes that serve requests.
-    if (nodes.holds.isHeld) return;
+    if (nodes.holds.isHeld || network.plan === undefined) return;
     const places = nodes.places();
     const listed = new Map<string, ListedNode>();
     // A renamed node keeps its former name in the gossip until its agent has reconnected.
@@ -70,7 +73,11 @@ export class NodeListSender {
       const listing = this.#listing(present);
       if (listing !== undefined) listed.set(name, listing);
     }
-    const next = new SignedList(listed, privateKeyPem, this.#list);
+    this.#listings = listed;
+    const whole = withoutSharedAddresses(listed, (name) =>
+      nodes.has(name) ? nodes.connection(name) !== null : undefined,
+    );
+    const next = new SignedList(whole, privateKeyPem, this.#list, network.plan);
     const list = next.digest === this.#list?.digest ? this.#list : next;
     this.#list = list;
     for (const session of nodes.sessions()) {
@@ -85,14 +92,38 @@ export class NodeListSender {
 
   /** The address comes from the node's own link, because any member can claim one in the gossip. */
   #listing(name: string): ListedNode | undefined {
-    const { nodes, membership } = this.#deps;
+    const { nodes, membership, network } = this.#deps;
     const site = nodes.place(name)?.site;
     if (site === undefined) return undefined;
     const reported = hostOf(nodes.reportedAddress(name));
     // An old agent that connected while it was outside the gossip reports gossip.advertise, which can be a name.
     const isName = reported !== '' && isIP(reported) === 0;
-    return { site, host: isName ? hostOf(membership.member(name)?.address) : reported };
+    return {
+      site,
+      host: isName ? hostOf(membership.member(name)?.address) : reported,
+      ...network.listing(name),
+    };
   }
+}
+
+/**
+ * An address that several nodes have isn't translated to one of them, and its tunnel leads to one that is connected.
+ * `isConnected`: undefined for a former name.
+ */
+function withoutSharedAddresses(
+  listed: ReadonlyMap<string, ListedNode>,
+  isConnected: (name: string) => boolean | undefined,
+): Map<string, ListedNode> {
+  const users = new Map<string, string[]>();
+  for (const [name, { host }] of listed)
+    if (isConnected(name) !== undefined) users.set(host, [...(users.get(host)?.slice(0, 1) ?? []), name]);
+  return new Map(
+    [...listed].map(([name, node]) => {
+      if ((users.get(node.host)?.length ?? 0) < 2) return [name, node];
+      const { site, host, key } = node;
+      return [name, { site, host, ...(key && isConnected(name) && { key }) }];
+    }),
+  );
 }
 
 /** Empty if there is none. One node's invalid report must not stop the list. */

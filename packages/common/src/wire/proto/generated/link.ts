@@ -60,6 +60,7 @@ import type { ManifestDeltaPart as _shoal_v1_ManifestDeltaPart, ManifestDeltaPar
 import type { MembersRequest as _shoal_v1_MembersRequest, MembersRequest__Output as _shoal_v1_MembersRequest__Output } from './shoal/v1/MembersRequest.js';
 import type { MembersResult as _shoal_v1_MembersResult, MembersResult__Output as _shoal_v1_MembersResult__Output } from './shoal/v1/MembersResult.js';
 import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from './shoal/v1/Naming.js';
+import type { NetworkState as _shoal_v1_NetworkState, NetworkState__Output as _shoal_v1_NetworkState__Output } from './shoal/v1/NetworkState.js';
 import type { NodeList as _shoal_v1_NodeList, NodeList__Output as _shoal_v1_NodeList__Output } from './shoal/v1/NodeList.js';
 import type { NodeReport as _shoal_v1_NodeReport, NodeReport__Output as _shoal_v1_NodeReport__Output } from './shoal/v1/NodeReport.js';
 import type { Offer as _shoal_v1_Offer, Offer__Output as _shoal_v1_Offer__Output } from './shoal/v1/Offer.js';
@@ -120,6 +121,7 @@ import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoa
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from './shoal/v1/Tasks.js';
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
+import type { TunnelFailure as _shoal_v1_TunnelFailure, TunnelFailure__Output as _shoal_v1_TunnelFailure__Output } from './shoal/v1/TunnelFailure.js';
 import type { UnansweredRequests as _shoal_v1_UnansweredRequests, UnansweredRequests__Output as _shoal_v1_UnansweredRequests__Output } from './shoal/v1/UnansweredRequests.js';
 import type { Updates as _shoal_v1_Updates, Updates__Output as _shoal_v1_Updates__Output } from './shoal/v1/Updates.js';
 import type { UploadPart as _shoal_v1_UploadPart, UploadPart__Output as _shoal_v1_UploadPart__Output } from './shoal/v1/UploadPart.js';
@@ -204,6 +206,7 @@ export interface ProtoGrpcType {
       MembersRequest: MessageTypeDefinition<_shoal_v1_MembersRequest, _shoal_v1_MembersRequest__Output>
       MembersResult: MessageTypeDefinition<_shoal_v1_MembersResult, _shoal_v1_MembersResult__Output>
       Naming: MessageTypeDefinition<_shoal_v1_Naming, _shoal_v1_Naming__Output>
+      NetworkState: MessageTypeDefinition<_shoal_v1_NetworkState, _shoal_v1_NetworkState__Output>
       NodeList: MessageTypeDefinition<_shoal_v1_NodeList, _shoal_v1_NodeList__Output>
       NodeReport: MessageTypeDefinition<_shoal_v1_NodeReport, _shoal_v1_NodeReport__Output>
       Offer: MessageTypeDefinition<_shoal_v1_Offer, _shoal_v1_Offer__Output>
@@ -264,6 +267,7 @@ export interface ProtoGrpcType {
       Tasks: MessageTypeDefinition<_shoal_v1_Tasks, _shoal_v1_Tasks__Output>
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>
+      TunnelFailure: MessageTypeDefinition<_shoal_v1_TunnelFailure, _shoal_v1_TunnelFailure__Output>
       UnansweredRequests: MessageTypeDefinition<_shoal_v1_UnansweredRequests, _shoal_v1_UnansweredRequests__Output>
       Updates: MessageTypeDefinition<_shoal_v1_Updates, _shoal_v1_Updates__Output>
       UploadPart: MessageTypeDefinition<_shoal_v1_UploadPart, _shoal_v1_UploadPart__Output>

@@ -125,6 +125,10 @@ export interface Hello {
    * The agent understands `calls` in manifests.
    */
   'proxiesCalls'?: (boolean);
+  /**
+   * The agent understands `publicPorts` in manifests.
+   */
+  'closesPorts'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -147,6 +151,7 @@ export interface Hello {
   '_findsData'?: "findsData";
   '_appliesParts'?: "appliesParts";
   '_proxiesCalls'?: "proxiesCalls";
+  '_closesPorts'?: "closesPorts";
   '_claim'?: "claim";
 }
 
@@ -272,6 +277,10 @@ export interface Hello__Output {
    * The agent understands `calls` in manifests.
    */
   'proxiesCalls'?: (boolean);
+  /**
+   * The agent understands `publicPorts` in manifests.
+   */
+  'closesPorts'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -294,5 +303,6 @@ export interface Hello__Output {
   '_findsData'?: "findsData";
   '_appliesParts'?: "appliesParts";
   '_proxiesCalls'?: "proxiesCalls";
+  '_closesPorts'?: "closesPorts";
   '_claim'?: "claim";
 }

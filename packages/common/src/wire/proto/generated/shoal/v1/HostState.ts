@@ -2,6 +2,7 @@
 
 import type { Naming as _shoal_v1_Naming, Naming__Output as _shoal_v1_Naming__Output } from '../../shoal/v1/Naming.js';
 import type { LogBacklog as _shoal_v1_LogBacklog, LogBacklog__Output as _shoal_v1_LogBacklog__Output } from '../../shoal/v1/LogBacklog.js';
+import type { NetworkState as _shoal_v1_NetworkState, NetworkState__Output as _shoal_v1_NetworkState__Output } from '../../shoal/v1/NetworkState.js';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -46,11 +47,16 @@ export interface HostState {
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
+  /**
+   * Absent: the agent doesn't understand `network` in the list of nodes.
+   */
+  'network'?: (_shoal_v1_NetworkState | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
   '_logs'?: "logs";
+  '_network'?: "network";
 }
 
 /**
@@ -95,9 +101,14 @@ export interface HostState__Output {
    * A directory that the agent must write to, but whose file system is read-only.
    */
   'readOnly'?: (string);
+  /**
+   * Absent: the agent doesn't understand `network` in the list of nodes.
+   */
+  'network'?: (_shoal_v1_NetworkState__Output | null);
   '_naming'?: "naming";
   '_nodeList'?: "nodeList";
   '_gossipAddress'?: "gossipAddress";
   '_readOnly'?: "readOnly";
   '_logs'?: "logs";
+  '_network'?: "network";
 }

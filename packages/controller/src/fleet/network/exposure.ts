@@ -1,0 +1,75 @@
+import {
+  createNotice,
+  type NodeWithAddress,
+  type Notice,
+  openPorts,
+  openPortsText,
+  plainLinks,
+  plainLinksText,
+} from '@shoal/common';
+import type { RevisionContent } from '../../records/manifests/manifests.js';
+import type { NetworkNode } from './network-node.js';
+import { offlineNodes, unfitNodes } from './obstacles.js';
+
+type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
+
+/** Plain traffic, unless `isCovered` by a tunnel or a VPN, and internal ports that are open. `isMeant`: by service. */
+export async function exposureNotices(
+  content: Content,
+  nodes: readonly NodeWithAddress[],
+  isCovered: boolean,
+  isMeant: (service: string) => boolean = () => true,
+): Promise<Notice[]> {
+  const links = isCovered
+    ? []
+    : plainLinks(content, nodes).filter(({ from, to }) => isMeant(from) || isMeant(to));
+  const open = (await openPorts(content, nodes)).filter(({ service }) => isMeant(service));
+  return [
+    ...(links.length === 0
+      ? []
+      : [
+          createNotice({
+            code: 'plain-traffic',
+            subject: { kind: 'network', name: '' },
+            text: plainLinksText(links),
+          }),
+        ]),
+    ...open.map((one) =>
+      createNotice({
+        code: 'ports-open',
+        subject: { kind: 'service', name: one.service },
+        text: openPortsText(one),
+      }),
+    ),
+  ];
+}
+
+/** What a plan says about the network. `before`: what runs so far. */
+export async function networkWarnings(
+  content: Content,
+  before: Content | undefined,
+  nodes: readonly NetworkNode[],
+  isMeant: (service: string) => boolean,
+): Promise<string[]> {
+  const { encryption } = content.spec.network ?? {};
+  const hasTunnel = nodes.some(({ state }) => state?.phase === 'on' || state?.phase === 'moved');
+  const isCovered = encryption === undefined ? hasTunnel : encryption !== 'none';
+  const exposed = (await exposureNotices(content, nodes, isCovered, isMeant)).map(({ text }) => text);
+  if (encryption === before?.spec.network?.encryption) return exposed;
+  const follow = 'Follow it: shoal network --wait';
+  if (encryption === 'wireguard' && !hasTunnel) {
+    const obstacles = [...offlineNodes(nodes), ...unfitNodes(nodes)];
+    return [
+      ...exposed,
+      `Encryption starts beside this rollout, and may end after it. ${follow}`,
+      ...obstacles.map((text) => `Encryption can't start yet. ${text}`),
+    ];
+  }
+  if (encryption === 'wireguard' || !hasTunnel) return exposed;
+  return [
+    ...exposed,
+    encryption === undefined
+      ? 'The tunnel between nodes stays on. To turn it off, write "network: { encryption: none }"'
+      : `This turns off the tunnel between nodes. ${follow}`,
+  ];
+}

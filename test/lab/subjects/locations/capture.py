@@ -1,0 +1,26 @@
+"""`capture.py WORD...` reads all packets that enter the lab's bridges, until its input ends.
+
+It prints how many had each word, and how many went between two addresses, by the lower port.
+"""
+
+import json
+import select
+import socket
+import sys
+from collections import Counter
+
+ALL_PROTOCOLS, IPV4, FORCED_BUFFER = 3, 0x800, 33
+
+tap = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ALL_PROTOCOLS))
+tap.setsockopt(socket.SOL_SOCKET, FORCED_BUFFER, 2**26)
+words, pairs = Counter(dict.fromkeys(sys.argv[1:], 0)), Counter()
+print("capturing", flush=True)
+while sys.stdin not in select.select([tap, sys.stdin], [], [])[0]:
+    packet, (_, protocol, kind, *_) = tap.recvfrom(70000)
+    if protocol != IPV4 or kind == socket.PACKET_OUTGOING:
+        continue
+    words.update(word for word in sys.argv[1:] if word.encode() in packet)
+    if packet[9] in (socket.IPPROTO_TCP, socket.IPPROTO_UDP):
+        lower = min(int.from_bytes(packet[at : at + 2], "big") for at in (20, 22))
+        pairs[f"{socket.inet_ntoa(packet[12:16])} {socket.inet_ntoa(packet[16:20])} {lower}"] += 1
+print(json.dumps({"words": words, "flows": pairs}))
