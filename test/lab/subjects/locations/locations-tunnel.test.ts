@@ -8,6 +8,7 @@ import {
   ensureSiteLayers,
   failuresText,
   lostOrders,
+  type Order,
   reachablePorts,
   secrets,
   served,
@@ -115,13 +116,14 @@ t.test('the plan and the doctor name plain traffic and open ports', step, async 
     t.same(await reachablePorts(lab.host('stranger'), node), [80, 443, 9896], node.name);
 });
 
-const visitors = await startVisitors(cluster, nodes);
-const { orders } = visitors;
-t.teardown(() => visitors.stop());
+const orders: Order[] = [];
+let stopVisitors = async (): Promise<void> => {};
+t.teardown(() => stopVisitors());
 const eavesdrop = (hosts = nodes) => capture(cluster, secrets, () => served(lab, orders, hosts, 10));
 let plainSpeed = '';
 
 t.test('without encryption, passwords cross the network, and neighbors need no router', step, async (t) => {
+  stopVisitors = await startVisitors(cluster, nodes, orders);
   t.ok((await eavesdrop()).revealing > 0);
   const rule = 'table ip closed { chain c { type filter hook forward priority 0; tcp dport 8081 drop; }; }';
   const router = ['ip', 'netns', 'exec', `${east1.namespace}.router`, 'nft'];
@@ -246,7 +248,7 @@ t.test('a removed node is shut out', step, async (t) => {
   await apply('{ encryption: wireguard }');
   await settle();
   t.comment(`one download between sites with the default MTU: ${await throughput()}`);
-  await visitors.stop();
+  await stopVisitors();
   // It stays as it is, like a stolen host.
   await east2.exec('systemctl stop shoal-agent');
   t.equal((await curl(east2, west)).code, 0);

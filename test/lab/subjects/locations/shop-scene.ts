@@ -61,16 +61,12 @@ function python({ fabric }: Lab, ...args: string[]) {
   return { lines: createInterface(child.stdout), stop };
 }
 
-/** Visitors of each of these hosts. `orders` grows until `stop`. */
-export async function startVisitors(
-  { lab, shoal }: Cluster,
-  hosts: readonly Host[],
-): Promise<{ readonly orders: readonly Order[]; stop(): Promise<void> }> {
+/** Starts visitors of each of these hosts, who add to `orders`. Resolves with what stops them. */
+export async function startVisitors({ lab, shoal }: Cluster, hosts: readonly Host[], orders: Order[]): Promise<() => Promise<void>> {
   const { stdout: ca } = await shoal(['certificate', 'ca']);
   const { lines, stop } = python(lab, shopFile, 'visit', ca, ...hosts.map(({ address }) => address));
-  const orders: Order[] = [];
   lines.on('line', (line) => orders.push(JSON.parse(line) as Order));
-  return { orders, stop };
+  return stop;
 }
 
 /** Waits until each of these hosts has confirmed this many orders that began from now on. */

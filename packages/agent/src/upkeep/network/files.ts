@@ -87,7 +87,7 @@ ${rules.map((rule) => `${rule}\n`).join('')}END
     ;;
   run)
     ip link add ${link} type wireguard 2> /dev/null && exec sleep infinity
-    exec wireguard-go -f ${link}
+    WG_PROCESS_FOREGROUND=1 exec wireguard-go ${link}
     ;;
   connect)
     until wg show ${link} listen-port > /dev/null 2>&1; do sleep 0.1; done

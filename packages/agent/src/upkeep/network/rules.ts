@@ -19,7 +19,8 @@ export function routingRules(setup: NetworkSetup): string[] {
   if (setup.phase === 'off') return [];
   const [probes, exempt, own, foreign, forwarded, end] = priorities;
   const [use, skip] = [`lookup ${routingTable}`, `goto ${end}`];
-  const probing = [`${probes} ipproto udp dport ${tunnelProbePort} ${use}`];
+  // Small systems have no names for protocols: 17 is UDP.
+  const probing = [`${probes} ipproto 17 dport ${tunnelProbePort} ${use}`];
   const moving = [
     `${end} nop`,
     ...setup.outside.flatMap((port) => [

@@ -82,10 +82,9 @@ t.test('the guide gives an encrypted application, database and Keycloak', step, 
   t.match(await cluster.ask<NetworkView>('network'), { isEncrypted: true, exposure: { length: 0 } });
 });
 
-const visitors = await startVisitors(cluster, balancers);
-const { orders } = visitors;
-t.teardown(() => visitors.stop());
-const { stdout: ca } = await cluster.shoal(['certificate', 'ca']);
+const orders: Order[] = [];
+let [ca, stopVisitors] = ['', async (): Promise<void> => {}];
+t.teardown(() => stopVisitors());
 const logins = (hosts: readonly Host[], perSecond: number): Load<LoginReport> =>
   startLogins(lab, {
     ...{ host: 'id.example', addresses: hosts.map(({ address }) => address), ca, perSecond },
@@ -132,6 +131,8 @@ t.test(
   step,
   async (t) => {
     await healed();
+    ca = (await cluster.shoal(['certificate', 'ca'])).stdout;
+    stopVisitors = await startVisitors(cluster, balancers, orders);
     t.same(await eavesdrop(), { revealing: 0, ports: [9894, 9896] });
     for (const node of nodes)
       t.same(

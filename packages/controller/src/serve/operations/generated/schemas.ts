@@ -436,6 +436,7 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
           'git',
           'gossip-key',
           'license',
+          'network',
           'node',
           'protection',
           'rollout',
@@ -2440,6 +2441,70 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
     },
     required: ['service', 'count', 'nodes', 'changes'],
+    additionalProperties: false,
+  },
+  Network: {
+    description: 'How the services on different nodes reach each other.',
+    type: 'object',
+    properties: {
+      encryption: {
+        type: 'string',
+        description: 'What the spec asks for: `wireguard`, `external` or `none`.',
+      },
+      phase: {
+        type: 'string',
+        description:
+          '`off`; `trial`: tunnels are tried; `moved`: they carry the traffic; `on`: plain text is refused.',
+      },
+      isSettled: {
+        type: 'boolean',
+        description: 'All nodes have confirmed the last phase of turning it on or off.',
+      },
+      isEncrypted: { type: 'boolean', description: 'All nodes refuse plain text from each other.' },
+      obstacles: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'What keeps the next phase from starting, or a tunnel from working.',
+      },
+      exposure: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/Notice' },
+        description: 'Plain traffic and open ports.',
+      },
+      nodes: { type: 'array', items: { $ref: '#/components/schemas/NetworkNode' } },
+    },
+    required: ['encryption', 'phase', 'isSettled', 'isEncrypted', 'obstacles', 'exposure', 'nodes'],
+    additionalProperties: false,
+  },
+  NetworkNode: {
+    description: "A node's part in the network.",
+    type: 'object',
+    properties: {
+      name: { type: 'string' },
+      site: { type: 'string' },
+      address: { type: 'string', description: 'What other nodes use. Empty: it has never connected.' },
+      privateAddress: {
+        type: 'string',
+        description: 'Its address in a private network, if that is another one. Otherwise empty.',
+      },
+      connected: { type: 'boolean' },
+      phase: { type: 'string', description: 'What it last reported: `off`, `trial`, `moved` or `on`.' },
+      implementation: {
+        type: 'string',
+        description: '`kernel` or `wireguard-go`. Empty without a tunnel, and while it is offline.',
+      },
+      reached: { type: 'integer', description: 'How many other nodes answer its probes through the tunnel.' },
+    },
+    required: [
+      'name',
+      'site',
+      'address',
+      'privateAddress',
+      'connected',
+      'phase',
+      'implementation',
+      'reached',
+    ],
     additionalProperties: false,
   },
   ChangedGossipKeys: {
@@ -6983,6 +7048,15 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       required: ['name', 'address', 'previous'],
       additionalProperties: false,
     },
+  },
+  'network.get': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/Network' },
   },
   'gossip-key.list': {
     input: {
