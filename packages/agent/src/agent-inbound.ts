@@ -1,4 +1,4 @@
-import { type InboundPort, manifestInbound } from '@shoal/common';
+import { type InboundPort, type ListedNode, manifestInbound, withNetworkInbound } from '@shoal/common';
 import type { AgentModules } from './agent-modules.js';
 
 /**
@@ -9,12 +9,12 @@ export async function agentInbound(
   { node, converger, membership }: AgentModules,
   address: string,
 ): Promise<InboundPort[]> {
-  const others = [...(membership.pool.nodeList.nodes ?? [])]
+  const { nodes: list = new Map<string, ListedNode>(), network } = membership.pool.nodeList;
+  const others = [...list]
     .filter(([name]) => name !== node.name)
     .map(([name, { site, host }]) => ({ name, site, address: host }));
   const own = { name: node.name, site: node.site, address };
   const manifests = [...new Set([converger.inForce().manifest, converger.newestOffered])];
-  return (
-    await Promise.all(manifests.flatMap((one) => (one ? manifestInbound(one, own, others) : [])))
-  ).flat();
+  const needs = await Promise.all(manifests.flatMap((one) => (one ? manifestInbound(one, own, others) : [])));
+  return withNetworkInbound(needs.flat(), node.name, list, network);
 }

@@ -183,7 +183,13 @@ export { compileTasks, taskOutputBytes } from './model/manifest/tasks.js';
 export { extraTimeOf, hasLongStop, usualStopMs } from './model/manifest/time-limits.js';
 export * from './model/manifest/voters.js';
 export * from './model/ports/check-ports.js';
-export { exposedPorts, gossipInbound, type InboundPort, isExposed } from './model/ports/inbound-ports.js';
+export {
+  exposedPorts,
+  gossipInbound,
+  type InboundPort,
+  isExposed,
+  withNetworkInbound,
+} from './model/ports/inbound-ports.js';
 export * from './model/ports/listening-port.js';
 export * from './model/ports/manifest-inbound.js';
 export * from './model/ports/parse-sockets.js';

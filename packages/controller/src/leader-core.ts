@@ -329,6 +329,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     manifests,
     rollouts,
     keySetStore,
+    nodes,
     logger,
     now,
   });

@@ -57,22 +57,3 @@ export function stillEnrolled<T extends MemberView>(
 function withSite<T extends MemberView>(member: T, site: string): T {
   return member.tags['site'] === site ? member : { ...member, tags: { ...member.tags, site } };
 }
-
-/**
- * The private addresses from which nodes connect to this one instead of from the addresses that they announce, by those.
- * `own`: this node's name.
- */
-export function privateSources(list: EnrolledNodes | undefined, own: string): Map<string, string> {
-  const self = list?.get(own);
-  const near = self?.isTranslated ? [...(list?.values() ?? [])].filter(({ site }) => site === self.site) : [];
-  return new Map(
-    near.flatMap(({ host, privateHost, isTranslated }) =>
-      isTranslated && privateHost ? [[host, privateHost]] : [],
-    ),
-  );
-}
-
-/** These announced addresses with the private ones in `sources`, sorted. */
-export function withPrivateSources(hosts: readonly string[], sources: ReadonlyMap<string, string>): string[] {
-  return [...new Set(hosts.flatMap((host) => [host, sources.get(host) ?? host]))].sort();
-}

@@ -20,6 +20,8 @@ import { putJson } from '../base/store/json.js';
 import { keys } from '../base/store/keys.js';
 import { allStaged } from '../base/store/staged.js';
 import type { Transaction } from '../base/store/store.js';
+import { networkWarnings } from '../fleet/network/exposure.js';
+import type { NetworkNodes } from '../fleet/network/network-node.js';
 import { policyOf } from '../fleet/rollout/policy.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { beginRollout } from '../fleet/rollout/state.js';
@@ -53,6 +55,7 @@ export interface CommitsDeps {
   readonly manifests: Pick<Manifests, 'content' | 'parsed'>;
   readonly rollouts: Pick<Rollouts, 'wanted' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
+  readonly nodes: NetworkNodes;
   readonly logger: Logger;
   readonly now: () => number;
 }
@@ -172,6 +175,7 @@ export class Commits {
       ...losses,
       ...removed,
       ...settingsWarnings(spec, owned),
+      ...(await networkWarnings(decided, running, this.#deps.nodes, input.subset?.services)),
     ];
     const { number: revision, specHash, createdAt: at } = record;
     const created = allStaged([creation.staged({ actor, revision, at }), keySets]);

@@ -21,7 +21,6 @@ import {
 import type { Actor } from '../base/callers/actor.js';
 import type { CertificateDelivery } from '../fleet/certificate-delivery/certificate-delivery.js';
 import { networkWarnings } from '../fleet/network/exposure.js';
-import { networkNodes } from '../fleet/network/network-node.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
 import { isHealthy } from '../fleet/nodes/report.js';
@@ -243,12 +242,7 @@ export class SpecPlanner {
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),
         ...(await callWarnings(content, hosts, changed)),
-        ...(await networkWarnings(
-          content,
-          running,
-          networkNodes(nodes),
-          (name) => !subset || changed.has(name),
-        )),
+        ...(await networkWarnings(content, running, nodes, subset?.services)),
         ...admissionWarnings(running, content, hosts, rollout.batches),
         ...Object.keys(spec.rollout?.rehearsal?.paths ?? {})
           .filter((name) => !Object.hasOwn(spec.services, name))

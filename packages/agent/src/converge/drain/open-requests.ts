@@ -4,8 +4,8 @@ import {
   formatDuration,
   messageOf,
   parseAddress,
+  privateSources,
 } from '@shoal/common';
-import { privateSources } from '../../membership/enrolled.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedDrain } from '../model/rendered.js';

@@ -1,5 +1,5 @@
 import type { Manifest, ManifestService } from '@shoal/common';
-import { privateSources, withPrivateSources } from '../../membership/enrolled.js';
+import { privateSources, withPrivateSources } from '@shoal/common';
 import type { SecretStore, SecretValue } from '../../trust/secrets/secret-store.js';
 import type { NodeSupply } from '../certificates/node-supply.js';
 import type { DryRunCredentials } from '../certificates/service-supply.js';

@@ -7,10 +7,11 @@ import {
   type Manifest,
   type ManifestService,
   type PoolMemory,
+  privateSources,
+  withPrivateSources,
 } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
 import { StepError } from '../../host/step-error.js';
-import { privateSources, withPrivateSources } from '../../membership/enrolled.js';
 import type { SuppliedCredentials } from '../certificates/supplied.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';

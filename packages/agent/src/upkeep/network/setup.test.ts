@@ -1,6 +1,6 @@
 import type { ListedNode, NetworkPlan, TunnelPhase } from '@shoal/common';
+import { privateSources } from '@shoal/common';
 import t from 'tap';
-import { privateSources } from '../../membership/enrolled.js';
 import { Neighbors } from './neighbors.js';
 import { publicKeyOf } from './network-host.js';
 import { networkSetup, possibleNeighbors } from './setup.js';

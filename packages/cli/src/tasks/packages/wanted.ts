@@ -7,6 +7,7 @@ import {
   parseSpec,
   type ServiceSpec,
   ShoalError,
+  type Spec,
 } from '@shoal/common';
 import type { CommandContext } from '../../terminal/context.js';
 import { readSpec } from '../blueprint/read-spec.js';
@@ -26,12 +27,11 @@ export async function wantedPackages(
 ): Promise<string[]> {
   const services = (flags.blueprint ?? []).map((blueprint): ServiceSpec => ({ blueprint, nodes: 'all' }));
   const isDefault = flags.spec === undefined && names.length + services.length === 0;
-  if (isDefault) services.push(...(await clusterServices(context)));
-  if (flags.spec !== undefined) {
-    const { spec, file } = await readSpec(flags.spec);
-    services.push(...Object.values(parseSpec(spec, file).services));
-  }
+  const written = flags.spec === undefined ? undefined : await readSpec(flags.spec);
+  const spec = isDefault ? await clusterSpec(context) : written && parseSpec(written.spec, written.file);
+  services.push(...Object.values(spec?.services ?? {}));
   const words = [...names];
+  if (spec?.network?.encryption === 'wireguard') words.push('nftables', 'wireguard-tools', 'wireguard-go');
   if (names.length === 0) words.push(...agentDependencies);
   // Built-in blueprints need no controller, so they work on the other side of an air gap.
   const builtIn =
@@ -48,10 +48,10 @@ async function findBlueprint(context: CommandContext, name: string): Promise<Blu
   return (await context.withClient((client) => client.call('blueprint.get', { name }))).blueprint;
 }
 
-async function clusterServices(context: CommandContext): Promise<ServiceSpec[]> {
+async function clusterSpec(context: CommandContext): Promise<Spec> {
   try {
     const { spec } = await context.withClient((client) => client.call('revision.get', {}));
-    return Object.values(parseSpec(spec, 'the newest revision').services);
+    return parseSpec(spec, 'the newest revision');
   } catch (cause) {
     throw ShoalError.fromJson({
       ...ShoalError.from(cause).toJSON(),

@@ -3,7 +3,7 @@ import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js
 import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
 import { compileManifest } from '../compiler/compile-manifest.js';
 import { parseSpec } from '../spec/parse-spec.js';
-import type { InboundPort } from './inbound-ports.js';
+import { type InboundPort, withNetworkInbound } from './inbound-ports.js';
 import { manifestInbound } from './manifest-inbound.js';
 import { specInbound } from './spec-inbound.js';
 
@@ -91,4 +91,27 @@ t.test("a container's published port bypasses the rules for input", async (t) =>
     `web: { blueprint: container, nodes: [n1], params: { image: "web:1", port: 80, network: ${network} } }`;
   t.strictSame(await inbound(web('bridge')), [{}, {}]);
   t.strictSame(await inbound(web('host')), [{ '?': '80' }, { '234?': '80' }]);
+});
+
+t.test("a firewall must also admit the neighbors' private addresses, and the tunnel", async (t) => {
+  const behindNat = (number: number, site: string) =>
+    ({ site, host: `203.0.113.${number}`, privateHost: `10.0.0.${number}`, isTranslated: true }) as const;
+  const list = new Map(
+    Object.entries({ own: behindNat(1, 'a'), near: behindNat(2, 'a'), far: behindNat(3, 'b') }),
+  );
+  const need = { service: 'shop', name: 'http', protocol: 'tcp', port: 8080, fromEach: true } as const;
+  const needs = [{ ...need, from: ['203.0.113.2', '203.0.113.3'] }];
+  const widened = { ...need, from: ['10.0.0.2', '203.0.113.2', '203.0.113.3'] };
+  t.same(withNetworkInbound(needs, 'own', list, { phase: 'off', port: 9894 }), [widened]);
+  t.same(withNetworkInbound(needs, 'own', list, { phase: 'trial', port: 9894 }), [
+    widened,
+    {
+      service: '',
+      name: 'tunnel',
+      protocol: 'udp',
+      port: 9894,
+      from: ['203.0.113.2', '10.0.0.2', '203.0.113.3'],
+      fromEach: true,
+    },
+  ]);
 });

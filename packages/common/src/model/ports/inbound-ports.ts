@@ -1,5 +1,11 @@
 import type { Integer } from '../../base/numbers.js';
 import type { BlueprintKind } from '../kinds/blueprint-kinds.js';
+import {
+  type ListedNode,
+  type NetworkPlan,
+  privateSources,
+  withPrivateSources,
+} from '../manifest/node-list.js';
 import type { ListeningPort } from './listening-port.js';
 
 /** A port that a host's firewall must let other hosts reach. */
@@ -40,6 +46,8 @@ const peerPorts: ReadonlyMap<BlueprintKind, readonly string[]> = new Map([
 ]);
 /** JGroups detects failures on the port this far above that of Keycloak's cache. */
 const failureDetectionOffset = 50_000;
+/** All nodes for each host would be quadratic. */
+const sampledNodes = 32;
 
 /** Whether other hosts could reach a program that listens on this address. */
 export const isExposed = (address: string): boolean => !/^(127\.|::1$|localhost$)/.test(address);
@@ -64,6 +72,34 @@ export function gossipInbound(port: number, from: readonly string[]): InboundPor
     from,
     fromEach: true,
   }));
+}
+
+/** What a host's firewall must admit besides `needs`: its neighbors' private addresses, and the tunnel. */
+export function withNetworkInbound(
+  needs: readonly InboundPort[],
+  own: string,
+  list: ReadonlyMap<string, ListedNode>,
+  plan: Pick<NetworkPlan, 'phase' | 'port'> | undefined,
+): InboundPort[] {
+  const sources = privateSources(list, own);
+  const all = needs.map((need) =>
+    sources.size === 0 ? need : { ...need, from: withPrivateSources(need.from, sources) },
+  );
+  if (plan === undefined || plan.phase === 'off') return all;
+  const { site } = list.get(own) ?? {};
+  const others = [...list].filter(([name, { host }]) => name !== own && host !== '').slice(0, sampledNodes);
+  const from = others.flatMap(([, node]) =>
+    [node.host, (node.site === site && node.privateHost) || []].flat(),
+  );
+  const tunnel = {
+    service: '',
+    name: 'tunnel',
+    protocol: 'udp',
+    port: plan.port,
+    from,
+    fromEach: true,
+  } as const;
+  return from.length === 0 ? all : [...all, tunnel];
 }
 
 /** Who must reach which port of a service. Ports that only the host's own agent uses are left out. */

@@ -8,18 +8,19 @@ import {
   plainLinksText,
 } from '@shoal/common';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
-import type { NetworkNode } from './network-node.js';
+import { type NetworkNodes, networkNodes } from './network-node.js';
 import { offlineNodes, unfitNodes } from './obstacles.js';
 
 type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
 
-/** Plain traffic, unless `isCovered` by a tunnel or a VPN, and internal ports that are open. `isMeant`: by service. */
+/** Plain traffic, unless `isCovered` by a tunnel or a VPN, and internal ports that are open. `only`: of these services. */
 export async function exposureNotices(
   content: Content,
   nodes: readonly NodeWithAddress[],
   isCovered: boolean,
-  isMeant: (service: string) => boolean = () => true,
+  only?: readonly string[],
 ): Promise<Notice[]> {
+  const isMeant = (service: string): boolean => only?.includes(service) ?? true;
   const links = isCovered
     ? []
     : plainLinks(content, nodes).filter(({ from, to }) => isMeant(from) || isMeant(to));
@@ -44,17 +45,18 @@ export async function exposureNotices(
   ];
 }
 
-/** What a plan says about the network. `before`: what runs so far. */
+/** What a plan or a change says about the network. `before`: what runs so far. */
 export async function networkWarnings(
   content: Content,
   before: Content | undefined,
-  nodes: readonly NetworkNode[],
-  isMeant: (service: string) => boolean,
+  directory: NetworkNodes,
+  only?: readonly string[],
 ): Promise<string[]> {
+  const nodes = networkNodes(directory);
   const { encryption } = content.spec.network ?? {};
   const hasTunnel = nodes.some(({ state }) => state?.phase === 'on' || state?.phase === 'moved');
   const isCovered = encryption === undefined ? hasTunnel : encryption !== 'none';
-  const exposed = (await exposureNotices(content, nodes, isCovered, isMeant)).map(({ text }) => text);
+  const exposed = (await exposureNotices(content, nodes, isCovered, only)).map(({ text }) => text);
   if (encryption === before?.spec.network?.encryption) return exposed;
   const follow = 'Follow it: shoal network --wait';
   if (encryption === 'wireguard' && !hasTunnel) {

@@ -12,8 +12,10 @@ import {
   probeHost,
   ShoalError,
   specInbound,
+  withNetworkInbound,
 } from '@shoal/common';
 import type { GrowthGate } from '../../fleet/license/growth-gate.js';
+import type { ClusterNetwork } from '../../fleet/network/cluster-network.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { CommandAddresses } from '../../people/cli-login/command-addresses.js';
 import type { GossipMembership } from '../../records/cluster/gossip-membership.js';
@@ -36,6 +38,7 @@ export interface HostChecksDeps {
   readonly addresses: Pick<CommandAddresses, 'all' | 'others'>;
   readonly membership: Pick<GossipMembership, 'address' | 'pingPacket'>;
   readonly nodes: Pick<Nodes, 'has' | 'view' | 'views' | 'places' | 'ask'>;
+  readonly network: Pick<ClusterNetwork, 'plan' | 'listing'>;
   readonly revisions: Pick<Revisions, 'head'>;
   readonly manifests: Pick<Manifests, 'content'>;
   readonly growth: Pick<GrowthGate, 'limits'>;
@@ -95,15 +98,23 @@ export class HostChecks {
     revisions: readonly number[],
     hosts: readonly NodeWithAddress[],
   ): Promise<(host: NodeWithAddress) => Promise<InboundPort[]>> {
-    const { nodes, manifests } = this.#deps;
+    const { nodes, manifests, network } = this.#deps;
     const all = new Map(hosts.map((host) => [host.name, host]));
     for (const { name, site, address } of nodes.views())
       if (address !== '') all.set(name, { name, site, address: parseAddress(address, 0).host });
     const numbers = [...new Set(revisions)].filter((revision) => revision > 0);
     const contents = await Promise.all(numbers.map((revision) => manifests.content(revision)));
     const finders = contents.map(({ spec, blueprints }) => specInbound(spec, blueprints, [...all.values()]));
-    return async (host) =>
-      (await Promise.all(finders.map((find) => find(all.get(host.name) ?? host)))).flat();
+    const list = new Map(
+      [...all].map(([name, { site, address = '' }]) => [
+        name,
+        { site, host: address, ...network.listing(name) },
+      ]),
+    );
+    return async (host) => {
+      const needs = await Promise.all(finders.map((find) => find(all.get(host.name) ?? host)));
+      return withNetworkInbound(needs.flat(), host.name, list, network.plan);
+    };
   }
 
   /** The advertised addresses, then the one in the nodes' network, then the others. Loopback only if it is all. */
