@@ -16,7 +16,7 @@ const tests = {
   keepalived: ['keepalived-judge.py'],
   keycloak: ['keycloak-decisions.py'],
   openldap: ['openldap-decisions.py'],
-  postgresql: ['postgresql-judge.py'],
+  postgresql: ['postgresql-judge.py', 'postgresql-lineage.py'],
   redis: ['redis-judge.py'],
 };
 

@@ -73,8 +73,10 @@ t.test("a database's passwords are secrets, and its extensions aren't", async (t
 });
 
 t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
-  const { status, stderr } = python([join(root, 'test/integration/postgresql-judge.py')], 'postgresql');
-  t.equal(status, 0, stderr);
+  for (const file of ['postgresql-judge.py', 'postgresql-lineage.py']) {
+    const { status, stderr } = python([join(root, 'test/integration', file)], 'postgresql');
+    t.equal(status, 0, stderr);
+  }
 });
 
 t.test('Patroni chooses a synchronous replica in another site', { skip: needs('patroni') }, async (t) => {

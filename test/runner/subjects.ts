@@ -484,7 +484,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('postgresql/ shared/python/')],
-    [lab('together/together-password. locations/locations-database.')],
+    [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),
   subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(

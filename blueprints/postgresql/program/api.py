@@ -3,6 +3,7 @@
 import json
 import socket
 from base64 import b64decode, b64encode
+from contextlib import closing
 from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
 from typing import Any
@@ -41,6 +42,16 @@ def patroni(address: str, method: str, path: str, body: Any = None, timeout: flo
     login = encode(f"shoal:{host.state()['password']}")
     url = host.url(address, host.settings["patroniPort"]) + path
     return request(method, url, body, timeout, Authorization=f"Basic {login}")
+
+
+def ask_monitor(address: str, path: str) -> dict[str, Any] | None:
+    """None if it is silent. Unlike etcd, monitors answer without a majority."""
+    try:
+        with closing(HTTPConnection(address, host.settings["healthPort"], timeout=1)) as connection:
+            connection.request("GET", path)
+            return dict(json.load(connection.getresponse()))
+    except (OSError, HTTPException, ValueError, TypeError):
+        return None
 
 
 def versions(address: str) -> dict[str, str]:
@@ -108,12 +119,16 @@ class Etcd:
         is_same = {"target": "VALUE", "value": encode(str(before))} if before else {"target": "VERSION", "version": 0}
         self.call("kv/txn", compare=[{"key": key, "result": "EQUAL", **is_same}], success=[{"request_put": {"key": key, "value": encode(str(mark))}}])
 
-    def is_up(self) -> bool:
+    def generation(self) -> int | None:
+        """None: it has no majority."""
         try:
-            self.get("initialize")
-            return True
+            return int(self.get("shoal-generation") or 0)
         except Refused:
-            return False
+            return None
+
+    def is_up(self) -> bool:
+        """The etcd of another generation doesn't count."""
+        return self.generation() == host.generation()
 
     @staticmethod
     def _key(name: str) -> str:

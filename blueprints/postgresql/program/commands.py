@@ -7,6 +7,8 @@ from contextlib import suppress
 from datetime import datetime, timezone
 
 import backups
+import diverged
+import generations
 import host
 import membership
 import postmaster
@@ -29,6 +31,8 @@ def show(rows: list[dict], as_json: bool) -> None:
 
 def status(as_json: bool) -> int:
     """Exits with 1 if any node has a problem, or if there is no failover, or none to another site."""
+    if problem := generations.problem():
+        raise Refused(problem)
     etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts(), timeout=2) or Etcd()
     nodes = switchover.servers(etcd)
     samples = {name: server.try_sample() for name, server in sorted(nodes.items())}
@@ -61,8 +65,8 @@ def status(as_json: bool) -> int:
             problem = None if Etcd(address, timeout=2).is_up() else "has no vote"
             rows.append({"node": name, "role": "voter", "system": None, "behind": None, "problem": problem})
     show(rows, as_json)
-    if note is not None:
-        print(f"warning: {note}", file=sys.stderr)
+    for warning in filter(None, [note, generations.warning(), diverged.warning()]):
+        print(f"warning: {warning}", file=sys.stderr)
     return int(note is not None or any(row["problem"] for row in rows))
 
 

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from threading import Thread
 
+import generations
 import host
 import membership
 import reverts
@@ -26,6 +27,7 @@ def run(command: list[str]) -> int:
     """Returns the unit's exit code: with 0, systemd doesn't start it again."""
     reverts.wait_while_cut_off()
     reverts.wait_while_ahead()
+    generations.wait_while_superseded()
     if host.REJOIN.exists():
         membership.set_etcd_aside()
         host.REJOIN.unlink()
@@ -49,7 +51,7 @@ def run(command: list[str]) -> int:
             is_joining = False
             if is_learner():
                 host.REJOIN.touch()
-        if host.AHEAD.exists() or host.REJOIN.exists() or host.CUT_OFF.exists():
+        if host.AHEAD.exists() or host.REJOIN.exists() or host.CUT_OFF.exists() or host.is_superseded():
             return True
         if not newer:
             return False

@@ -49,6 +49,8 @@ def state() -> dict[str, Any]:
 
     membership: "first", "waiting" (a voter, for the first), "joined" or "left"; password: the superuser's; hosts: where to find the others;
     voters: the addresses of etcd's voting members, by name;
+    generation, fork, newer (a generation that it has yet to join) and former (the nodes before it): see generations.py;
+    hasAllWrites: whether it was the primary or synchronous when it last reached a majority;
     sites: of the nodes, also while they are offline; spansSites: see Placement.is_default;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run;
@@ -77,6 +79,15 @@ def remember(**changes: Any) -> None:
             os.fsync(directory)
         finally:
             os.close(directory)
+
+
+def generation() -> int:
+    return state().get("generation", 0)
+
+
+def is_superseded() -> bool:
+    known = state()
+    return known.get("newer", 0) > known.get("generation", 0)
 
 
 def holds_data(name: str) -> bool:

@@ -5,6 +5,7 @@ import sys
 from argparse import ArgumentParser
 
 import commands
+import force_quorum
 import host
 import logins
 import membership
@@ -60,6 +61,12 @@ def parser() -> ArgumentParser:
     )
     failover.add_argument("node", help="the new primary")
     failover.add_argument("--yes", action="store_true", help="accept the loss (default: only show it)")
+    force = command(
+        "force-quorum",
+        "Continue on this node after a majority is lost, even if writes are lost",
+        lambda given: force_quorum.run(given.others_are_off),
+    )
+    force.add_argument("--others-are-off", action="store_true", help="confirm that the silent nodes are off (default: ask)")
     backup = command("backup", "Make a backup now", lambda given: commands.back_up(given.full))
     backup.add_argument("--full", action="store_true", help="copy everything, not only the changes")
     listing = command("backups", "List the backups", lambda given: commands.list_backups(given.json))

@@ -1,11 +1,14 @@
 """Joining and leaving the service's nodes. Their etcd grows and shrinks by one member at a time."""
 
+import json
 import secrets
 import shutil
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 
+import diverged
 import first_data
 import host
 import postmaster
@@ -14,10 +17,10 @@ from database import Server
 from judge import Refused, primary_of
 
 
-def find(addresses: list[str], timeout: float = 5) -> Etcd | None:
+def find(addresses: list[str], timeout: float = 5, is_wanted: Callable[[Etcd], bool] = Etcd.is_up) -> Etcd | None:
     """Another member that has a majority."""
     pool = ThreadPoolExecutor(len(addresses) + 1)
-    asked = {pool.submit(Etcd(address, timeout).is_up): address for address in {*addresses} - {host.ADDRESS}}
+    asked = {pool.submit(is_wanted, Etcd(address, timeout)): address for address in {*addresses} - {host.ADDRESS}}
     pool.shutdown(wait=False)
     return next((Etcd(asked[answer]) for answer in as_completed(asked) if answer.result()), None)
 
@@ -56,8 +59,9 @@ def is_member() -> bool:
 def prepare() -> None:
     """Gets the data and the password. The node joins etcd when that starts."""
     forget_marks()
-    host.remember(voters={})
-    etcd = find(peer_addresses())
+    host.remember(voters={}, former={}, newer=0)
+    newest = host.read("current.json")["generation"]
+    etcd = find(peer_addresses(), is_wanted=lambda one: (found := one.generation()) is not None and found >= newest)
     if etcd is None:
         require_first()
         if host.IS_VOTER:
@@ -73,7 +77,10 @@ def prepare() -> None:
         host.remember(membership="first", password=password)
         return
     require_same_data(etcd)
-    learn_from(etcd)
+    decided = decisions(etcd)
+    if host.has_data() and decided["generation"] != host.generation():
+        diverged.set_aside()
+    host.remember(**decided)
     if not host.has_data() and not host.IS_VOTER:
         members = [member for member in etcd.members() if host.holds_data(member.name)]
         samples = [Server(member.name, member.address).try_sample() for member in members]
@@ -86,13 +93,31 @@ def prepare() -> None:
     host.remember(membership="joined")
 
 
-def learn_from(etcd: Etcd) -> None:
-    """Remembers what the first node has decided."""
+def decisions(etcd: Etcd) -> dict:
+    """What the first node has published, for this node's state."""
     password = etcd.get("shoal-password")
     if password is None:
         raise Refused("the service's first node is still starting")
-    hosts = [member.address for member in etcd.members()]
-    host.remember(password=password, hosts=hosts, spansSites=etcd.get("shoal-spans-sites") == "yes")
+    return {
+        "password": password,
+        "hosts": [member.address for member in etcd.members()],
+        "spansSites": etcd.get("shoal-spans-sites") == "yes",
+        "fork": json.loads(etcd.get("shoal-fork") or "null"),
+        "generation": int(etcd.get("shoal-generation") or 0),
+    }
+
+
+def publish(etcd: Etcd) -> bool:
+    """Fills a new etcd. Others wait for the password, and for their generation."""
+    state = host.state()
+    try:
+        etcd.put("shoal-spans-sites", "yes" if state.get("spansSites") else "no")
+        etcd.put("shoal-fork", json.dumps(state.get("fork")))
+        etcd.put("shoal-generation", str(host.generation()))
+        etcd.put("shoal-password", state["password"])
+        return True
+    except Refused:
+        return False
 
 
 def require_first() -> None:
@@ -182,7 +207,7 @@ def etcd_options() -> list[str]:
     etcd = find(host.state().get("hosts", []) + peer_addresses())
     if etcd is None:
         raise Refused("this node has no etcd data, and reaches no other member with a majority")
-    learn_from(etcd)
+    host.remember(**decisions(etcd))
     for member in etcd.members():
         if member.name == host.NAME or member.address == host.ADDRESS:
             remove(etcd, member)
@@ -201,15 +226,16 @@ def promote() -> None:
         pass  # It hasn't caught up yet.
 
 
-def become_voter() -> Etcd:
+def become_voter(meanwhile: Callable[[], None]) -> Etcd:
     """Waits until this node's etcd answers, and has it promoted if it is a learner."""
     own = Etcd()
-    while not own.is_up():
+    while True:
+        meanwhile()
+        is_first = host.state()["membership"] == "first"
+        if not host.is_superseded() and not host.REJOIN.exists() and (publish(own) if is_first else own.is_up()):
+            break
         time.sleep(1)
         promote()
-    if host.state()["membership"] == "first":
-        own.put("shoal-spans-sites", "yes" if host.state().get("spansSites") else "no")
-        own.put("shoal-password", host.state()["password"])
     host.remember(membership="joined")
     return own
 

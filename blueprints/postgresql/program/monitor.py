@@ -6,6 +6,8 @@ from collections.abc import Callable
 from threading import Thread
 
 import backups
+import diverged
+import generations
 import host
 import logins
 import membership
@@ -22,6 +24,8 @@ WARN_AFTER_SECONDS = 30
 CONFIRM_SECONDS = 2
 # How long a voter that came first may take to join, once a node with data runs.
 JOIN_SECONDS = 120
+# How often all nodes are asked for their generation, also those that seem to follow.
+ROUND_SECONDS = 10
 
 FACTS = """
 select (select setting::bool from pg_file_settings where name = 'default_transaction_read_only' and applied),
@@ -56,7 +60,7 @@ class Monitor:
         self._local, self._admin, self._inspector = Server(), Server(), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
-        self._confirmed_at = self._sampled_at = self._standby_at = self._provided_at = 0.0
+        self._confirmed_at = self._sampled_at = self._standby_at = self._provided_at = self._round_at = 0.0
         self._published_drain: bool | None = None
         self._lasting, self._surplus, self._waiting = Lasting(), Lasting(), Lasting()
         self._logged = ""
@@ -67,6 +71,7 @@ class Monitor:
     def start(self) -> None:
         jobs = [
             ("etcd", 1, self._follow_members),
+            ("generations", 0.5, self._watch_generation),
             ("marks", 1, self._write_mark),
             ("the checks", 5, self._inspect),
         ]
@@ -88,7 +93,7 @@ class Monitor:
             return self._voter_health()
         own = self.own
         if own is None:
-            return False, f"PostgreSQL doesn't answer: {host.disk() or reverts.problem() or self.problems.get('etcd', self.silence)}"
+            return False, f"PostgreSQL doesn't answer: {host.disk() or generations.problem() or reverts.problem() or self.problems.get('etcd', self.silence)}"
         if self._hangs > 1:
             return False, "PostgreSQL accepts no new connections"
         if own.is_primary:
@@ -106,7 +111,7 @@ class Monitor:
             running = [name for name, peer in host.read("current.json")["online"].items() if peer["runs"]]
             if not self._waiting.filter(time.monotonic(), running, JOIN_SECONDS):
                 return True, "voter, waits for a node with data"
-        return False, f"the voter has no vote: {reverts.problem() or self.problems.get('etcd', self.silence)}"
+        return False, f"the voter has no vote: {generations.problem() or reverts.problem() or self.problems.get('etcd', self.silence)}"
 
     def is_primary(self) -> bool:
         own = self.own
@@ -202,9 +207,11 @@ class Monitor:
             members = [member for member in etcd.members() if member.name]
             self.members = {member.name: member.address for member in members if host.holds_data(member.name)}
             voters = {member.name: member.address for member in members if not member.is_learner}
-            host.remember(hosts=sorted(member.address for member in members), voters=voters)
+            # Otherwise they may be those of the former generation.
+            if not host.REJOIN.exists():
+                host.remember(hosts=sorted(member.address for member in members), voters=voters)
             # Members are listed even without a majority.
-            etcd.get("initialize")
+            recorded = switchover.succession(etcd)
         except Refused as error:
             self.votes = False
             if reverts.is_cut_off():
@@ -213,14 +220,24 @@ class Monitor:
             membership.promote()
             raise Refused(host.state().get("etcdProblem") or str(error)) from error
         self.votes = True
-        host.remember(etcdProblem=None)
+        host.remember(etcdProblem=None, hasAllWrites=host.NAME in (recorded.primary, *recorded.synchronous))
         return 5
+
+    def _watch_generation(self) -> None:
+        """A node of a newer generation doesn't stream from this primary, so a healthy service has nobody to ask."""
+        own, names = self.own, []
+        if time.monotonic() - self._round_at > ROUND_SECONDS:
+            self._round_at, names = time.monotonic(), list(generations.others())
+        elif own is not None and (own.is_primary or not self._primary):
+            names = [name for name in generations.others() if name not in own.senders and host.holds_data(name)]
+        generations.check(names)
 
     def _write_mark(self) -> float | None:
         """Through another member, because this node's own can't show what the others have lost."""
-        if not membership.is_member() or host.AHEAD.exists():
+        if not membership.is_member() or host.AHEAD.exists() or host.is_superseded():
             return None
-        witness, self._witness = self._witness or membership.find(membership.other_hosts()), None
+        last, self._witness = self._witness, None
+        witness = last if last and last.is_up() else membership.find(membership.other_hosts())
         if witness is None:
             return None
         reverts.write_mark(witness)
@@ -261,7 +278,7 @@ class Monitor:
 
     def _inspect(self) -> None:
         """Restarts and switchovers cause the `passing` findings too, so those only count when they last."""
-        certain = [host.disk()]
+        certain = [host.disk(), diverged.warning(), self.is_primary() and generations.warning()]
         passing = [f"{job}: {problem}" for job, problem in list(self.problems.items())]
         try:
             if (own := self.own) is not None:

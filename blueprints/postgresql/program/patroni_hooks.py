@@ -1,5 +1,6 @@
 """Runs Patroni with the rules for which it has no setting: `patroni_hooks.py CONFIGURATION`."""
 
+import os
 import socket
 from importlib import import_module
 from typing import Any
@@ -15,7 +16,25 @@ def avoid_hairpin() -> None:
     def routed(name: Any, *rest: Any, **options: Any) -> Any:
         return resolve(host.route(name), *rest, **options)
 
-    socket.getaddrinfo = routed
+    socket.getaddrinfo = routed  # type: ignore[assignment]
+
+
+def keep_to_one_etcd() -> None:
+    """If its own member fails, Patroni asks the others, which may belong to another generation by then."""
+    client = import_module("patroni.dcs.etcd3").Etcd3Client
+    call_rpc = client.call_rpc
+    clusters: set[str] = set()
+
+    def pinned(*arguments: Any, **options: Any) -> Any:
+        result = call_rpc(*arguments, **options)
+        if cluster := result.get("header", {}).get("cluster_id"):
+            clusters.add(cluster)
+        if len(clusters) > 1:
+            print("etcd is of another generation; restarting", flush=True)
+            os._exit(1)
+        return result
+
+    client.call_rpc = pinned
 
 
 def refuse_revoked() -> None:
@@ -54,6 +73,7 @@ def prefer_other_sites() -> None:
 
 # Patroni imports this file again in the process that starts PostgreSQL.
 if __name__ == "__main__":
+    keep_to_one_etcd()
     fence.install()
     avoid_hairpin()
     refuse_revoked()

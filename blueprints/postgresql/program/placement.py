@@ -26,7 +26,9 @@ class Placement:
         preferred = self.preferred(primary)
         if not preferred or not synchronous or preferred & {*synchronous}:
             return None
-        return "no replica in another location confirms writes, so losing the primary's location can lose some"
+        return (
+            "no replica in another location confirms writes, so losing the primary's location can lose some"
+        )
 
     def notice(self, primary: str) -> str | None:
         """For an older service, until its operator has chosen."""

@@ -5,12 +5,10 @@ Each node writes a growing number, its mark, to etcd, and remembers it. If etcd 
 was reverted. If etcd has a lower one, the majority was.
 """
 
-import json
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, suppress
-from http.client import HTTPConnection, HTTPException
+from contextlib import suppress
 from itertools import compress
 
 import first_data
@@ -18,7 +16,7 @@ import host
 import membership
 import postmaster
 import switchover
-from api import Etcd
+from api import Etcd, ask_monitor
 from judge import Marks, Refused, covers, lacks_majority
 
 STANDBY_STATES = ("in archive recovery", "shut down in recovery")
@@ -30,18 +28,9 @@ def remembered() -> Marks:
 
 
 def ask_monitors() -> list[Marks | None]:
-    """What each other node remembers; None if it is silent. Unlike etcd, they answer without a majority."""
-
-    def ask(address: str) -> Marks | None:
-        try:
-            with closing(HTTPConnection(address, host.settings["healthPort"], timeout=1)) as connection:
-                connection.request("GET", "/marks")
-                return dict(json.load(connection.getresponse()))
-        except (OSError, HTTPException, ValueError):
-            return None
-
+    """What each other node remembers; None if it is silent."""
     with ThreadPoolExecutor() as pool:
-        return list(pool.map(ask, membership.other_hosts()))
+        return list(pool.map(lambda address: ask_monitor(address, "/marks"), membership.other_hosts()))
 
 
 def is_forgotten(marks: Marks) -> bool:
@@ -144,6 +133,8 @@ def wait_until_replaced(etcd: Etcd) -> None:
     if not host.REVERTED.exists():
         return
     while host.REVERTED.exists() and not step_down(etcd):
+        if host.is_superseded() or host.state()["membership"] == "first":
+            raise Refused("the service has a newer generation")
         time.sleep(1)
     if host.has_data() and first_data.control("Database cluster state") not in STANDBY_STATES:
         # After a boot, another process can have that ID.

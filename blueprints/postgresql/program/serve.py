@@ -6,6 +6,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import generations
 import host
 import reverts
 import revocation
@@ -37,10 +38,12 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/health":
         return monitor.health()
     if path == "/primary":
-        is_primary = monitor.is_primary() and is_accepting()
+        is_primary = monitor.is_primary() and is_accepting() and not host.is_superseded()
         return is_primary, "primary" if is_primary else "not the primary"
     if path == "/marks":
         return True, json.dumps(reverts.remembered())
+    if path == "/generation":
+        return True, json.dumps(generations.announcement(generations.highest()))
     if path == "/metrics":
         return True, metrics(monitor)
     if path.startswith("/provided/"):
@@ -61,12 +64,16 @@ def serve() -> None:
         timeout = 10
 
         def do_GET(self) -> None:
+            # First, so that a primary never answers with a generation that has just replaced it.
+            generation = generations.highest()
             found = answer(monitor, self.path)
             is_good, text = found or (False, "no such path")
             self.send_response(200 if is_good else 404 if found is None else 503)
             self.send_header("Content-Type", "text/plain; charset=utf-8")
             if self.path != "/metrics":
                 self.send_header("Shoal-Reason", header(text))
+            if self.path == "/primary":
+                self.send_header("Shoal-Generation", str(generation))
             if self.path == "/health" and is_good and monitor.warnings:
                 self.send_header("Shoal-Warning", header("; ".join(monitor.warnings)))
             self.end_headers()

@@ -6,7 +6,9 @@ import signal
 import sys
 from pathlib import Path
 
+import backups
 import etcd_process
+import generations
 import host
 import membership
 import reverts
@@ -83,7 +85,7 @@ def patroni() -> None:
     # A reload for a new certificate must not end the wait for etcd. Patroni sets its own handler.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     (host.HOME / "patroni.pid").unlink(missing_ok=True)
-    own = membership.become_voter()
+    own = membership.become_voter(generations.follow)
     reverts.wait_until_replaced(own)
     if host.IS_VOTER:
         # The unit must run, because the others are part of it.
@@ -97,6 +99,7 @@ def patroni() -> None:
     password = host.state()["password"]
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}
     environment |= {"PATRONI_RESTAPI_USERNAME": "shoal", "PATRONI_POSTGRESQL_BIN_DIR": str(guarded_programs())}
+    environment["STANZA"] = backups.stanza()
     (host.HOME / "patroni.pid").write_text(str(os.getpid()))
     command = [sys.executable, "-BEs", str(Path(__file__).with_name("patroni_hooks.py")), str(host.CONFIG / "patroni.yaml")]
     os.execve(sys.executable, command, os.environ | environment)

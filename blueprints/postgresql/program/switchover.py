@@ -14,7 +14,11 @@ BEGIN_SECONDS = 20
 
 
 def servers(etcd: Etcd | None = None) -> dict[str, Server]:
-    return {name: Server(name, address) for name, address in addresses(etcd).items() if host.holds_data(name)}
+    return servers_at(addresses(etcd))
+
+
+def servers_at(members: dict[str, str]) -> dict[str, Server]:
+    return {name: Server(name, address) for name, address in members.items() if host.holds_data(name)}
 
 
 def addresses(etcd: Etcd | None = None) -> dict[str, str]:
@@ -120,8 +124,8 @@ def set_synchronous_count(address: str, count: int | None) -> None:
     patroni(address, "PATCH", "/config", {"synchronous_node_count": count})
 
 
-def await_primary(node: Server) -> None:
-    if retry(30, lambda: None if (new := node.try_sample()) and new.is_primary else "not yet"):
+def await_primary(node: Server, seconds: float = 30) -> None:
+    if retry(seconds, lambda: None if (new := node.try_sample()) and new.is_primary else "not yet"):
         raise Refused(f"{node.name} didn't become the primary. See: {host.COMMAND} status")
     print(f"{node.name} is the primary", flush=True)
 
@@ -153,7 +157,7 @@ def fail_over(name: str, is_confirmed: bool) -> None:
     if name not in samples:
         raise Refused(f"PostgreSQL on {name} doesn't answer. See: {host.COMMAND} status")
     if not etcd.is_up():
-        raise Refused(f"etcd has no majority, or doesn't run on {host.NAME}, so no primary can be chosen. Start more nodes")
+        raise Refused(f"etcd has no majority, or doesn't run on {host.NAME}, so no primary can be chosen. Start more nodes. If they are lost, run as root on {name}: {host.COMMAND} force-quorum")
     recorded = succession(etcd)
     if not recorded.is_stuck(samples):
         raise Refused(f"An automatic failover is still possible. Wait for {host.settings['failoverAfter']}, then see: {host.COMMAND} status")

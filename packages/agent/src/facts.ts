@@ -50,8 +50,10 @@ export function gossipFacts({ node, identity, lease, converger, releases }: Agen
     pooled: (manifest?.services ?? [])
       .filter(({ pooled, proxies = [], peers }) => pooled || proxies.length > 0 || peers !== undefined)
       .map(({ name }) => name),
-    primaries: (services ?? []).flatMap(({ service = '', primarySinceMs }) =>
-      primarySinceMs === undefined ? [] : { name: service, since: Number(primarySinceMs) },
+    primaries: (services ?? []).flatMap(({ service = '', primarySinceMs, primaryGeneration }) =>
+      primarySinceMs === undefined
+        ? []
+        : { name: service, since: Number(primarySinceMs), generation: Number(primaryGeneration ?? 0) },
     ),
     // A new service is in the tags before its manifest is in force.
     votes: ((converger.newestOffered ?? manifest)?.services ?? []).flatMap(({ name, voters }) =>

@@ -37,7 +37,12 @@ export function rates(points: StatSeries['points']): StatSeries['points'] {
 }
 
 /** `primary`, `replica, 0.2 s behind`; empty if neither is known. */
-export function replicationText({ primary, lagMs }: Pick<ServiceMember, 'primary' | 'lagMs'>): string {
+export function replicationText({
+  primary,
+  lagMs,
+  voter,
+}: Pick<ServiceMember, 'primary' | 'lagMs' | 'voter'>): string {
+  if (voter) return 'voter';
   if (primary) return 'primary';
   return lagMs === undefined ? '' : `replica, ${Number((lagMs / 1000).toFixed(1))} s behind`;
 }

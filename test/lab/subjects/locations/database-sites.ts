@@ -22,9 +22,13 @@ export const siteOf = (node: string): string => node.replace(/-\d$/, '');
 /** PostgreSQL over several sites. On the first node of `east` and of `west`, an application writes through its local proxy. */
 export class DatabaseSites {
   readonly cluster: Cluster;
+  /** Of the database in the next spec. Default: all, and the newest version. */
+  nodes: readonly string[];
+  blueprint = 'postgresql';
 
   private constructor(cluster: Cluster) {
     this.cluster = cluster;
+    this.nodes = cluster.nodes.map(({ name }) => name);
   }
 
   /** All hosts share /mnt/backups. */
@@ -32,7 +36,12 @@ export class DatabaseSites {
     const nodes = Object.values(sites).flatMap(({ hosts }) => hosts);
     const layer = await ensurePostgresqlLayers();
     const layers = Object.fromEntries(nodes.map((name) => [name, layer]));
-    const cluster = await createCluster({ nodes, sites, layers, shared: { '/mnt/backups': sharedBackups() } });
+    const cluster = await createCluster({
+      nodes,
+      sites,
+      layers,
+      shared: { '/mnt/backups': sharedBackups() },
+    });
     const made = new DatabaseSites(cluster);
     t.teardown(async () => {
       if (!t.passing()) console.error(await made.#journals());
@@ -49,8 +58,8 @@ rollout: { strategy: all-at-once, nodeDeadline: 4m, gate: { observe: 0s } }
 create: { secrets: [db], certificates: { db: { hosts: [postgresql.internal] } } }
 services:
   db:
-    blueprint: postgresql
-    nodes: [${this.cluster.nodes.map(({ name }) => name)}]
+    blueprint: ${this.blueprint}
+    nodes: [${this.nodes}]
     params: { certificate: { certificate: db }, databases: { shop: { password: { secret: db } } }, ${params} }
   shop:
     blueprint: app
@@ -64,9 +73,13 @@ services:
 `;
   }
 
+  async apply(spec: string): Promise<void> {
+    await this.cluster.apply(spec, 'a test', { timeoutMs: 480_000 }).catch(this.#explain);
+  }
+
   /** Returns when both applications write. */
   async setUp(params: string): Promise<void> {
-    await this.cluster.apply(this.spec(params), 'a test', { timeoutMs: 480_000 }).catch(this.#explain);
+    await this.apply(this.spec(params));
     await this.sql((await this.settled()).primary, 'set role shop; create table rows (id text)');
     for (const site of ['east', 'west']) await this.nextWrite(site);
   }
@@ -75,11 +88,11 @@ services:
     return this.cluster.nodes.filter(({ name }) => siteOf(name) === site);
   }
 
-  /** Drops all packets between a site and the other hosts, including the controller. */
-  async cutOff(site: string): Promise<void> {
+  /** Drops all packets between a site and the other hosts, including the controller unless it is the exception. */
+  async cutOff(site: string, except?: Host): Promise<void> {
     const { lab } = this.cluster;
     const own = this.hostsOf(site);
-    const others = lab.hosts.filter((host) => !own.includes(host));
+    const others = lab.hosts.filter((host) => !own.includes(host) && host !== except);
     await Promise.all(own.flatMap((one) => others.map((other) => lab.cut(one, other))));
   }
 
@@ -90,7 +103,18 @@ services:
 
   /** The lines of the result, as the superuser. */
   async sql(node: string, statement: string, port = 5432): Promise<string[]> {
-    const command = ['runuser', '-u', 'postgres', '--', 'psql', '-p', String(port), '-qAtc', statement, 'shop'];
+    const command = [
+      'runuser',
+      '-u',
+      'postgres',
+      '--',
+      'psql',
+      '-p',
+      String(port),
+      '-qAtc',
+      statement,
+      'shop',
+    ];
     return (await this.cluster.lab.host(node).exec(command)).stdout.split('\n').slice(0, -1);
   }
 
@@ -102,7 +126,7 @@ services:
       const [primary, synchronous] = ['primary', 'synchronous'].map(
         (wanted) => rows.find(({ role }) => role === wanted)?.node,
       );
-      if (rows.length < this.cluster.nodes.length || !primary || !synchronous) throw new Error(stdout + stderr);
+      if (rows.length < this.nodes.length || !primary || !synchronous) throw new Error(stdout + stderr);
       return { primary, synchronous };
     });
   }
@@ -115,7 +139,9 @@ services:
 
   /** Waits for a write that is sent after this time. */
   nextWrite(site: string, since: number = Date.now()): Promise<Write> {
-    return this.until(`a write in ${site}`, async () => (await this.writes(site)).find(({ sent }) => sent > since));
+    return this.until(`a write in ${site}`, async () =>
+      (await this.writes(site)).find(({ sent }) => sent > since),
+    );
   }
 
   /** The longest time between two confirmations after `since`, in seconds. */
@@ -131,7 +157,9 @@ services:
   }
 
   until<T>(what: string, find: () => Promise<T>): Promise<NonNullable<T>> {
-    return this.cluster.lab.waitFor(find, { what, timeoutMs: 150_000, intervalMs: 1500 }).catch(this.#explain);
+    return this.cluster.lab
+      .waitFor(find, { what, timeoutMs: 150_000, intervalMs: 1500 })
+      .catch(this.#explain);
   }
 
   /** A test that bails out skips its teardown. */

@@ -11,6 +11,8 @@ export interface HealthResult {
   readonly detail: string;
   /** What needs attention although the service works. Absent: nothing. */
   readonly warning?: string;
+  /** The header Shoal-Generation. Absent: 0. */
+  readonly generation?: number;
 }
 
 /** Runs a health check. */
@@ -84,10 +86,12 @@ function ask(url: string, headers: RequestHeaders, timeoutMs: number): Promise<A
     const request = get(url, { ...options, headers }, (response) => {
       const status = response.statusCode ?? 0;
       const warning = textOf(response, 'shoal-warning');
+      const generation = Number(/^\d{1,15}$/.exec(textOf(response, 'shoal-generation') ?? '')?.[0] ?? 0);
       const result = {
         healthy: status >= 200 && status < 400,
         detail: textOf(response, 'shoal-reason') ?? `${name}: answered ${status}`,
         ...(warning === undefined ? {} : { warning }),
+        ...(generation > 0 && { generation }),
       };
       resolve({ status, result });
       response.destroy();

@@ -1,5 +1,6 @@
 import { drainingOfTags, type MemberView, servicesOfTags } from '@shoal/common';
 import { runsRefused } from '../../membership/refused-tag.js';
+import { withoutVotes } from '../../membership/voter-tag.js';
 
 /**
  * Whether other living members run a service: `serves`: at least one is available for requests; `runs`: all
@@ -15,7 +16,7 @@ export function peerAvailability(
 ): PeerAvailability {
   let found: PeerAvailability = 'nowhere';
   for (const { name, tags } of members) {
-    const services = servicesOfTags(tags);
+    const services = withoutVotes(servicesOfTags(tags), tags);
     if (name === self || !Object.hasOwn(services, service)) continue;
     // A refused version ends its drain when no other instance serves.
     const isOpen = !drainingOfTags(tags).includes(service) || runsRefused(tags, service);

@@ -52,6 +52,8 @@ export const followPrimary: string = String.raw`-- Written by Shoal. Changes are
 local members, watchers = {}, {}
 -- is_confirmed: it is a member, and its check succeeds. is_usable: connections go there.
 local primary, is_confirmed, is_usable = nil, false, false
+-- By member: the header Shoal-Generation of its last answer.
+local generations = {}
 local checks_begun, checks_done, checked_at, seconds = 0, 0, 0, 0
 
 local function now()
@@ -72,22 +74,41 @@ local function fields(member)
     return member:match("(%S+) (%d+) (%d+) (%S+)")
 end
 
--- The first line of the answer to a request. Without a request: whether the port accepts a connection.
+local function read_head(socket)
+    local head = socket:receive("*l")
+    local line = head
+    while line and line ~= "" do
+        line = socket:receive("*l")
+        head = head .. "\n" .. (line or "")
+    end
+    return head
+end
+
+-- The head of the answer to a request. Without a request: whether the port accepts a connection.
 local function exchange(host, port, request)
     local socket = core.tcp()
     socket:settimeout(1)
     local is_done, answer = pcall(function()
-        return socket:connect(host .. ":" .. port) and (not request or socket:send(request) and socket:receive("*l"))
+        return socket:connect(host .. ":" .. port) and (not request or socket:send(request) and read_head(socket))
     end)
     socket:close()
     return is_done and answer
 end
 
+local function is_superseded(member)
+    for other in pairs(members) do
+        if (generations[other] or 0) > (generations[member] or 0) then return true end
+    end
+    return false
+end
+
 -- nil: it doesn't answer.
 local function is_primary(member)
     local host, _, port, path = fields(member)
-    local line = exchange(host, port, "GET " .. path .. " HTTP/1.0\r\n\r\n")
-    local status = line and line:match("^HTTP/%S+ (%d)")
+    local head = exchange(host, port, "GET " .. path .. " HTTP/1.0\r\n\r\n")
+    local status = head and head:match("^HTTP/%S+ (%d)")
+    if status then generations[member] = tonumber(head:lower():match("\nshoal%-generation: *(%d+)") or "") end
+    if is_superseded(member) then return false end
     if status then return status == "2" or status == "3" end
 end
 
@@ -116,15 +137,19 @@ end
 
 -- Each member has a task, so that a silent one delays no other.
 local function watch(member)
-    local watcher = { seen = seconds }
+    local watcher = { seen = seconds, asked = seconds }
     watchers[member] = watcher
     core.register_task(function()
         while watchers[member] == watcher and (members[member] or member == primary and is_usable) do
             watcher.seen = seconds
             if member == primary and is_usable then
                 if math.abs(now() - checked_at) > 0.9 then check() end
-            elseif not is_confirmed and is_primary(member) and not is_confirmed then
-                use(member)
+            elseif not is_confirmed then
+                if is_primary(member) and not is_confirmed then use(member) end
+            elseif generations[primary] and seconds - watcher.asked >= 5 then
+                -- A primary that is cut off from a newer generation still passes its check.
+                watcher.asked = seconds
+                is_primary(member)
             end
             core.msleep(200)
         end

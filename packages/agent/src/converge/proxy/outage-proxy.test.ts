@@ -22,7 +22,7 @@ async function startMember(t: Test, name: string, check: number | 'silent', host
   const server = createServer((socket) => socket.on('data', () => socket.write(name)).on('error', () => {}));
   const monitor = createHttpServer((_, response) => {
     member.asked += 1;
-    if (member.check !== 'silent') response.writeHead(member.check).end();
+    if (member.check !== 'silent') response.writeHead(member.check, member.headers).end();
   });
   const [port = 0, checkPort = 0] = await Promise.all(
     [server, monitor].map(async (one) => {
@@ -32,7 +32,7 @@ async function startMember(t: Test, name: string, check: number | 'silent', host
     }),
   );
   const line = membersFile({ port, checkPort, checkPath: '/primary' }, [host]);
-  const member = { line, check, asked: 0, server, monitor };
+  const member = { line, check, headers: {}, asked: 0, server, monitor };
   return member;
 }
 
@@ -150,6 +150,22 @@ t.test(
     t.equal(await ask(proxy.open()), 'b');
   },
 );
+
+t.test('the primary of the highest generation wins, and stays the only one', { skip }, async (t) => {
+  const [a, b] = [await startMember(t, 'a', 200), await startMember(t, 'b', 'silent')];
+  a.headers = { 'Shoal-Generation': '0' };
+  const proxy = await startProxy(t, a, b);
+  const old = await proxy.open();
+  t.equal(await ask(old), 'a');
+  [b.check, b.headers] = [200, { 'Shoal-Generation': '1800000000' }];
+  await once(old, 'close');
+  t.equal(await ask(proxy.open()), 'b');
+  b.monitor.close();
+  b.server.close();
+  await until('the loss', async () => (await proxy.status()) === 503);
+  await askedAgain(a);
+  t.equal(await proxy.status(), 503, 'the older one is no substitute');
+});
 
 t.test('without a primary, a connection is closed and never reaches a replica', { skip }, async (t) => {
   const a = await startMember(t, 'a', 200);

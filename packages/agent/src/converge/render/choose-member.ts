@@ -1,5 +1,5 @@
 import { type ManifestAddress, runsOn, servingMembers, sha256, type TemplateMember } from '@shoal/common';
-import { primarySince } from '../../membership/primary-tag.js';
+import { primaryGeneration, primarySince } from '../../membership/primary-tag.js';
 
 /** What the choice of a node for an address depends on. */
 export interface AddressQuery {
@@ -30,8 +30,10 @@ export function chooseMember({ address, members, self, last }: AddressQuery): Te
   );
 }
 
-/** A former primary whose agent is offline can't withdraw its claim. */
-function newestPrimary(members: readonly TemplateMember[], service: string): TemplateMember[] {
+/** A former primary whose agent is offline can't withdraw its claim. One of an older generation can claim anew. */
+function newestPrimary(all: readonly TemplateMember[], service: string): TemplateMember[] {
+  const generation = primaryGeneration(all, service);
+  const members = all.filter((one) => primaryGeneration([one], service) === generation);
   const times = members.map(({ tags }) => primarySince(tags, service));
   const newest = Math.max(...times.filter((time) => time !== undefined));
   return members.filter((_, at) => times[at] === newest);

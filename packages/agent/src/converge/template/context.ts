@@ -17,6 +17,7 @@ import {
   withCompiled,
 } from '@shoal/common';
 import type { SupervisorKind } from '../../host/config.js';
+import { primaryGeneration } from '../../membership/primary-tag.js';
 import { withoutVotes } from '../../membership/voter-tag.js';
 import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
@@ -42,6 +43,7 @@ export interface TemplateContext extends Readonly<Record<string, unknown>> {
     readonly directory: string;
     readonly nodes: number;
     readonly peers: readonly string[];
+    readonly generation: number;
     readonly healthAddress: string;
     readonly proxyStatus?: Readonly<Record<string, string>>;
     readonly releases?: { readonly address: string; readonly asks: AskLevels } | undefined;
@@ -108,6 +110,9 @@ export function templateContext(
       nodes: options.sizeOf(name, members),
       peers: service.peers ?? [],
       proxyStatus: options.proxyStatus ?? {},
+      get generation(): number {
+        return primaryGeneration(members, name);
+      },
       // A service that uses the address passes the agent's answers on to load balancers outside the cluster.
       get healthAddress(): string {
         isChecked ||= address !== '';

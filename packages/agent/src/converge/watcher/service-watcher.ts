@@ -28,6 +28,8 @@ interface Watched {
   health: HealthResult | undefined;
   /** Since when it is the primary, in ms since the epoch. */
   primarySince?: number | undefined;
+  /** Of the primary. */
+  generation?: number | undefined;
   /** Why a local proxy has failed its checks, and how often in a row. */
   proxy?: { readonly problem: string; readonly misses: number } | undefined;
   /** The service is changing, so its old health check doesn't apply. */
@@ -101,7 +103,8 @@ export class ServiceWatcher {
     const { status = unknownStatus, health } = known ?? {};
     const primarySince = service.health?.primary === undefined ? undefined : known?.primarySince;
     const proxy = service.localProxies && known?.proxy;
-    return { service, stop: new AbortController(), status, health, primarySince, proxy, changing: false };
+    const claim = primarySince === undefined ? {} : { primarySince, generation: known?.generation };
+    return { service, stop: new AbortController(), status, health, ...claim, proxy, changing: false };
   }
 
   async #start(watched: Watched): Promise<void> {
@@ -165,21 +168,24 @@ export class ServiceWatcher {
       const ms = outerDrainMs(service, services);
       return ms === undefined ? {} : { outerDrainMs: ms };
     };
-    return [...this.#watched.values()].map(({ service, status, health, primarySince, proxy }) => ({
-      service: service.name,
-      process: status.state,
-      health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
-      detail: [health?.detail, status.detail].filter(Boolean).join('; '),
-      ...(status.warning === undefined ? {} : { warning: status.warning }),
-      ...(health?.warning === undefined ? {} : { warning: health.warning }),
-      ...(proxy && proxy.misses >= proxyMisses && { warning: proxy.problem }),
-      startedAtMs: status.startedAt ?? 0,
-      restarts: status.restarts,
-      ...(status.exit === undefined ? {} : { exit: status.exit }),
-      ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
-      ...outer(service),
-      ...(this.#isStopped(service.name) && stoppedStatus(status, this.#isKeptOut(service.name))),
-    }));
+    return [...this.#watched.values()].map(
+      ({ service, status, health, primarySince, generation, proxy }) => ({
+        service: service.name,
+        process: status.state,
+        health: health === undefined ? 'unknown' : health.healthy ? 'healthy' : 'unhealthy',
+        detail: [health?.detail, status.detail].filter(Boolean).join('; '),
+        ...(status.warning === undefined ? {} : { warning: status.warning }),
+        ...(health?.warning === undefined ? {} : { warning: health.warning }),
+        ...(proxy && proxy.misses >= proxyMisses && { warning: proxy.problem }),
+        startedAtMs: status.startedAt ?? 0,
+        restarts: status.restarts,
+        ...(status.exit === undefined ? {} : { exit: status.exit }),
+        ...(primarySince === undefined ? {} : { primarySinceMs: primarySince }),
+        ...(generation === undefined ? {} : { primaryGeneration: generation }),
+        ...outer(service),
+        ...(this.#isStopped(service.name) && stoppedStatus(status, this.#isKeptOut(service.name))),
+      }),
+    );
   }
 
   async #watchHealth(watched: Watched): Promise<void> {
@@ -200,8 +206,12 @@ export class ServiceWatcher {
     const { service, stop } = watched;
     const { primary: url, timeoutMs = 0 } = service.health ?? {};
     while (url !== undefined && !stop.signal.aborted) {
-      const { healthy } = await this.#probe({ url, timeoutMs });
-      if (!stop.signal.aborted && healthy !== (watched.primarySince !== undefined)) {
+      const { healthy, generation } = await this.#probe({ url, timeoutMs });
+      const isSame = healthy
+        ? watched.primarySince !== undefined && generation === watched.generation
+        : watched.primarySince === undefined;
+      if (!stop.signal.aborted && !isSame) {
+        watched.generation = healthy ? generation : undefined;
         watched.primarySince = healthy ? this.#clock.now() : undefined;
         this.#listener.reportChanged();
       }

@@ -107,6 +107,8 @@ export interface ServiceMember {
   readonly primary?: boolean;
   /** How far this replica is behind the primary. Absent: it is no replica, or that is unknown. */
   readonly lagMs?: Integer;
+  /** It counts for the quorum, but holds no data. Absent: it is no voter. */
+  readonly voter?: boolean;
   /** The last minute. */
   readonly traffic: TrafficFigures;
 }

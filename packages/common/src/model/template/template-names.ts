@@ -19,6 +19,7 @@ export const templateNames: Readonly<Record<string, readonly string[] | null>> =
     'directory',
     'nodes',
     'peers',
+    'generation',
     'healthAddress',
     'releases',
     'poolVariants',

@@ -10,6 +10,7 @@ import {
   type ServiceView,
   seeAction,
   type TrafficFigures,
+  votersOf,
 } from '@shoal/common';
 import type { RecentTraffic, StatStorage } from '../../observe/telemetry/storage.js';
 import { type FoundBackend, noRequests } from './service-backends.js';
@@ -90,6 +91,7 @@ function membersOf(
   { nodes, traffic, metrics, whyUnlisted, blueprints }: KnownServices,
 ): ServiceMember[] {
   const isReplicated = blueprints.get(service.blueprint)?.health?.primary !== undefined;
+  const voters = votersOf(service, blueprints.get(service.blueprint));
   const figures = new Map(
     traffic
       .filter((recent) => recent.service === name && recent.backend === null)
@@ -105,6 +107,7 @@ function membersOf(
       site: node.site,
       ...memberState(node, name, whyUnlisted(name, node.name)),
       ...(isReplicated ? replication(name, node, metrics) : {}),
+      ...(voters.includes(node.name) && { voter: true }),
       traffic: figures.get(node.name) ?? noRequests,
     }));
 }

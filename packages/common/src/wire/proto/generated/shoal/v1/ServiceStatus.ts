@@ -45,6 +45,10 @@ export interface ServiceStatus {
    */
   'stopped'?: (boolean);
   /**
+   * The primary's generation: a higher one replaces the others. Absent: 0.
+   */
+  'primaryGeneration'?: (number | string | Long);
+  /**
    * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
    */
   'restartReason'?: (string);
@@ -57,6 +61,7 @@ export interface ServiceStatus {
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
+  '_primaryGeneration'?: "primaryGeneration";
   '_restartReason'?: "restartReason";
   '_reloadSuffices'?: "reloadSuffices";
 }
@@ -104,6 +109,10 @@ export interface ServiceStatus__Output {
    */
   'stopped'?: (boolean);
   /**
+   * The primary's generation: a higher one replaces the others. Absent: 0.
+   */
+  'primaryGeneration'?: (number);
+  /**
    * Why it must restart to use the host's updates: `libssl.so.3 was updated`; absent: it needn't.
    */
   'restartReason'?: (string);
@@ -116,6 +125,7 @@ export interface ServiceStatus__Output {
   '_warning'?: "warning";
   '_primarySinceMs'?: "primarySinceMs";
   '_stopped'?: "stopped";
+  '_primaryGeneration'?: "primaryGeneration";
   '_restartReason'?: "restartReason";
   '_reloadSuffices'?: "reloadSuffices";
 }
