@@ -494,7 +494,7 @@ export const fieldNumbers: FieldNumbers = {
   'Service': 'name blueprint count members has_traffic traffic traffic_since notices nodes backends reports actions addresses charts public_addresses has_calls',
   'ServiceCertificate': 'service path expires_at',
   'ServiceFile': 'path mode content',
-  'ServiceMember': 'node site state reason since traffic primary lag',
+  'ServiceMember': 'node site state reason since traffic primary lag voter',
   'ServiceMember.State': 'draining missing offline serving unhealthy stopped',
   'ServiceStatus': 'service process health detail started_at restarts exit outer_drain warning stopped primary pending_restart',
   'ServiceSummary': 'name blueprint count members has_traffic traffic traffic_since notices has_calls',

@@ -5038,6 +5038,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description:
           'How far this replica is behind the primary. Absent: it is no replica, or that is unknown.',
       },
+      voter: {
+        type: 'boolean',
+        description: 'It counts for the quorum, but holds no data. Absent: it is no voter.',
+      },
       traffic: { $ref: '#/components/schemas/TrafficFigures', description: 'The last minute.' },
     },
     required: ['node', 'site', 'state', 'reason', 'since', 'traffic'],
