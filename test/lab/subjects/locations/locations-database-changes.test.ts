@@ -35,7 +35,7 @@ t.test('an upgrade only adds a notice, and following it restarts nothing', { bai
 t.test('a voter joins', { bail: true }, async (t) => {
   database.nodes = cluster.nodes.map(({ name }) => name);
   await database.apply(database.spec('synchronousReplica: other-site, voters: [witness-1]'));
-  await cluster.shoal(['service', 'restart', 'db', '--node', 'witness-1'], { timeoutMs: 180_000 });
+  await cluster.shoal(['service', 'restart', 'db', 'witness-1'], { timeoutMs: 180_000 });
   t.match(await database.command('west-1', 'switchover', 'east-1'), { code: 0 });
   t.same(await lostWrites(), []);
 });
