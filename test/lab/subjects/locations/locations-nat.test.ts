@@ -41,7 +41,7 @@ edge:
 front:
   blueprint: nginx-lb
   nodes: [n2]
-  params: { service: shop, backendPort: 8090, listenOn: node }
+  params: { service: shop, backendPort: 8090, listenPort: 8000, listenOn: node }
 page:
   blueprint: nginx
   nodes: [n1]
@@ -67,7 +67,7 @@ services:
     [...stdout.matchAll(/can't be opened at ([\d.]+)/g)].map(([, address]) => address),
     [n1.address],
   );
-  t.match(stdout, "Floating addresses (VRRP) don't work through NAT");
+  t.match(stdout, /refused: .*Floating addresses .VRRP. don't work through NAT/);
 });
 
 t.test(
@@ -91,11 +91,11 @@ t.test(
 );
 
 t.test('both load balancers reach all instances', async (t) => {
-  for (const { address, name } of [n1, n2]) {
+  for (const origin of [`http://${n1.address}`, `http://${n2.address}:8000`]) {
     const seen = new Set<string>();
     const hasAll = async () =>
-      seen.add((await lab.fetch(`http://${address}/hostname`)).body.trim()).size >= 3;
-    await lab.waitFor(hasAll, { what: `three instances behind ${name}` });
+      seen.add((await lab.fetch(`${origin}/hostname`)).body.trim()).size >= 3;
+    await lab.waitFor(hasAll, { what: `three instances behind ${origin}` });
     t.same([...seen].sort(), nodes);
   }
   t.match((await lab.fetch(`http://${n1.address}:8080/`)).body, 'page');
