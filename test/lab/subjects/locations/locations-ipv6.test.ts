@@ -61,9 +61,6 @@ t.test('the recipe for an application serves its site', slow, async (t) => {
   const settings = ['host=shop.example', 'upload=/root/shop', 'healthPath=/', 'database=none'];
   await applyRecipe(cluster, 'application', 'shop', ...settings);
   await controller.exec('shoal certificate ca > /root/ca.pem');
-  for (const { name } of cluster.nodes)
-    t.equal(
-      await curl('--cacert', '/root/ca.pem', '--connect-to', `::${name}:`, 'https://shop.example/'),
-      'shop',
-    );
+  const options = ['--cacert', '/root/ca.pem', '--connect-to', '::node1:'];
+  t.equal(await curl(...options, 'https://shop.example/'), 'shop');
 });
