@@ -31,6 +31,7 @@ export class Topology {
   readonly content: Pick<RevisionContent, 'spec' | 'blueprints'>;
   readonly pools: readonly Pool[];
   #balancers: readonly BalancerParams[] | undefined;
+  #calls: readonly Call[] | undefined;
   #users: Map<string, string[]> | undefined;
 
   constructor(content: Pick<RevisionContent, 'spec' | 'blueprints'>) {
@@ -51,7 +52,8 @@ export class Topology {
 
   /** The calls that reach a service through local proxies. */
   calls(service: string): Call[] {
-    return callsOf(this.content.spec, this.content.blueprints).filter((call) => call.service === service);
+    this.#calls ??= callsOf(this.content.spec, this.content.blueprints);
+    return this.#calls.filter((call) => call.service === service);
   }
 
   /** Who calls a service through a local proxy or a load balancer, and who calls those. Load balancers are left out. */
