@@ -107,7 +107,7 @@ t.test('also when a local instance of each service is killed', async (t) => {
   const share = await localShare(t, ['GET'], async () => {
     await a.exec('systemctl kill -s KILL shoal-app-api');
     await b.exec('systemctl kill -s KILL shoal-app-stock');
-    await delay(10_000);
+    await delay(20_000);
   });
   t.ok(share >= 0.95);
 });

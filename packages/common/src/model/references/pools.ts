@@ -39,15 +39,8 @@ export function poolsOf({ services }: Pick<Spec, 'services'>, blueprints: Bluepr
   });
   for (const { caller, service, port, protocol, tls, preferSite } of callsOf({ services }, blueprints)) {
     const spoken = protocol === 'tcp' ? protocol : tls ? 'https' : 'http';
-    const pool = {
-      balancer: caller,
-      service,
-      port,
-      protocol: spoken,
-      isSticky: false,
-      isCall: true,
-    } as const;
-    pools.push({ ...pool, ...(preferSite && { prefersSite: true }) });
+    const site = sitePreference(preferSite);
+    pools.push({ balancer: caller, service, port, protocol: spoken, isSticky: false, isCall: true, ...site });
   }
   return [...new Map(pools.map((pool) => [JSON.stringify(pool), pool])).values()];
 }
@@ -86,16 +79,11 @@ function poolAt(balancer: string, service: string, params: Params, path: Documen
   const isHttp = !isNamed || routesOf(params).some(({ backends }) => backends.includes(String(path[1])));
   const protocol = isHttp ? (beside['tls'] ? 'https' : 'http') : 'tcp';
   const isSticky = ((isNamed ? beside : params)['sticky'] ?? 'none') !== 'none';
-  return [
-    {
-      balancer,
-      service,
-      port,
-      protocol,
-      isSticky,
-      ...(params['preferSite'] === true && { prefersSite: true }),
-    },
-  ];
+  return [{ balancer, service, port, protocol, isSticky, ...sitePreference(params['preferSite']) }];
+}
+
+function sitePreference(setting: unknown): Pick<Pool, 'prefersSite'> {
+  return setting === true ? { prefersSite: true } : {};
 }
 
 /** A route of a load balancer. */
