@@ -26,6 +26,7 @@ t.test('a change selects the labs of its subject, and no others', async (t) => {
     'apps-actions',
     'directory-cluster',
     'directory-redis',
+    'locations-nat',
     'outage-expired',
     'outage-new-clients',
     'outage-removed-database',

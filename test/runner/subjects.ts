@@ -88,7 +88,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/nginx/ shared/web/'),
+      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/nginx/ shared/web/ shared/host/'),
       agent('converge/drain/ observe/traffic/'),
     ],
     [lab('requests/requests-table. requests/requests-upgrade.')],
@@ -280,7 +280,7 @@ export const subjects: readonly Subject[] = [
     [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
     [lab('systems/systems-firewall')],
   ),
-  subject([blueprints('openldap/ shared/python/')], [lab('systems/systems-apparmor.')]),
+  subject([blueprints('openldap/ shared/python/ shared/host/')], [lab('systems/systems-apparmor.')]),
   subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
@@ -295,19 +295,19 @@ export const subjects: readonly Subject[] = [
   subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
   subject(
     [
-      blueprints('redis openldap files/ keepalived/ app/ haproxy/ nginx shared/host/'),
+      blueprints('redis openldap files/ keepalived/ app/ haproxy/ nginx shared/'),
       agent('converge/ports/ membership/address-watch.'),
     ],
     [lab('locations/locations-nat.')],
   ),
   subject(
-    [blueprints('haproxy/ nginx shared/web/'), agent('converge/rehearsal/ membership/own-address.')],
+    [blueprints('haproxy/ nginx shared/'), agent('converge/rehearsal/ membership/own-address.')],
     [lab('locations/locations-ipv6.')],
   ),
   subject(
     [
       blueprints(
-        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/',
+        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/ shared/host/',
       ),
       controller('changes/uploads/'),
       docs('guides/http-proxy.md'),
@@ -372,7 +372,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints(
-        'nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/ shared/systemd/own-unit',
+        'nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/ shared/systemd/own-unit shared/host/',
       ),
       ['bench/routing', 'packages/common/src/model/adapters/'],
     ],
@@ -423,7 +423,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
       common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipes/'),
-      blueprints('haproxy/ shared/balancers/ shared/web/'),
+      blueprints('haproxy/ shared/balancers/ shared/web/ shared/host/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
   ),
@@ -456,7 +456,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/proxy/ converge/model/pool-variants.'),
       common('model/template/prefer-site.'),
-      blueprints('haproxy/ nginx-lb/ dns-failover/'),
+      blueprints('haproxy/ nginx-lb/ dns-failover/ shared/'),
     ],
     [lab('locations/locations-local.')],
   ),
@@ -466,7 +466,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('haproxy/ nginx-lb/ shared/balancers/'),
+      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/host/'),
       agent('converge/attempt/ converge/drain/ converge/release/ local-api/release-'),
     ],
     [integration('release-visits.'), agent('local-api/release-answers.')],
@@ -486,7 +486,7 @@ export const subjects: readonly Subject[] = [
     [blueprints('postgresql/ shared/python/')],
     [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),
-  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
+  subject([blueprints('redis/ shared/host/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
@@ -502,20 +502,20 @@ export const subjects: readonly Subject[] = [
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject(
-    [blueprints('redis openldap keycloak/ shared/systemd/'), ['blueprint-kit/']],
+    [blueprints('redis openldap keycloak/ shared/systemd/ shared/host/'), ['blueprint-kit/']],
     [lab('outage/outage-new-clients.')],
   ),
   subject(
     [
       agent('converge/certificates/ trust/'),
       controller('edge/certificates/ fleet/certificate-delivery/'),
-      blueprints('redis/ openldap/ files/'),
+      blueprints('redis/ openldap/ files/ shared/host/'),
     ],
     [lab('outage/outage-removed- outage/outage-expired.'), integration('outage-certificates.')],
   ),
   subject(
     [
-      blueprints('keycloak/ jwks/ shared/python/ shared/systemd/'),
+      blueprints('keycloak/ jwks/ shared/python/ shared/systemd/ shared/host/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
       ['test/lab/cluster/keycloak-realms.py'],
@@ -529,7 +529,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints(
-        'oauth2-proxy/ shared/systemd/ shared/balancers/ shared/web/ shared/nginx/ haproxy/ nginx-lb/',
+        'oauth2-proxy/ shared/systemd/ shared/balancers/ shared/web/ shared/nginx/ haproxy/ nginx-lb/ shared/host/',
       ),
       ['scripts/programs/oauth2-proxy.mjs'],
     ],
@@ -547,7 +547,10 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('redis shared/python/'), ['blueprint-kit/', 'test/integration/peer-password.py']],
+    [
+      blueprints('redis shared/python/ shared/host/'),
+      ['blueprint-kit/', 'test/integration/peer-password.py'],
+    ],
     [
       lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
       lab('safety/safety-redis. apps/apps-actions.'),
@@ -555,7 +558,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('openldap shared/python/'), ['blueprint-kit/']],
+    [blueprints('openldap shared/python/ shared/host/'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
       lab('apps/apps-actions. identity/alone/forms-'),
@@ -563,7 +566,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('files/ shared/python/'), ['blueprint-kit/']],
+    [blueprints('files/ shared/python/ shared/host/'), ['blueprint-kit/']],
     [
       lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),
@@ -572,7 +575,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints(
-        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/',
+        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/ shared/host/',
       ),
       controller('changes/uploads/ changes/edits/ changes/releases/'),
       cli('tasks/uploads/'),
@@ -591,7 +594,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
       ['packages/agent/src/converge/attempt/', 'packages/agent/src/host/find-data.'],
       ['packages/controller/src/observe/watch/', 'packages/controller/src/fleet/rollout/undo.'],
     ],
@@ -600,7 +603,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       ['test/interop/frameworks/'],
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
       docs('guides/python.md guides/second-application.md start/tutorial.md'),
     ],
@@ -612,7 +615,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
