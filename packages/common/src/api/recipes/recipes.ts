@@ -6,6 +6,7 @@ import { identityCluster } from './identity-cluster.js';
 import { callable, outside, unitOwner } from './neighbors.js';
 import { type Recipe, words } from './recipe.js';
 import { RecipeBuilder } from './recipe-builder.js';
+import { hasSeveralSites, nodesOn } from './spread.js';
 
 export { type Answers, chosenNodes, type Question } from './question.js';
 export {
@@ -131,6 +132,7 @@ const apiGateway: Recipe = {
       listenOn: 'node',
       ...(unitOwner(around, answers.nodes, 'krakend') && { ownUnit: true }),
       ...(called ? { service } : { hosts: [backend.replace(/\/$/, '')] }),
+      ...(called && hasSeveralSites(nodesOn(around, answers.nodes)) && { preferSite: true }),
       endpoints,
     });
     if (called?.reachableFrom === 'balancers') {

@@ -5,6 +5,7 @@ import type { Spec } from '../../model/spec/spec.js';
 import { application } from './application.js';
 import { identityCluster } from './identity-cluster.js';
 import type { Recipe } from './recipe.js';
+import { recipes } from './recipes.js';
 
 /** `places`: the site and the address of n1, n2 and so on. The recipe runs on the first two. */
 function specOf(recipe: Recipe, places: readonly string[], texts = {}, spec: Partial<Spec> = {}): Spec {
@@ -54,6 +55,15 @@ t.test('several sites also get local traffic, and a voter on request', async (t)
       'shop-lb': { params: { preferSite: true } },
     },
   });
+});
+
+t.test('a gateway at several sites calls the instances at its own', async (t) => {
+  const gateway = recipes.find(({ id }) => id === 'api-gateway') as Recipe;
+  const services = { users: { blueprint: 'app', nodes: 'all', params: { port: 8090 } } } as const;
+  const paramsAt = (places: readonly string[]) =>
+    specOf(gateway, places, { service: 'users', path: '/' }, { services }).services['shop']?.params;
+  t.match(paramsAt(twoSites), { service: 'users', preferSite: true });
+  t.equal(paramsAt(['a 10.0.0.1:9896', 'a 10.0.0.2:9896'])?.['preferSite'], undefined);
 });
 
 t.test("a recipe keeps the spec's own choice, and asks for no tunnel that a node can't have", async (t) => {
