@@ -310,6 +310,17 @@ t.test('if all nodes are offline, the rollout waits for one to test the revision
   t.equal(world.settle(state).status, 'succeeded');
 });
 
+t.test("an offline node doesn't hold up a revision that changes nothing on it", async (t) => {
+  const world = new World();
+  world.add('a', { running: 'new-a', back: 'new-a' });
+  world.add('b', { presence: 'offline', running: 'new-b', back: 'new-b' });
+  world.add('unreported', { presence: 'offline', running: '', back: 'new-unreported' });
+  t.equal(world.begin().status, 'succeeded');
+  t.equal(world.targets.get('b')?.revision, 2);
+  world.add('c', { presence: 'offline' });
+  t.match(rolloutView(world.begin()).message, 'All nodes to change are offline: c.');
+});
+
 t.test('a cluster without nodes, and nodes that already run the content, need no offer', async (t) => {
   t.equal(new World().begin().status, 'succeeded');
   const world = new World();

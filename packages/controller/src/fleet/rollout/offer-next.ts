@@ -215,14 +215,15 @@ function finishOncePromoted(state: RolloutState, observation: Observation): Adva
 
 /**
  * Ends the rollout once all nodes except offline ones are done. Offline nodes get the revision when they
- * reconnect, but only if it has worked on another node, or if it only takes services from them.
+ * reconnect, but only if it has worked on another node, or if it gives them nothing new.
  */
 function finish(state: RolloutState, { at, nodes: observed }: Observation): Advance {
   const skipped = state.nodes.filter(({ status }) => status === 'offline');
   const proven = state.nodes.some(({ status, startedAt }) => status === 'succeeded' && startedAt !== null);
-  if (!proven && skipped.some(({ node }) => !observed.get(node)?.onlyLoses)) {
+  const untried = skipped.filter(({ node }) => getsSomethingNew(observed.get(node)));
+  if (!proven && untried.length > 0) {
     return {
-      state: waiting(state, `All nodes to change are offline: ${nodeNames(skipped)}`),
+      state: waiting(state, `All nodes to change are offline: ${nodeNames(untried)}`),
       targets: [],
     };
   }
@@ -237,4 +238,8 @@ function finish(state: RolloutState, { at, nodes: observed }: Observation): Adva
   const { watchMs = 0 } = state.policy;
   const watch = { status: 'watching' as const, until: at + watchMs, service: '', text: '' };
   return { state: proven && state.from > 0 && watchMs > 0 ? { ...ended, watch } : ended, targets };
+}
+
+function getsSomethingNew(seen: ObservedNode | undefined): boolean {
+  return seen === undefined || !(seen.onlyLoses || seen.hash === seen.running || seen.hash === seen.back);
 }
