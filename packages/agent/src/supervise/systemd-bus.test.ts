@@ -30,7 +30,7 @@ const failure = (serial: number): Buffer => {
 };
 
 /** Behaves like systemd's socket: accepts every client, and answers each call with `reply`. */
-async function serving(t: Test, reply: (serial: number) => Buffer, welcome = 'OK 0123\r\n') {
+async function serving(t: Test, reply: (serial: number) => Buffer, welcome = 'OK 0123\r\n', busyMs = 0) {
   // The path of a socket must be short.
   const directory = mkdtempSync(join(tmpdir(), 'shoal-bus-'));
   const path = join(directory, 's');
@@ -46,7 +46,7 @@ async function serving(t: Test, reply: (serial: number) => Buffer, welcome = 'OK
         isIn = true;
         // Like the real one: ignores calls that arrive together with the authentication.
         received = Buffer.alloc(0);
-        socket.write(welcome);
+        setTimeout(() => socket.write(welcome), busyMs);
       }
       const answers: Buffer[] = [];
       for (let length = isIn ? messageLength(received) : undefined; length !== undefined; ) {
@@ -122,6 +122,11 @@ t.test('properties look as systemctl prints them; missing ones are left out', as
     'NeedDaemonReload=no',
     'ActiveEnterTimestampMonotonic=1000000',
   ]);
+});
+
+t.test('a busy systemd is waited for', async (t) => {
+  const path = await serving(t, (serial) => answer(serial, 'o', '02000000 2f75 00'), undefined, 1500);
+  t.strictSame(await askUnit('x.service', {}, path), []);
 });
 
 t.test('a wrong or missing answer ends the conversation', async (t) => {

@@ -4,8 +4,8 @@ import { type BusCall, type BusMessage, decodeMessage, encodeCall, messageLength
 /** systemd's private socket for root, which systemctl also uses. */
 export const systemdSocket = '/run/systemd/private';
 
-/** systemd usually answers immediately. If it is too busy, use systemctl. */
-const timeoutMs = 1000;
+/** A busy systemd answers systemctl no sooner, and a process for each question would add to the host's load. */
+const timeoutMs = 10_000;
 const manager = { path: '/org/freedesktop/systemd1', interface: 'org.freedesktop.systemd1.Manager' };
 const properties = 'org.freedesktop.DBus.Properties';
 
