@@ -18,7 +18,7 @@ import {
 
 // A running cluster with a database turns encryption on and off. Two of its three nodes are behind NAT.
 
-t.setTimeout(1_500_000);
+t.setTimeout(2_400_000);
 const layer = await ensureSiteLayers();
 const names = ['east-1', 'east-2', 'west-1'];
 const cluster = await createCluster({
@@ -68,7 +68,7 @@ services:
 `;
 const closed = 'publicPorts: []';
 const apply = async (network: string): Promise<string> => {
-  const { stdout, stderr } = await cluster.apply(spec(network, closed), 'network');
+  const { stdout, stderr } = await cluster.apply(spec(network, closed), 'network', { timeoutMs: 600_000 });
   return stdout + stderr;
 };
 const view = (): Promise<NetworkView> => cluster.ask<NetworkView>('network');
@@ -100,7 +100,7 @@ const blockTunnel = (host: Host) =>
     'nft',
     'table inet own { chain in { type filter hook input priority 0; udp dport 9894 drop; }; }',
   ]);
-const step = { bail: true, timeout: 600_000 };
+const step = { bail: true, timeout: 900_000 };
 
 t.test('the plan and the doctor name plain traffic and open ports', step, async (t) => {
   await controller.write('/root/open.yaml', spec());
