@@ -62,7 +62,11 @@ function python({ fabric }: Lab, ...args: string[]) {
 }
 
 /** Starts visitors of each of these hosts, who add to `orders`. Resolves with what stops them. */
-export async function startVisitors({ lab, shoal }: Cluster, hosts: readonly Host[], orders: Order[]): Promise<() => Promise<void>> {
+export async function startVisitors(
+  { lab, shoal }: Cluster,
+  hosts: readonly Host[],
+  orders: Order[],
+): Promise<() => Promise<void>> {
   const { stdout: ca } = await shoal(['certificate', 'ca']);
   const { lines, stop } = python(lab, shopFile, 'visit', ca, ...hosts.map(({ address }) => address));
   lines.on('line', (line) => orders.push(JSON.parse(line) as Order));

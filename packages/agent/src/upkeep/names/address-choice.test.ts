@@ -27,7 +27,14 @@ function node({ listen = '0.0.0.0:9896', trialMs = 600_000 } = {}) {
     trialMs,
     stored: () => hints,
   });
-  const watch = new AddressWatch({ hints, logger, network, changed, announced: () => membership.address, translated() {} });
+  const watch = new AddressWatch({
+    hints,
+    logger,
+    network,
+    changed,
+    announced: () => membership.address,
+    translated() {},
+  });
   const ask = (step: string, address = '10.0.0.2') =>
     choice.answer({ id: '1', step, address, node: '', always: false });
   return { hints, addresses, membership, watch, ask };
