@@ -58,7 +58,12 @@ function translation({ family, host, listenHost, shortcuts }: NetworkSetup): Cha
   const remember = [`meta mark & ${ownMark} != 0 ct mark set ct mark | ${ownMark}`];
   const fromOwn = [`ct direction reply ct mark & ${ownMark} != 0 ${ip} saddr set ${host}`];
   const pairs = shortcuts.map(([announced, near]) => `${announced} : ${near}`).join(', ');
-  const toNeighbor = ['th dport @outside accept', `dnat ${ip} to ${ip} daddr map { ${pairs} }`];
+  const toNeighbor = [
+    'th dport @outside accept',
+    // A trial's probes must take the tunnel.
+    `udp dport ${tunnelProbePort} accept`,
+    `dnat ${ip} to ${ip} daddr map { ${pairs} }`,
+  ];
   return {
     'filter prerouting -340': [
       `iifname ${tunnel} ${ip} daddr ${host} ${ip} daddr set ${listenHost} accept`,
