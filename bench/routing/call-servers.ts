@@ -16,7 +16,7 @@ const { callMembersFile } = (await import(
 )) as typeof import('../../packages/agent/src/converge/proxy/follow-members.js');
 
 const network = `127.98.${process.pid % 250}`;
-const instances = [1, 2].map((at) => ({ host: `${network}.${at}`, port: 18_080 }));
+const instances = [1, 2].map((at) => ({ host: `${network}.${at}`, port: 18_080, isBackup: false }));
 let hosts = instances.length;
 const nextHost = (): string => `${network}.${++hosts}`;
 

@@ -25,6 +25,7 @@ function renderer(): Renderer {
       directory: '/var/lib/shoal/services/web',
       nodes: 1,
       peers: [],
+      generation: 0,
       healthAddress: '',
     },
     [outerWaitOf]: () => undefined,
