@@ -103,7 +103,9 @@ hostsFile: { description: List all nodes in /etc/hosts on every node., default: 
 network: How the services on different nodes reach each other.
 network.encryption: With wireguard, their traffic goes through a tunnel. With external, your own network already encrypts it. Only external and none turn a tunnel off; without this key, it stays as it is.
 network.port: { description: The tunnel's UDP port on each node., default: 9894 }
-network.mtu: { description: "The largest packet in the tunnel, in bytes. The network must carry 60 more, or 80 with IPv6.", default: 1380 }
+network.mtu:
+  description: The largest packet in the tunnel, in bytes. The network must carry 60 more, or 80 with IPv6.
+  default: 1380
 network.privateAddresses: Nodes of one site that are behind NAT reach each other at their private addresses. By default true, except in clusters that were created before 0.4.0.
 signingKeys: "Sets of keys that sign tokens, by name. Parameters refer to them as { signingKey: NAME }."
 signingKeys.*.algorithm:

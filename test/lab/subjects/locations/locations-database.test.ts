@@ -16,7 +16,11 @@ const otherThan = (site: string): string => (site === 'east' ? 'west' : 'east');
 /** Also waits until the service has healed. */
 async function checkWrites(t: Test): Promise<string> {
   const { primary, synchronous } = await database.settled();
-  t.equal(siteOf(synchronous), otherThan(siteOf(primary)), `${synchronous} confirms the writes of ${primary}`);
+  t.equal(
+    siteOf(synchronous),
+    otherThan(siteOf(primary)),
+    `${synchronous} confirms the writes of ${primary}`,
+  );
   for (const site of ['east', 'west']) await database.nextWrite(site);
   const writes = [...(await database.writes('east')), ...(await database.writes('west'))];
   const lost = await database.missing(writes, primary);
@@ -58,7 +62,9 @@ t.test("the primary's site loses its power", { bail: true }, async (t) => {
   await Promise.all(database.hostsOf(site).map((host) => host.powerCut()));
   await checkGap(t, otherThan(site), began);
   await database.until('the warning', async () =>
-    (await database.command(`${otherThan(site)}-1`, 'status')).stderr.includes('no replica in another location'),
+    (await database.command(`${otherThan(site)}-1`, 'status')).stderr.includes(
+      'no replica in another location',
+    ),
   );
   await Promise.all(database.hostsOf(site).map((host) => host.boot()));
   t.same(await database.missing(before, await checkWrites(t)), []);

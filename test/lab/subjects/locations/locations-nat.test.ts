@@ -93,8 +93,7 @@ t.test(
 t.test('both load balancers reach all instances', async (t) => {
   for (const origin of [`http://${n1.address}`, `http://${n2.address}:8000`]) {
     const seen = new Set<string>();
-    const hasAll = async () =>
-      seen.add((await lab.fetch(`${origin}/hostname`)).body.trim()).size >= 3;
+    const hasAll = async () => seen.add((await lab.fetch(`${origin}/hostname`)).body.trim()).size >= 3;
     await lab.waitFor(hasAll, { what: `three instances behind ${origin}` });
     t.same([...seen].sort(), nodes);
   }
