@@ -44,18 +44,19 @@ export class SpecPorts {
     this.#blueprint = blueprint;
   }
 
-  /** Ports that depend on facts of the host are left out. */
+  /** Ports that depend on facts of the host, or on an address that isn't known, are left out. */
   async on(node: NodeWithAddress, supervisor: 'systemd' | 'process'): Promise<readonly SpecPort[]> {
     const { perSite = {}, perNode = {} } = this.#service;
     const family = familyOf(node);
     const site = Object.hasOwn(perSite, node.site) ? node.site : null;
     const key = JSON.stringify([supervisor, family, site, Object.hasOwn(perNode, node.name) && node.name]);
-    const placeholder = family === 'none' ? undefined : placeholders[family];
+    const placeholder = placeholders[family === 'none' ? 'v4' : family];
     let ports = this.#known.get(key);
     if (ports === undefined) {
       let isShared = true;
       const about = {
-        ...(placeholder === undefined ? {} : { address: placeholder, listenAddress: placeholder }),
+        address: placeholder,
+        listenAddress: placeholder,
         get name() {
           isShared = false;
           return node.name;
@@ -69,8 +70,9 @@ export class SpecPorts {
       if (isShared) this.#known.set(key, ports);
       else this.isPerNode = true;
     }
-    const own = node.address ?? '';
-    return ports.map((port) => (port.address === placeholder ? { ...port, address: own } : port));
+    const { address } = node;
+    if (address === undefined) return ports.filter((port) => port.address !== placeholder);
+    return ports.map((port) => (port.address === placeholder ? { ...port, address } : port));
   }
 
   async #render(node: NodePlace, facts: Readonly<Record<string, unknown>>): Promise<readonly SpecPort[]> {
