@@ -293,7 +293,7 @@ t.test('a listener is only called for its own subjects', async (t) => {
     await act();
     return heard.splice(0).join(' ');
   };
-  const all = 'record presence target drain report health names gossipKeys supply';
+  const all = 'record presence target drain report health names network gossipKeys supply';
   t.equal(await after(() => nodes.stored(record)), all);
   const session = w.link(nodes);
   t.equal(await after(() => nodes.reported('a', report, hello)), all);
