@@ -1,4 +1,4 @@
-"""An application with PostgreSQL, and (`visit CA ADDRESS...`) visitors who post a password to each load balancer."""
+"""An application with PostgreSQL, and (`visit CA ADDRESS...`) visitors who post it a password."""
 
 import json
 import os

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The soak's application (`serve`), its worker (`work`) and its tasks (`migrate`, `report`).
 
-It does what the guides ask for, and no more: it retries Redis for 5 s, and never retries PostgreSQL or a call.
+It does only what the guides ask for: it retries Redis for 5 s, and never retries PostgreSQL or a call.
 """
 
 import json
