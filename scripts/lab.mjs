@@ -55,6 +55,7 @@ const slowParts = {
     (await lab('subjects/systems/security-layers.js')).ensureFirewallLayers(),
   'systems-firewall\\.': async () => (await lab('machine/cloud-layer.js')).ensureCloudLayers(),
   'systems-apparmor': async () => (await lab('subjects/systems/security-layers.js')).ensureAppArmorLayers(),
+  'locations-providers': () => script('programs/keycloak.mjs', '--install'),
   'locations-(tunnel|providers)|manual-sites': async () =>
     (await lab('subjects/locations/shop-scene.js')).ensureSiteLayers(),
   'requests-table': async () => (await lab('machine/base.js')).ensureBase(console.error, 'trixie'),

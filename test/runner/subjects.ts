@@ -137,8 +137,9 @@ export const subjects: readonly Subject[] = [
       agent('upkeep/network/ create-network. converge/render/firewall.'),
       controller('fleet/network/'),
       cli('commands/fleet/network.'),
+      docs('guides/two-providers.md'),
     ],
-    [lab('locations/locations-tunnel.')],
+    [lab('locations/locations-tunnel. locations/alone/locations-providers.')],
   ),
   subject(
     [['packages/gossip/'], agent('membership/'), controller('fleet/gossip-keys/')],
