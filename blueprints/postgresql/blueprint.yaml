@@ -132,74 +132,7 @@ parameters:
     expected: 10s to 999s, or 1m to 59m
     default: 30s
     description: Replication lag above which a replica is unhealthy
-  backupRepository:
-    type: object
-    propertyNames:
-      pattern: "^[a-z][a-z0-9-]{0,62}$"
-      expected: a repository option of pgBackRest without "repo-", such as path or s3-bucket
-    properties: &credentials
-      s3-key:
-        &credential {
-          type: [string, integer],
-          pattern: "^[^\\r\\n]+$",
-          expected: one line of text,
-          secret: true,
-        }
-      s3-key-secret: *credential
-      s3-token: *credential
-      s3-sse-customer-key: *credential
-      azure-key: *credential
-      cipher-pass: *credential
-      sftp-private-key-passphrase: *credential
-    additionalProperties:
-      type: [string, integer]
-      pattern: "^[^\\r\\n]+$"
-      expected: one line of text
-    default: {}
-    examples: [{ path: /mnt/backups }]
-    description: >-
-      Backup storage that all nodes can reach, as pgBackRest's repository options without the prefix repo-. If empty,
-      no backups are made
-  backupEvery:
-    type: string
-    pattern: "^[1-9][0-9]{0,3}[mhd]$"
-    expected: minutes, hours or days, such as 12h
-    default: 1d
-    description: Time between scheduled backups. Needs backupRepository
-  fullBackupEvery:
-    type: string
-    pattern: "^[1-9][0-9]{0,3}[mhd]$"
-    expected: minutes, hours or days, such as 7d
-    default: 7d
-    description: Time between full backups. The backups in between are incremental
-  fullBackupsKept:
-    type: integer
-    minimum: 1
-    maximum: 1000
-    default: 2
-    description: Number of full backups to keep. Older ones are deleted, with their incremental backups
-  restore:
-    type: object
-    properties:
-      service:
-        type: string
-        pattern: "^[A-Za-z0-9][A-Za-z0-9-]{0,62}$"
-        expected: a service's name
-        description: Name of the service that made the backup
-      repository:
-        type: object
-        propertyNames: { pattern: "^[a-z][a-z0-9-]{0,62}$" }
-        properties: *credentials
-        additionalProperties: { type: [string, integer], pattern: "^[^\\r\\n]+$" }
-        description: Storage that holds the backup, written like the original service's backupRepository
-      time:
-        type: string
-        pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,6})?(Z|[+-][0-9]{2}(:[0-9]{2})?)$"
-        expected: a time with its zone, such as 2027-03-01T12:00:00Z
-        description: "Point in time to restore, with its time zone. Default: the newest data in the repository"
-    additionalProperties: false
-    default: {}
-    description: Backup from which a new service gets its data. Ignored once the service has data
+  #include fragments/backup-parameters.yaml
   listenPort:
     type: integer
     minimum: 1024
@@ -246,43 +179,7 @@ variables:
 
 steps:
   #include shared/python/supported-step.yaml name="postgresql"
-  # The package creates it too, but files are checked before anything is installed.
-  - { id: user, type: user, name: postgres, system: true, home: /var/lib/postgresql, shell: /bin/bash }
-  # Debian's packages would start servers of their own. Those that a host already has aren't affected.
-  - { id: presets, type: directory, path: /etc/systemd/system-preset }
-  - id: preset
-    type: file
-    path: /etc/systemd/system-preset/10-shoal-postgresql.preset
-    content: |
-      disable etcd.service
-      disable patroni.service
-  - { id: defaults, type: directory, path: /etc/postgresql-common/createcluster.d }
-  - id: no-main-cluster
-    type: file
-    path: /etc/postgresql-common/createcluster.d/shoal.conf
-    content: |
-      create_main_cluster = false
-  - { id: postgresql, type: package, name: postgresql, minVersion: "15", when: params.majorVersion == 0 }
-  - id: postgresql-15
-    type: package
-    name: postgresql-15
-    hint: &pgdg Add PostgreSQL's repository (https://wiki.postgresql.org/wiki/Apt), or choose another majorVersion
-    when: params.majorVersion == 15
-  - { id: postgresql-16, type: package, name: postgresql-16, hint: *pgdg, when: params.majorVersion == 16 }
-  - { id: postgresql-17, type: package, name: postgresql-17, hint: *pgdg, when: params.majorVersion == 17 }
-  - { id: postgresql-18, type: package, name: postgresql-18, hint: *pgdg, when: params.majorVersion == 18 }
-  # 3.3 can't check the host name in a peer's certificate, and has no learners.
-  - id: etcd
-    type: package
-    name: etcd-server
-    minVersion: "3.4"
-    hint: Run this service on Debian 12, Ubuntu 24.04 or later. Its clients can stay on this host
-  - { id: etcd-library, type: package, name: python3-etcd }
-  - { id: stunnel, type: package, name: stunnel4 }
-  # Older versions ignore failsafe_mode.
-  - { id: patroni, type: package, name: patroni, minVersion: "3.0" }
-  - { id: pgbackrest, type: package, name: pgbackrest }
-  - { id: packages, type: package, name: "{{ params.packages }}" }
+  #include fragments/package-steps.yaml
 
   - { id: home, type: directory, path: "{{ home }}", owner: postgres, group: postgres, mode: "0700" }
   - { id: config, type: directory, path: "{{ config }}" }
@@ -390,114 +287,9 @@ steps:
     content: '{ "digest": "{{ digest }}", "databases": {{ params.databases | json }} }'
     owner: postgres
     mode: "0600"
-  - {
-      id: backup,
-      type: file,
-      path: "{{ config }}/pgbackrest.conf",
-      template: pgbackrest.conf.liquid,
-      owner: postgres,
-      mode: "0600",
-    }
-  - id: restore
-    type: file
-    path: "{{ config }}/pgbackrest-restore.conf"
-    template: pgbackrest-restore.conf.liquid
-    owner: postgres
-    mode: "0600"
-    when: params.restore.repository
+  #include fragments/backup-steps.yaml
 
-  - id: etcd-unit
-    type: file
-    path: /etc/systemd/system/{{ unit }}-etcd.service
-    notify: restart
-    content: |
-      [Unit]
-      Description=etcd of the database {{ service.name }} (Shoal)
-      Wants=network-online.target
-      After=network-online.target
-      PartOf={{ unit }}.service
-      StartLimitIntervalSec=0
-
-      [Service]
-      User=postgres
-      ExecStart={{ command }} run-etcd
-      SyslogIdentifier={{ unit }}-etcd
-      # If it loses its majority while it stops, it can hang, and the others need its next start. Its log is on disk.
-      TimeoutStopSec=5
-      # It ends with 0 when it was removed from the members.
-      Restart=on-failure
-      RestartSec=2
-      RestartForceExitStatus=SIGTERM SIGINT SIGHUP SIGPIPE
-
-      [Install]
-      WantedBy=multi-user.target
-  - id: tunnel-unit
-    type: file
-    path: /etc/systemd/system/{{ unit }}-tunnel.service
-    notify: restart
-    content: |
-      [Unit]
-      Description=TLS for the etcd of the database {{ service.name }} (Shoal)
-      Wants=network-online.target
-      After=network-online.target
-      PartOf={{ unit }}.service
-      ReloadPropagatedFrom={{ unit }}.service
-      StartLimitIntervalSec=0
-
-      [Service]
-      User=postgres
-      ExecStart=stunnel4 {{ config }}/stunnel.conf
-      ExecReload=kill -HUP $MAINPID
-      Restart=always
-
-      [Install]
-      WantedBy=multi-user.target
-  - id: monitor-unit
-    type: file
-    path: /etc/systemd/system/{{ unit }}-monitor.service
-    notify: restart
-    content: |
-      [Unit]
-      Description=Monitor of the database {{ service.name }} (Shoal)
-      Wants=network-online.target
-      After=network-online.target
-      PartOf={{ unit }}.service
-      StartLimitIntervalSec=0
-
-      [Service]
-      User=postgres
-      ExecStart={{ command }} run-monitor
-      Restart=always
-
-      [Install]
-      WantedBy=multi-user.target
-  - id: unit-file
-    type: file
-    path: /etc/systemd/system/{{ unit }}.service
-    notify: restart
-    content: |
-      [Unit]
-      Description=Database {{ service.name }}: PostgreSQL under Patroni (Shoal)
-      Wants={{ unit }}-etcd.service {{ unit }}-tunnel.service {{ unit }}-monitor.service
-      After={{ unit }}-etcd.service {{ unit }}-tunnel.service
-      StartLimitIntervalSec=0
-
-      [Service]
-      User=postgres
-      ExecStart={{ command }} run-patroni
-      ExecReload=kill -HUP $MAINPID
-      # A server that outlived Patroni would keep the port, and nobody would control it.
-      KillMode=mixed
-      TimeoutStopSec=120
-      Restart=always
-      RestartSec=2
-
-      [Install]
-      WantedBy=multi-user.target
-  - { id: enable-etcd, type: unit, unit: "{{ unit }}-etcd.service", enabled: true }
-  - { id: enable-tunnel, type: unit, unit: "{{ unit }}-tunnel.service", enabled: true }
-  - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
-  - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
+  #include fragments/unit-steps.yaml
 
   - id: members
     type: exec
@@ -570,15 +362,7 @@ actions:
     role: admin
     confirm: Writes that only the former primary has will be lost
     previews: true
-  - name: backup
-    description: Make a backup now
-    command: ["{{ command }}", backup]
-    parameters: [{ name: full, type: flag, description: "Copy everything, not only the changes" }]
-    node: primary
-    timeout: 1h
-  - name: backups
-    description: List the backups
-    command: ["{{ command }}", backups]
+  #include fragments/backup-actions.yaml
   - name: disable-login
     description: Disable the login of a removed database's users
     command: ["{{ command }}", disable-login]

@@ -1,0 +1,15 @@
+- {
+    id: backup,
+    type: file,
+    path: "{{ config }}/pgbackrest.conf",
+    template: pgbackrest.conf.liquid,
+    owner: postgres,
+    mode: "0600",
+  }
+- id: restore
+  type: file
+  path: "{{ config }}/pgbackrest-restore.conf"
+  template: pgbackrest-restore.conf.liquid
+  owner: postgres
+  mode: "0600"
+  when: params.restore.repository
