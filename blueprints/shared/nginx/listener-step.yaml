@@ -31,6 +31,11 @@
       }
       [ "$action" = check ] && { has "$wanted"; exit; }
       cp -p "$config" "$config.shoal-before" && cp -p "$config" "$config.shoal-both" || exit 1
+      # The package's own configuration has its listeners in other files.
+      awk '
+        $1 != "include" || $2 !~ /^[-_.A-Za-z0-9\/]+\/(sites-enabled|conf[.]d)\/[*][.a-z]*;$/ { print; next }
+        { files = "awk 1 " $2 " :"; while ((files | getline line) > 0) print line }
+      ' "$config" > "$config.shoal-whole" 2> /dev/null
       awk -v own="$own" -v agent="$agent" -v ports="$ports" '
         function both(address) { if (!(address in seen)) { seen[address] = 1; printf "listen %s%s reuseport; ", address, flags } else printf "listen %s%s; ", address, flags }
         BEGIN { count = split(ports, list, " "); for (i = 1; i <= count; i++) used[list[i]] = 1 }
@@ -51,7 +56,8 @@
           }
           print ""
         }
-      ' "$config.shoal-before" "$config.shoal-before" > "$config.shoal-both"
+      ' "$config.shoal-whole" "$config.shoal-whole" > "$config.shoal-both"
+      rm "$config.shoal-whole"
       mv "$config.shoal-both" "$config"
       kill -HUP "$pid"
       for try in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do

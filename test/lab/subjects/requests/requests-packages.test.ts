@@ -87,3 +87,18 @@ t.test('a later service can use the unit', { timeout }, async (t) => {
   await servesShop();
   t.equal(await stateOf('nginx'), 'enabled active');
 });
+
+t.test("nginx-lb replaces the package's site that listens on all addresses", { timeout }, async (t) => {
+  const fresh = await createCluster({ nodes: ['edge'] });
+  t.teardown(() => fresh.destroy());
+  const services = {
+    shop: { blueprint: 'app', nodes: 'all', params: { command, port: 8080 } },
+    edge: { blueprint: 'nginx-lb', nodes: 'all', params: { service: 'shop', listenOn: 'node' } },
+  };
+  await fresh.apply(JSON.stringify({ cluster: 'shoal', services }), 'test', { timeoutMs: timeout });
+  const edge = fresh.lab.host('edge');
+  t.equal((await fresh.lab.fetch(`http://${edge.address}/`)).body, 'shop');
+  await fresh.lab.waitFor(async () => !(await edge.exec('ss -Hltn')).stdout.includes(' 0.0.0.0:80 '), {
+    what: 'the former listener to close',
+  });
+});
