@@ -7,7 +7,6 @@ import { nodesNeed, python, pythonOnNodes } from './python.js';
 // The blueprints' programs on Python 3.10, which Ubuntu 22.04 has.
 
 process.env['SHOAL_TEST_PYTHON'] = 'oldest';
-t.setTimeout(600_000);
 
 const tests = {
   blocklist: ['blocklist-decisions.py'],
