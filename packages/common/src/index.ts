@@ -286,7 +286,7 @@ export { isWildcard, reachedLocally } from './wire/rpc/address.js';
 export * from './wire/rpc/channel-options.js';
 export * from './wire/rpc/clock-error.js';
 export * from './wire/rpc/connection-error.js';
-export { ipv6OnlyAddress, withIPv6 } from './wire/rpc/ipv6-only.js';
+export { ipv6OnlyAddress, outwardAddresses, withIPv6 } from './wire/rpc/ipv6-only.js';
 export * from './wire/rpc/outcome-unknown.js';
 export * from './wire/rpc/presented-chain.js';
 export { routedAddress } from './wire/rpc/routed-address.js';

@@ -1,6 +1,13 @@
 import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { formatAddress, ipv6OnlyAddress, isPublicAddress, parseAddress, routedAddress } from '@shoal/common';
+import {
+  formatAddress,
+  ipv6OnlyAddress,
+  isPublicAddress,
+  outwardAddresses,
+  parseAddress,
+  routedAddress,
+} from '@shoal/common';
 import type { AgentConfig } from '../host/config.js';
 import { confirmedAddress, type NodeIdentity } from '../trust/enroll/stored-identity.js';
 
@@ -66,12 +73,7 @@ export function hostAddresses(): string[] {
 
 /** The host's first private address of the same family as `like`, except those for containers and virtual machines. */
 export function privateCardAddress(like: string): string | undefined {
-  const cards = Object.entries(networkInterfaces()).filter(
-    ([name]) => !/^(lo$|shoal|podman|cni|docker|br-|virbr|lxc|lxd|veth)/.test(name),
-  );
-  return cards
-    .flatMap(([, addresses = []]) => addresses.map(({ address }) => address))
-    .find((one) => isIP(one) === isIP(like) && !isPublicAddress(one) && !/^(fe80:|169\.254\.)/.test(one));
+  return outwardAddresses().find((one) => isIP(one) === isIP(like) && !isPublicAddress(one));
 }
 
 function firstAddress(): string | undefined {

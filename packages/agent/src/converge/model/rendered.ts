@@ -92,6 +92,8 @@ export interface RenderedPackage extends RenderedBase {
   readonly hint?: string;
   /** Absent: true. */
   readonly startUnits?: false;
+  /** Whether apt also installs the packages that it recommends. Absent: as the host is configured. */
+  readonly recommends?: false;
   /** Absent: apt. */
   readonly manager?: 'dnf';
 }

@@ -57,6 +57,7 @@ export async function renderManifest(
     try {
       const render = (one: ManifestService) => renderService(one, context, supplied, options.runsDirectory);
       const open = withProxies(service, facts, options.supervisor);
+      // A container's ports follow from its rendered steps, and the rules must be among the steps of the digest.
       const ports = service.publicPorts && (await render(open)).ports;
       services.push(await render(withFirewall(open, facts, ports)));
       await mkdir(directory, { recursive: true, mode: 0o700 });

@@ -7,7 +7,7 @@ import { isTransient } from './transient.js';
 /** How apt-get ended. */
 export type AptResult = CommandResult;
 
-type Wanted = Pick<RenderedPackage, 'name' | 'version'>;
+type Wanted = Pick<RenderedPackage, 'name' | 'version' | 'recommends'>;
 
 const askTimeoutMs = 60_000;
 /** The step's own timeout is shorter, unless the blueprint sets another one. */
@@ -54,11 +54,23 @@ export function wordOf(step: Wanted): string {
   return step.version === undefined ? step.name : `${step.name}=${step.version}`;
 }
 
+/** The last arguments of `apt-get install`. */
+export function installWords(step: Wanted): string[] {
+  return [...(step.recommends === false ? ['--no-install-recommends'] : []), wordOf(step)];
+}
+
 /** Simulates the installation and returns all of its output. */
 export async function simulate(step: Wanted, ask: RunCommand): Promise<AptResult> {
   const lines: string[] = [];
   const onLine = (line: string) => lines.push(line);
-  const command = ['apt-get', 'install', '--simulate', '--allow-downgrades', ...aptOptions, wordOf(step)];
+  const command = [
+    'apt-get',
+    'install',
+    '--simulate',
+    '--allow-downgrades',
+    ...aptOptions,
+    ...installWords(step),
+  ];
   return { ...(await ask(command, { timeoutMs: askTimeoutMs, environment: aptEnvironment, onLine })), lines };
 }
 

@@ -1,5 +1,4 @@
 import { rm } from 'node:fs/promises';
-import { type RunCommand, wrapping } from '../../host/command.js';
 import { isRedHat } from '../../host/host-facts.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { RenderedPackage, RenderedService } from '../model/rendered.js';
@@ -13,12 +12,10 @@ export async function installOwnPackage(name: string, host: HostAccess, signal: 
     id: name,
     name,
     timeoutMs: 600_000,
+    // What wireguard-tools recommends can be a whole kernel.
+    recommends: false,
     ...(isRedHat() && { manager: 'dnf' }),
   };
-  // What wireguard-tools recommends can be a whole kernel.
-  const run: RunCommand = wrapping(host.run, (command, options) =>
-    host.run(command[0] === 'apt-get' ? [...command, '--no-install-recommends'] : command, options),
-  );
   const service: RenderedService = {
     ...{
       name: 'shoal-agent',
@@ -31,7 +28,7 @@ export async function installOwnPackage(name: string, host: HostAccess, signal: 
     },
     process: { service: '', directory: '/', environment: {}, stopSignal: 'SIGTERM', stopTimeoutMs: 0 },
   };
-  const context = checkContext(service, { ...host, run }, signal);
+  const context = checkContext(service, host, signal);
   const own = { ...context, packages: host.packages, directory: `${host.paths.dryRun}-packages` };
   try {
     await readyStep(step, own);

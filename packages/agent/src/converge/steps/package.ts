@@ -2,7 +2,16 @@ import { coded } from '@shoal/common';
 import { StepError, TransientError } from '../../host/step-error.js';
 import { holds, type StepHandler } from '../context/step-handler.js';
 import type { RenderedPackage } from '../model/rendered.js';
-import { type AptResult, apt, lacksSource, mustSucceed, needsUpdate, simulate, wordOf } from './apt.js';
+import {
+  type AptResult,
+  apt,
+  installWords,
+  lacksSource,
+  mustSucceed,
+  needsUpdate,
+  simulate,
+  wordOf,
+} from './apt.js';
 import { undoWaitMs, waitForApt } from './apt-lock.js';
 import { chooseSource, type PackageSource, sourceOf } from './controller-source.js';
 import { installedVersion } from './installed-version.js';
@@ -58,7 +67,7 @@ export const packageHandler: StepHandler<RenderedPackage, PackageUndo> = {
 
   async apply(step, context) {
     // Removed packages couldn't be restored.
-    const command = ['install', '--allow-downgrades', '--no-remove', wordOf(step)];
+    const command = ['install', '--allow-downgrades', '--no-remove', ...installWords(step)];
     await waitForApt(context);
     const source = sourceOf(step, context);
     let result = await apt(command, source.run);

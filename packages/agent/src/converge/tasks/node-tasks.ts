@@ -17,7 +17,7 @@ import { liveOutputDirectory, recorderUnit, type TaskName, taskKey } from '../mo
 import { LiveOutput } from './live-output.js';
 import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
 import { markChosen } from './task-node.js';
-import { TaskTurn } from './task-turn.js';
+import { TaskTurn, turnIntervalMs } from './task-turn.js';
 
 export interface NodeTasksOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock' | 'state' | 'paths'>;
@@ -29,7 +29,6 @@ export interface NodeTasksOptions {
   readonly logger: Logger;
 }
 
-const intervalMs = 2000;
 /** The shortest time between two looks at the turns, however often the members change. */
 const leastIntervalMs = 200;
 /** How many runs of a task wait for the controller. */
@@ -155,14 +154,14 @@ export class NodeTasks {
       ),
       this.#repeat(
         () => this.#collect(),
-        () => host.clock.sleep(intervalMs, stopping),
+        () => host.clock.sleep(turnIntervalMs, stopping),
       ),
     ]);
   }
 
   async #awaitTurns(): Promise<void> {
     const { host, stopping } = this.#options;
-    const ms = Math.min(intervalMs, ...[...this.#turns.values()].map(({ againInMs }) => againInMs));
+    const ms = Math.min(turnIntervalMs, ...[...this.#turns.values()].map(({ againInMs }) => againInMs));
     await Promise.all([
       host.clock.sleep(ms, this.#factsChanged.signal),
       host.clock.sleep(leastIntervalMs, stopping),

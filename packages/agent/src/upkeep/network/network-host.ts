@@ -7,6 +7,7 @@ import { mustRun } from '../../converge/context/step-handler.js';
 import type { RunCommand } from '../../host/command.js';
 import { isRedHat } from '../../host/host-facts.js';
 import { tunnelInterface } from '../../membership/own-address.js';
+import { isInstalled } from '../../supervise/launch.js';
 import { changeUnit } from '../../supervise/systemctl.js';
 import { controlFile, networkDirectory, networkFiles, rulesUnit, tunnelFile, tunnelUnit } from './files.js';
 import { filterRules } from './rules.js';
@@ -25,11 +26,6 @@ const ownerFile = `${networkDirectory}/owner`;
 const limit = { timeoutMs: 60_000 };
 /** What PKCS #8 has before the 32 bytes of an X25519 key. */
 const keyPrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');
-
-const hasProgram = (name: string): boolean =>
-  ['/usr/bin', '/usr/sbin', '/bin', '/sbin', '/usr/local/bin'].some((folder) =>
-    existsSync(`${folder}/${name}`),
-  );
 
 /** Both in Base64, as WireGuard writes them. */
 export function publicKeyOf(privateKey: string): string {
@@ -147,8 +143,8 @@ export class NetworkHost {
       ...(hasTunnel && { wg: 'wireguard-tools' }),
     };
     for (const [program, name] of Object.entries(programs))
-      if (!hasProgram(program)) await this.#install(name);
-    if (!hasTunnel || hasProgram('wireguard-go') || existsSync(`/sys/class/net/${tunnelInterface}`)) return;
+      if (!isInstalled(program)) await this.#install(name);
+    if (!hasTunnel || isInstalled('wireguard-go') || existsSync(`/sys/class/net/${tunnelInterface}`)) return;
     const { code } = await this.#run(['ip', 'link', 'add', tunnelInterface, 'type', 'wireguard'], limit);
     if (code === 0) await mustRun(this.#run, ['ip', 'link', 'delete', tunnelInterface], limit);
     else await this.#install('wireguard-go');

@@ -5,7 +5,7 @@ import { neighbors } from './neighbors.js';
 import { defaultPorts, freePort, takenPorts } from './ports.js';
 import type { Answers, Texts } from './question.js';
 import { type Addition, freeName, type RecipeContext, type SpecEdit, usedNames } from './recipe.js';
-import { canFilter, isExposed, nodesOn } from './spread.js';
+import { canFilter, nodesOn, usePublicNetwork } from './spread.js';
 
 /** The parameters by which the nodes of a service recognize each other. */
 export interface PeerIdentity {
@@ -76,7 +76,7 @@ export class RecipeBuilder implements Answers {
       return port === usual ? [] : [[key, port]];
     });
     const own = nodesOn(this.around, nodes);
-    const closed = suffix !== '-lb' && isExposed(own) && canFilter(own) && { publicPorts };
+    const closed = suffix !== '-lb' && usePublicNetwork(own) && canFilter(own) && { publicPorts };
     const service = {
       blueprint,
       nodes,
@@ -95,7 +95,7 @@ export class RecipeBuilder implements Answers {
     const used = nodesOn(this.around, ...this.#used);
     const isDecided =
       spec.network?.encryption !== undefined || this.#edits.some(({ path }) => path[0] === 'network');
-    if (isDecided || used.length < 2 || !isExposed(used) || !canFilter(all)) return;
+    if (isDecided || used.length < 2 || !usePublicNetwork(used) || !canFilter(all)) return;
     this.set(['network', 'encryption'], 'wireguard');
     this.notes.push(
       'The nodes have public addresses or several sites, so the spec encrypts the traffic between all nodes. Allow UDP port 9894 between them.',

@@ -15,7 +15,7 @@ export function nodesOn({ nodes: all = [] }: RecipeContext, ...selectors: readon
 export const hasSeveralSites = (nodes: Nodes): boolean => new Set(nodes.map(({ site }) => site)).size > 1;
 
 /** Whether strangers may reach these nodes, or the network between them. */
-export function isExposed(nodes: Nodes): boolean {
+export function usePublicNetwork(nodes: Nodes): boolean {
   const hosts = nodes.map(({ address = '' }) => address.replace(/^\[?(.*?)\]?:\d+$/, '$1'));
   return hasSeveralSites(nodes) || hosts.some(isPublicAddress);
 }

@@ -44,21 +44,22 @@ const peerPorts: ReadonlyMap<BlueprintKind, readonly string[]> = new Map([
   ['sql-database', ['postgresql', 'health', 'patroni', 'etcd', 'etcd-peers']],
   ['key-value-store', ['redis', 'sentinel', 'health']],
 ]);
-/** JGroups detects failures on the port this far above that of Keycloak's cache. */
-const failureDetectionOffset = 50_000;
 /** All nodes for each host would be quadratic. */
 const sampledNodes = 32;
 
 /** Whether other hosts could reach a program that listens on this address. */
 export const isExposed = (address: string): boolean => !/^(127\.|::1$|localhost$)/.test(address);
 
+/** Keycloak's JGroups detects failures on a port that follows from that of the cache. */
+function impliedPorts(kind: BlueprintKind, { name, port }: Pick<ListeningPort, 'name' | 'port'>): number[] {
+  return kind === 'identity-server' && name === 'cache' ? [port + 50_000] : [];
+}
+
 /** The TCP ports of a service that other hosts could reach, sorted. */
 export function exposedPorts(kind: BlueprintKind, ports: readonly ListeningPort[]): number[] {
   const found = ports
     .filter(({ address, protocol }) => protocol === 'tcp' && isExposed(address))
-    .flatMap(({ name, port }) =>
-      kind === 'identity-server' && name === 'cache' ? [port, port + failureDetectionOffset] : port,
-    );
+    .flatMap((one) => [one.port, ...impliedPorts(kind, one)]);
   return [...new Set(found)].filter((port) => port <= 65_535).sort((a, b) => a - b);
 }
 
@@ -120,8 +121,7 @@ export function inboundPorts({
   for (const { name, protocol, port } of ports.filter(({ address }) => isExposed(address))) {
     const own = { service, name, protocol, port };
     if (name === 'peers' || peerPorts.get(kind)?.includes(name)) found.push({ ...own, ...fromPeers });
-    if (kind === 'identity-server' && name === 'cache')
-      found.push({ ...own, ...fromPeers, port: port + failureDetectionOffset });
+    found.push(...impliedPorts(kind, own).map((implied) => ({ ...own, ...fromPeers, port: implied })));
     const usedAs = name === 'surge' ? named('http')?.port : port;
     const users = clients.filter((client) => protocol === 'tcp' && client.port === usedAs);
     found.push(...users.map((client) => ({ ...client, ...own })));

@@ -196,7 +196,7 @@ for (const fault of ['lost', 'cut off'] as const) {
 
 t.test('with encryption off, the capture finds passwords and cookies', step, async (t) => {
   await shell(
-    "sed -i -e 's/encryption: wireguard/encryption: none/' -e 's/preferSite: true/preferSite: false/' id.yaml; shoal apply id.yaml && shoal network --wait",
+    "sed -i 's/encryption: wireguard/encryption: none/' id.yaml; shoal apply id.yaml && shoal network --wait",
   );
   t.ok((await eavesdrop()).revealing > 0);
   t.match(await cluster.ask<NetworkView>('network'), { exposure: [{ code: 'plain-traffic' }] });
