@@ -10,7 +10,6 @@ import type { Outcome } from './follow.js';
 
 /** Tests the guides, the tutorial and the examples if their names match, without hosts. */
 export function testPages(t: Test, names: RegExp): void {
-  t.setTimeout(1_800_000);
   const options = { skip: needs('mount', 'network-namespace', 'iproute2', 'openssl'), timeout: 600_000 };
   for (const { path, blocks } of manual) {
     const [, name = ''] = /^(?:docs\/guides|docs\/start(?=\/tutorial)|examples)\/(.+)/.exec(path) ?? [];
