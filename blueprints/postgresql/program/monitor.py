@@ -5,7 +5,6 @@ import time
 from collections.abc import Callable
 from threading import Thread
 
-import backups
 import diverged
 import generations
 import host
@@ -16,8 +15,9 @@ import provision
 import reverts
 import switchover
 from api import Etcd, patroni, versions
+from backup_job import BackupJob
 from database import Server
-from judge import Lag, Lasting, Refused, Sample, due_backup, primary_of, seconds_of, version_warning
+from judge import Lag, Lasting, Refused, Sample, primary_of, seconds_of, version_warning
 
 WARN_AFTER_SECONDS = 30
 # How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.
@@ -31,7 +31,6 @@ FACTS = """
 select (select setting::bool from pg_file_settings where name = 'default_transaction_read_only' and applied),
        (select string_agg(datname, ', ' order by datname) from pg_db_role_setting join pg_database on oid = setdatabase, unnest(setconfig) one
          where setrole = 0 and one ~* '^default_transaction_read_only=(on|t|y|1)'),
-       (select last_failed_time > coalesce(last_archived_time, '-infinity') from pg_stat_archiver),
        (select string_agg(name, ', ') from pg_settings where pending_restart),
        (select count(*) from pg_stat_activity where backend_type = 'client backend'),
        (select sum(xact_commit) from pg_stat_database)
@@ -57,6 +56,7 @@ class Monitor:
         self.problems: dict[str, str] = {}
         self.warnings: list[str] = []
         self.figures: dict[str, float] = {}
+        self._backups = BackupJob(self.is_primary, self.figures)
         self._local, self._admin, self._inspector = Server(), Server(), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
@@ -82,7 +82,8 @@ class Monitor:
             ("drain", 1, self._drain),
             ("synchronous replicas", 5, self._keep_one_synchronous),
             ("databases", 0.5, self._provide),
-            ("backup", 5, self._back_up),
+            ("backup", 5, self._backups.back_up),
+            ("the WAL archive", 5, self._backups.inspect),
         ]
         for job in jobs if host.IS_VOTER else jobs + data_jobs:
             Thread(target=self._repeat, args=job, daemon=True).start()
@@ -279,10 +280,10 @@ class Monitor:
     def _inspect(self) -> None:
         """Restarts and switchovers cause the `passing` findings too, so those only count when they last."""
         certain = [host.disk(), diverged.warning(), self.is_primary() and generations.warning()]
-        passing = [f"{job}: {problem}" for job, problem in list(self.problems.items())]
+        passing = [f"{job}: {problem}" for job, problem in list(self.problems.items())] + self._backups.warnings
         try:
             if (own := self.own) is not None:
-                is_read_only, read_only_names, archive_fails, pending, connections, commits = self._inspector.query(FACTS)[0]
+                is_read_only, read_only_names, pending, connections, commits = self._inspector.query(FACTS)[0]
                 self.figures.update(connections=connections, commits_total=commits)
                 synchronous = [name for name, state in own.senders.items() if state == "sync"]
                 is_alone = len(self.members) > 1 and not synchronous
@@ -295,7 +296,6 @@ class Monitor:
                 passing += [
                     own.is_primary and is_alone and "no replica confirms writes, so there is no failover",
                     own.is_primary and host.placement().problem(host.NAME, synchronous),
-                    own.is_primary and archive_fails and "WAL can't be written to the backup repository",
                     pending and f"these settings need another restart: {pending}",
                 ]
                 if own.is_primary:
@@ -305,18 +305,3 @@ class Monitor:
         finally:
             lasting = self._lasting.filter(time.monotonic(), list(filter(None, passing)), WARN_AFTER_SECONDS)
             self.warnings = [*filter(None, certain), *lasting]
-
-    def _back_up(self) -> float | None:
-        if not host.settings["hasBackups"] or not self.is_primary():
-            self.figures.pop("last_backup_timestamp_seconds", None)
-            return None
-        schedule = host.read("current.json")
-        made = [(backup["type"], backup["timestamp"]["stop"]) for backup in backups.stored()]
-        if made:
-            self.figures["last_backup_timestamp_seconds"] = made[-1][1]
-        kind = due_backup(time.time(), made, seconds_of(schedule["backupEvery"]), seconds_of(schedule["fullBackupEvery"]))
-        if kind is None:
-            return 60
-        backups.make(kind)
-        print(f"made a backup ({kind})", flush=True)
-        return None
