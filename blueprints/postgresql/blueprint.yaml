@@ -187,6 +187,7 @@ steps:
   #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py placement.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program backup_job.py
+  #program end_of_life.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

@@ -14,6 +14,12 @@
   path: /etc/postgresql-common/createcluster.d/shoal.conf
   content: |
     create_main_cluster = false
+# After an upgrade of the system, the package postgresql depends on a newer version than the data needs.
+- id: no-autoremove
+  type: file
+  path: /etc/apt/apt.conf.d/02shoal-postgresql
+  content: |
+    APT::NeverAutoRemove { "^postgresql-[0-9]+(-.+)?$"; };
 - { id: postgresql, type: package, name: postgresql, minVersion: "15", when: params.majorVersion == 0 }
 - id: postgresql-15
   type: package

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from threading import Thread
 
 import diverged
+import end_of_life
 import generations
 import host
 import logins
@@ -292,6 +293,7 @@ class Monitor:
                     own.is_primary and read_only_names and f"default_transaction_read_only is on for the database {read_only_names}",
                     own.is_primary and logins.warning(self._inspector),
                     own.is_primary and host.placement().notice(host.NAME),
+                    own.is_primary and end_of_life.warning(host.version(), time.time()),
                 ]
                 passing += [
                     own.is_primary and is_alone and "no replica confirms writes, so there is no failover",

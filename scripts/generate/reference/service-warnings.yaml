@@ -112,6 +112,7 @@
     these settings need another restart: PostgreSQL still runs with their old values. Run `shoal service restart SERVICE`.
     default_transaction_read_only is on: Writes fail on the server, or in the named database. Unless you intend that, reset this setting in PostgreSQL.
     the users of databases that the spec doesn't list can still log in: List each database under `databases`, or disable its user with the action `disable-login`.
+    PostgreSQL … gets no security fixes after: This major version ends within half a year, or has ended. Upgrade the service to a newer one.
     the nodes run different versions: A replica's software differs from the primary's. Update the hosts with the older versions.
 
 - title: redis
