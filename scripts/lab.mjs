@@ -47,6 +47,13 @@ const slowParts = {
   'deploy-(django|node|spring|databases|python)|/manual/': async () =>
     (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
   'manual-(hosts|monitoring|sites)': async () => (await lab('../manual/lab-testbed.js')).ensureServersLayer(),
+  'data-drivers': async () => {
+    await (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers();
+    await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
+    await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
+    await (await lab('subjects/data/drivers.js')).ensureDriversLayers();
+    await (await lab('subjects/data/drivers.js')).ensureDriverPrograms();
+  },
   'deploy-django': () => framework('django', ['python3-venv']),
   'deploy-python|/manual/': () => framework('python', ['python3-venv']),
   'deploy-node': () => framework('node', []),

@@ -17,8 +17,7 @@ services:
       port: 8080
       healthPath: /healthcheck
       environment:
-        DATABASE_URL:
-          { url: ["postgres://feeds:", { secret: db-password }, "@", { address: db, via: proxy }, "/feeds"] }
+        DATABASE_URL: { database: feeds, service: db, password: { secret: db-password } }
         DATABASE_MIN_CONNS: "20" # its maximum: otherwise it reconnects for each request when it is busy
         CREATE_ADMIN: "1"
         ADMIN_USERNAME: admin

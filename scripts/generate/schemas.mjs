@@ -252,13 +252,14 @@ async function clusterSchema(converter) {
     dependentRequired: Object.fromEntries(Object.keys(options).map((key) => [key, ['via']])),
     oneOf: [{ required: ['address'] }, { required: ['host'] }],
   });
+  defs.database = common.databaseReferenceSchema;
   const parts = { type: 'array', items: { anyOf: [{ type: 'string' }, ...refs('secret', 'address')] } };
   defs.joined = oneKey('A text that is joined from texts, secrets and addresses.', parts, {
     url: 'The parts of a URL. Secrets are percent-encoded.',
     json: 'The parts of JSON. Secrets are escaped for a string.',
     text: 'The parts of any text. Secrets stay as they are.',
   });
-  defs.reference = { anyOf: refs('secret', 'certificate', 'signingKey', 'address', 'joined') };
+  defs.reference = { anyOf: refs('secret', 'certificate', 'signingKey', 'address', 'database', 'joined') };
   return { ...schema, $defs: defs };
 }
 

@@ -615,6 +615,15 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
+      agent('converge/proxy/ converge/attempt/await-proxy.'),
+      common('model/references/database-urls. api/recipes/application.'),
+      docs('guides/postgresql-drivers.md'),
+      ['test/interop/drivers/'],
+    ],
+    [lab('data/data-drivers.')],
+  ),
+  subject(
+    [
       blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),

@@ -200,6 +200,7 @@ export { addressReferences, isCall, withImpliedNeeds } from './model/references/
 export * from './model/references/calls.js';
 export * from './model/references/certificate-references.js';
 export { callOptionsSchema } from './model/references/check-calls.js';
+export { databaseReferenceSchema } from './model/references/database-urls.js';
 export { enclosingJoin, encodeSecret, withJoined } from './model/references/joined-texts.js';
 export * from './model/references/key-references.js';
 export { proxyTarget } from './model/references/local-proxy.js';

@@ -62,6 +62,10 @@ function specText(): string {
     url: `http://${controller.address}:8000/feeds`,
     sha256: sha256(program),
   });
+  // The release before has no references to databases.
+  spec.services.feeds.params.environment.DATABASE_URL = {
+    url: ['postgres://feeds:', { secret: 'db-password' }, '@', { address: 'db', via: 'proxy' }, '/feeds'],
+  };
   const routes = [
     { path: '/manifest.json', backend: 'feeds', passwords: { ops: { secret: 'admin-password' } } },
   ];

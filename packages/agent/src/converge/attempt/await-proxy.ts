@@ -24,7 +24,7 @@ export async function awaitProxy(
     return attempt.calls.add(name, calls, local);
   }
   if (calls && id === callsStepIds.start) return attempt.calls.ready(name);
-  const proxy = service.localProxies?.find((one) => proxyStartStep(one.service) === id);
+  const proxy = service.localProxies?.find((one) => proxyStartStep(one) === id);
   if (proxy === undefined || !attempt.journal.hasBegun(service.name, id)) return;
   // Nodes that need each other's services can come in any order.
   if (!attempt.facts().members.some(({ tags }) => Object.hasOwn(servicesOfTags(tags), proxy.service))) return;

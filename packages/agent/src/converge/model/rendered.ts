@@ -167,6 +167,8 @@ export interface WatchedProxy {
   /** The service that it leads to. */
   readonly service: string;
   readonly checkPort: number;
+  /** Present if it encrypts for its clients. A service can have one proxy with it and one without. */
+  readonly tls?: { readonly serverName: string };
   /** The name of its units, without their type. */
   readonly unit: string;
   /** `host:port`, where HTTP answers 200 while there is a primary. */

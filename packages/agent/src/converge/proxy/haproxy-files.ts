@@ -1,39 +1,53 @@
 import type { ProxyTarget } from '@shoal/common';
 import { noPrimary } from './local-proxy.js';
+import { type PostgresqlTls, startTlsRules, tlsSection } from './postgresql-tls.js';
 
 /** How long a new connection waits for a primary: longer than a failover with default settings. */
 const holdSeconds = 20;
+/** How long a primary's host may ignore all probes before its connections are closed. */
+const lostSeconds = 25;
 
 /** The file `members`, which the proxy reads while it runs. */
 export function membersFile({ port, checkPort, checkPath }: ProxyTarget, hosts: readonly string[]): string {
   return hosts.map((host) => `${host} ${port} ${checkPort} ${checkPath}\n`).join('');
 }
 
+/** What `haproxy.cfg` depends on. */
+export interface ProxyOptions {
+  /** A file with the networks that may connect. Default: all. */
+  readonly clients?: string | undefined;
+  /** Default: the proxy passes everything through unchanged. */
+  readonly tls?: PostgresqlTls | undefined;
+}
+
 /**
  * The file `haproxy.cfg`. HAProxy must start in its directory, with the sockets for clients and for its status as
- * descriptors 3 and 4. `clients`: a file with the networks that may connect; default all.
+ * descriptors 3 and 4.
  */
-export function haproxyConfig(clients?: string): string {
+export function haproxyConfig({ clients, tls }: ProxyOptions = {}): string {
   const admit = clients === undefined ? '' : `  tcp-request connection reject unless { src -f ${clients} }\n`;
+  const entrance = `  bind fd@3\n${admit}`;
+  // With TLS, each client's connection passes the proxy twice.
   return `# Written by Shoal. Changes are overwritten.
 global
   nbthread 1
-  maxconn 8000
+  maxconn ${tls ? 16_100 : 8000}
   no strict-limits
   lua-load follow-primary.lua
-
+${tls ? '  lua-load postgresql-tls.lua\n' : ''}
 defaults
   timeout connect 3s
   timeout client 24d
   timeout server 24d
   timeout client-fin 30s
   option tcpka
-
-listen primary
-  bind fd@3
-${admit}  tcp-request inspect-delay ${holdSeconds + 5}s
+${tls ? tlsSection(tls, entrance, holdSeconds + 10) : ''}
+${tls ? `frontend encrypted\n  bind unix@${tls.socket} mode 600\n` : `listen primary\n${entrance}`}  tcp-request inspect-delay ${holdSeconds + 5}s
   tcp-request content lua.await-primary
   tcp-request content reject unless { lua.primary -m str usable }
+${tls ? startTlsRules : ''}  srvtcpka-idle ${lostSeconds - 15}s
+  srvtcpka-intvl 5s
+  srvtcpka-cnt 3
   server primary 127.0.0.1:1
 
 frontend status
@@ -166,6 +180,22 @@ core.register_task(function()
             -- This also replaces a task that has failed or is stuck.
             if not watchers[member] or seconds - watchers[member].seen > 5 then watch(member) end
         end
+        core.msleep(1000)
+    end
+end)
+
+-- Linux sends no keepalive probes while data is unacknowledged, so new connections probe the host instead. A limit for
+-- unacknowledged data (tcp-ut) would also end a connection whose server is waiting for a lock, and doesn't read.
+core.register_task(function()
+    local heard = seconds
+    while true do
+        if primary and not is_usable then
+            local host, port, check_port = fields(primary)
+            if exchange(host, check_port) or exchange(host, port) then heard = seconds end
+        end
+        if is_usable or not primary then heard = seconds end
+        -- The failed check and the last probes add a few seconds.
+        if seconds - heard >= ${lostSeconds - 5} then core.backends.primary.servers.primary:shut_sess() end
         core.msleep(1000)
     end
 end)

@@ -23,7 +23,7 @@ export function localProxies({
 }: Pick<ManifestService, 'name' | 'addresses'>): LocalProxy[] {
   const proxies = addresses.flatMap(({ service, nodes, proxy }) => {
     if (proxy === undefined) return [];
-    const unit = `${proxyUnitPrefix}${name}_${service}${proxy.bridged ? '_bridge' : ''}`;
+    const unit = `${proxyUnitPrefix}${name}_${service}${proxy.tls ? '_tls' : ''}${proxy.bridged ? '_bridge' : ''}`;
     // A container has its own 127.0.0.0/8. No router forwards 247.0.0.0/8, which is reserved.
     const host = addressIn(proxy.bridged ? 247 : 127, unit);
     return {
@@ -35,7 +35,7 @@ export function localProxies({
       status: `${addressIn(127, `${unit} status`)}:${proxyPort}`,
     };
   });
-  return [...new Map(proxies.map((proxy) => [proxy.service, proxy])).values()];
+  return [...new Map(proxies.map((proxy) => [proxy.unit, proxy])).values()];
 }
 
 /** The `status` of each of these proxies, by the address for its clients. */

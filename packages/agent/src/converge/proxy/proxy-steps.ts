@@ -1,19 +1,26 @@
 import { containerIdentifier, type ManifestService, proxyPort } from '@shoal/common';
 import { execLine } from '../container/exec-line.js';
+import type { WatchedProxy } from '../model/rendered.js';
 import { callsLog, callsSteps } from './calls-steps.js';
 import { followPrimary, haproxyConfig, membersFile } from './haproxy-files.js';
-import { type LocalProxy, localProxies, proxyDirectory } from './local-proxy.js';
+import { type LocalProxy, localProxies, proxyDirectory, proxyUnitPrefix } from './local-proxy.js';
+import { postgresqlTls } from './postgresql-tls.js';
 
 type Step = ManifestService['steps'][number];
 
-/** The id of the step that starts the proxy to a service. */
-export const proxyStartStep = (service: string): string => `proxy.${service}.start`;
+const stepId = ({ service, tls }: WatchedProxy, name: string): string =>
+  `proxy.${service}${tls ? '.tls' : ''}.${name}`;
+
+/** The id of the step that starts a proxy. */
+export const proxyStartStep = (proxy: WatchedProxy): string => stepId(proxy, 'start');
 
 /** Whether a step writes the nodes that a proxy asks. The proxy reads that file by itself. */
 export const isProxyMembersStep = (id: string): boolean => /^proxy\..+\.members$/.test(id);
 
 const directoryOf = ({ unit }: LocalProxy): string => proxyDirectory(unit);
 const clientsOf = ({ unit }: LocalProxy): string => `/run/${unit}/clients`;
+/** Below /run. The name of a unit can be too long for the path of a socket. */
+const socketDirectoryOf = ({ host }: LocalProxy): string => `${proxyUnitPrefix}${host}`;
 
 const presetSteps: readonly Step[] = [
   // Debian's package would start a load balancer of its own. One that the host already has isn't affected.
@@ -26,25 +33,33 @@ const presetSteps: readonly Step[] = [
   },
 ];
 
-/** The service with the steps and logs of its local proxies. `hostsOf`: the nodes that one asks. */
+/**
+ * The service with the steps and logs of its local proxies. `hostsOf`: the nodes that one asks. `ca`: the cluster's CA
+ * for services, as PEM.
+ */
 export function withProxySteps(
   service: ManifestService,
   hostsOf: (proxy: LocalProxy) => readonly string[],
+  ca: string,
 ): ManifestService {
   const proxies = localProxies(service);
   const { name, calls } = service;
   if (proxies.length === 0 && calls === undefined) return service;
   const { container, unit = '' } = service.process;
   const client = container === undefined ? unit : `${containerIdentifier(service.name)}.service`;
+  const isNewerNeeded = calls !== undefined || proxies.some(({ tls }) => tls);
   const steps: Step[] = [
     ...presetSteps,
-    { id: 'proxy.package', type: 'package', name: 'haproxy', ...(calls && { minVersion: '2.4' }) },
-    ...proxies.flatMap((proxy) => stepsOf(proxy, client, hostsOf(proxy))),
+    { id: 'proxy.package', type: 'package', name: 'haproxy', ...(isNewerNeeded && { minVersion: '2.4' }) },
+    ...proxies.flatMap((proxy) => stepsOf(proxy, client, hostsOf(proxy), ca)),
     ...(calls ? callsSteps(name, client) : []),
   ];
   // Any step may use the address. But a container's proxy may need podman, and only the last step starts the container.
   const at = container === undefined ? 0 : -1;
-  const logs = proxies.map(({ service, unit }) => ({ source: `proxy-${service}`, unit: `${unit}.service` }));
+  const logs = proxies.map(({ service, unit, tls }) => ({
+    source: `${tls ? 'tls-' : ''}proxy-${service}`,
+    unit: `${unit}.service`,
+  }));
   return {
     ...service,
     steps: service.steps.toSpliced(at, 0, ...steps),
@@ -53,25 +68,33 @@ export function withProxySteps(
 }
 
 /** No file notifies anything: a restart would close all connections. What can change is in `members`. */
-function stepsOf(proxy: LocalProxy, client: string, hosts: readonly string[]): Step[] {
-  const { service, unit, bridged } = proxy;
+function stepsOf(proxy: LocalProxy, client: string, hosts: readonly string[], ca: string): Step[] {
+  const { unit, bridged, tls } = proxy;
   const directory = directoryOf(proxy);
   const file = (name: string, path: string, content: string): Step => ({
-    id: `proxy.${service}.${name}`,
+    id: stepId(proxy, name),
     type: 'file',
     path,
     content,
   });
+  const config = haproxyConfig({
+    clients: bridged && clientsOf(proxy),
+    tls: tls && { ...tls, socket: `/run/${socketDirectoryOf(proxy)}/primary.sock` },
+  });
+  const others = tls
+    ? [file('ca', `${directory}/ca.pem`, ca), file('tls', `${directory}/postgresql-tls.lua`, postgresqlTls)]
+    : [file('older', `${directory}/haproxy-2.2.cfg`, config.replace(/^ *srvtcpka-.*\n/gm, ''))];
   const running = { type: 'unit', enabled: true, state: 'started' } as const;
   return [
-    { id: `proxy.${service}.directory`, type: 'directory', path: directory },
+    { id: stepId(proxy, 'directory'), type: 'directory', path: directory },
     file('members', `${directory}/members`, membersFile(proxy, hosts)),
     file('program', `${directory}/follow-primary.lua`, followPrimary),
-    file('config', `${directory}/haproxy.cfg`, haproxyConfig(bridged && clientsOf(proxy))),
+    file('config', `${directory}/haproxy.cfg`, config),
+    ...others,
     file('socket', `/etc/systemd/system/${unit}.socket`, socketUnit(proxy)),
     file('unit', `/etc/systemd/system/${unit}.service`, serviceUnit(proxy, client)),
-    { id: `proxy.${service}.listen`, unit: `${unit}.socket`, ...running },
-    { id: proxyStartStep(service), unit: `${unit}.service`, ...running },
+    { id: stepId(proxy, 'listen'), unit: `${unit}.socket`, ...running },
+    { id: proxyStartStep(proxy), unit: `${unit}.service`, ...running },
   ];
 }
 
@@ -96,9 +119,16 @@ WantedBy=sockets.target
 /** Neighbors on the network can send to any address of a host. $0: the proxy's address; $1: the file to write. */
 const listClients = String.raw`n=$(podman network inspect podman | sed -n 's/.*"subnet": "\(.*\)".*/\1/p' | grep .) && printf '%s\n' "$0" "$n" > "$1"`;
 
+/** HAProxy before 2.4 spells its name differently, and can't set the intervals of keepalive probes. */
+const startAnyVersion =
+  'haproxy -v | grep -q ^HA-Proxy && exec haproxy -db -f haproxy-2.2.cfg; exec haproxy -db -f haproxy.cfg';
+
 /** At a shutdown, it stops after its client. */
 function serviceUnit(proxy: LocalProxy, client: string): string {
-  const { service, unit, host, bridged } = proxy;
+  const { service, unit, host, bridged, tls } = proxy;
+  const start = tls
+    ? `RuntimeDirectory=${socketDirectoryOf(proxy)}\nExecStart=haproxy -db -f haproxy.cfg`
+    : `SyslogIdentifier=haproxy\nExecStart=sh -c '${startAnyVersion}'`;
   const clients = `RuntimeDirectory=${unit}\nExecStartPre=+${execLine(['sh', '-c', listClients, host, clientsOf(proxy)])}\n`;
   return `# Written by Shoal. Changes are overwritten.
 [Unit]
@@ -111,7 +141,7 @@ StartLimitIntervalSec=0
 [Service]
 DynamicUser=yes
 WorkingDirectory=${directoryOf(proxy)}
-${bridged ? clients : ''}ExecStart=haproxy -db -f haproxy.cfg
+${bridged ? clients : ''}${start}
 Restart=always
 RestartSec=500ms
 

@@ -42,7 +42,7 @@ export interface Rendering {
 export interface HostRenderingOptions {
   readonly host: HostAccess;
   readonly secrets: SecretStore;
-  readonly supply: Pick<NodeSupply, 'services'>;
+  readonly supply: Pick<NodeSupply, 'services' | 'ca'>;
   readonly addresses: HostAddresses;
   readonly facts: () => TemplateFacts;
 }
@@ -107,6 +107,7 @@ export class HostRendering {
       pools,
       sizeOf,
       proxiesOn,
+      clusterCa: supply.ca || (borrowed?.ca ?? ''),
       suppliedOf,
     });
     const followed = await withFollowed(rendered, state.current, addresses);

@@ -17,7 +17,8 @@ import type { DigestOf } from '../files/file-digest.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedService } from '../model/rendered.js';
 import { StepFailed } from '../model/step-failed.js';
-import { proxyStatuses } from '../proxy/local-proxy.js';
+import { notReady } from '../proxy/call-proxy.js';
+import { type LocalProxy, proxyStatuses } from '../proxy/local-proxy.js';
 import { withProxySteps } from '../proxy/proxy-steps.js';
 import { type ProxiesOn, type SizeOf, templateContext, templateMember } from '../template/context.js';
 import { admittedAddresses, type ClosedPorts, firewallSteps } from './firewall.js';
@@ -43,6 +44,8 @@ export async function renderManifest(
     readonly pools: Pools;
     readonly sizeOf: SizeOf;
     readonly proxiesOn: ProxiesOn;
+    /** The cluster's CA for services, as PEM. Default: unknown. */
+    readonly clusterCa?: string;
     /** The certificates and challenges of a service; default none. Throws StepFailed. */
     readonly suppliedOf?: (service: ManifestService) => Promise<SuppliedCredentials | undefined>;
   },
@@ -56,7 +59,7 @@ export async function renderManifest(
     const context = templateContext(supplied?.service ?? service, facts, { ...options, ...own });
     try {
       const render = (one: ManifestService) => renderService(one, context, supplied, options.runsDirectory);
-      const open = withProxies(service, facts, options.supervisor);
+      const open = withProxies(service, facts, options.supervisor, options.clusterCa);
       // A container's ports follow from its rendered steps, and the rules must be among the steps of the digest.
       const ports = service.publicPorts && (await render(open)).ports;
       services.push(await render(withFirewall(open, facts, ports)));
@@ -73,10 +76,13 @@ function withProxies(
   service: ManifestService,
   { members, enrolled }: TemplateFacts,
   supervisor: SupervisorKind,
+  ca = '',
 ): ManifestService {
-  const whole = withProxySteps(service, ({ service: name, nodes }) =>
-    admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled),
-  );
+  if (ca === '' && service.addresses?.some(({ proxy }) => proxy?.tls))
+    throw notReady("the controller hasn't sent the cluster's CA, which its proxy needs to verify the database");
+  const hostsOf = ({ service: name, nodes }: LocalProxy) =>
+    admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
+  const whole = withProxySteps(service, hostsOf, ca);
   if (whole !== service && supervisor !== 'systemd') throw new StepError(coded('proxy-needs-systemd', {}));
   return whole;
 }

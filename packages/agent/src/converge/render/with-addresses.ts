@@ -23,7 +23,7 @@ export function withAddresses(
   const texts = addresses.map((address) => {
     const { path, port, service: name } = address;
     const what = `the address of "${name}"`;
-    const proxy = address.proxy && localProxies(service).find((one) => one.service === name);
+    const [proxy] = localProxies({ name: service.name, addresses: [address] });
     if (proxy) return { path, text: port === undefined ? proxy.host : `${proxy.host}:${proxyPort}`, what };
     const member = chooseMember({
       address,

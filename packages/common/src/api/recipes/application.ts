@@ -162,7 +162,7 @@ interface Environment {
 
 function databaseUrl(builder: RecipeBuilder): object {
   const { service, name, password } = addDatabase(builder);
-  return { url: [`postgres://${name}:`, password, '@', { address: service, via: 'proxy' }, `/${name}`] };
+  return { database: name, service, password };
 }
 
 /** The recipe's own variables win, because a `.env` file usually describes a developer's machine. */

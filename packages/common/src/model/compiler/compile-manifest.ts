@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { RevisionImages } from '../../artifacts/images/image.js';
 import { problemsError } from '../../base/errors/problems.js';
 import type { Problem } from '../../base/errors/shoal-error.js';
@@ -21,6 +22,7 @@ import { votersOf } from '../manifest/voters.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
 import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
+import { type DatabaseReference, databaseLogin, databaseMistakes, databasesAmong, type PlacedDatabase, withDatabaseUrls } from '../references/database-urls.js';
 import { withImpliedCalls } from '../references/implied-calls.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';
@@ -76,7 +78,11 @@ export function compileManifest(sources: ManifestSources): Manifest {
       continue;
     }
     const resolved = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
-    const params = withImpliedCalls(blueprint, resolved);
+    const databases = databasesAmong(parameterPlaces(blueprint, resolved));
+    const userOf = (reference: DatabaseReference) => databaseLogin(reference, spec, blueprints)?.user;
+    const params = withImpliedCalls(blueprint, withDatabaseUrls(resolved, databases, userOf));
+    for (const { message } of databases.flatMap((one) => databaseMistakes(one, spec, blueprints)))
+      problems.push({ message: `services.${name}: ${message}` });
     problems.push(...paramProblems(name, blueprint, params));
     const placed = placeSecrets(params, secrets, `services.${name}.params`, problems);
     const proxies = usesProxies(blueprint) ? proxiesOf(name, spec, blueprints) : undefined;
@@ -88,7 +94,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
       blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
     services.push({
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
-      ...placeTexts(parameterPlaces(blueprint, params), sources, isBridged(blueprint, params)),
+      ...placeTexts(parameterPlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
       ...(firewall && { firewall }),
       ...(service.publicPorts && { publicPorts: service.publicPorts }),
@@ -158,6 +164,7 @@ function placeSecrets(
 /** Omitted if empty, so that other manifests keep their content hash. */
 function placeTexts(
   places: readonly SchemaPlace[],
+  databases: readonly PlacedDatabase[],
   { spec, blueprints }: ManifestSources,
   bridged: boolean,
 ): Pick<ManifestService, 'joins' | 'addresses' | 'calls'> {
@@ -184,7 +191,10 @@ function placeTexts(
       const targets = Array.isArray(nodes) ? nodes.filter((node) => !voters.includes(node)) : nodes;
       const address = { path, service: name, nodes: targets, ...(port && { port }) };
       const target = via === undefined ? undefined : proxyTarget(spec, name, blueprints);
-      if (target) return { ...address, proxy: { ...target, ...(bridged && { bridged }) } };
+      const url = databases.find((one) => isDeepStrictEqual(one.path, path.slice(0, -2)));
+      const { serverName } = (url && databaseLogin(url.reference, spec, blueprints)) ?? {};
+      const options = { ...(bridged && { bridged }), ...(serverName && { tls: { serverName } }) };
+      if (target) return { ...address, proxy: { ...target, ...options } };
       return { ...address, ...(hasPrimary && { primary: true }) };
     });
   return {

@@ -65,7 +65,11 @@ export interface ManifestAddress {
   /** Only the service's primary will do. */
   readonly primary?: true;
   /** In place of `primary`: the address is that of a local proxy. `bridged`: for a container with its own network. */
-  readonly proxy?: ProxyTarget & { readonly bridged?: true };
+  readonly proxy?: ProxyTarget & {
+    readonly bridged?: true;
+    /** Its clients speak PostgreSQL's protocol in plain text. It encrypts, and verifies this name with the cluster's CA. */
+    readonly tls?: { readonly serverName: string };
+  };
 }
 
 /** The port of a service, and where each of its nodes answers over HTTP whether it is the primary. */

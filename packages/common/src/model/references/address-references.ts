@@ -7,6 +7,7 @@ import type { CallOptions } from '../manifest/manifest.js';
 import { resolveEachLayer } from '../manifest/resolve-params.js';
 import { dependsOn } from '../spec/service-order.js';
 import type { ServiceSpec, Spec } from '../spec/spec.js';
+import { type DatabaseReference, databasesAmong } from './database-urls.js';
 import { impliedCalls } from './implied-calls.js';
 import { joinedTextsAmong } from './joined-texts.js';
 
@@ -21,11 +22,13 @@ export interface AddressReference {
   readonly options?: CallOptions;
   /** The spec only has the service's name at `path`. See `impliedCalls`. */
   readonly isImplied?: true;
+  /** The spec has this at `path`, and the address is a part of its URL. */
+  readonly database?: DatabaseReference;
 }
 
 /** The reference that a value is, if its place allows one. */
 export function addressReference(value: unknown, path: DocumentPath): AddressReference | undefined {
-  if (!isMapping(value)) return undefined;
+  if (!isMapping(value) || 'database' in value) return undefined;
   const { via, address, host, ...options } = value;
   const name = address ?? host;
   const hasOptions = Object.keys(options).length > 0;
@@ -50,7 +53,7 @@ export function isCall(
   return blueprints.get(services[name]?.blueprint ?? '')?.health?.primary === undefined;
 }
 
-/** The references among these places: where the schema expects text, and in the parts of joined texts. */
+/** The references among these places: where the schema expects text, in joined texts, and in URLs of databases. */
 export function addressesAmong(places: readonly SchemaPlace[]): AddressReference[] {
   return [
     ...places.flatMap(({ path, schema, value }) =>
@@ -59,6 +62,9 @@ export function addressesAmong(places: readonly SchemaPlace[]): AddressReference
     ...joinedTextsAmong(places).flatMap(({ path, encoding, parts }) =>
       parts.flatMap((part, index) => addressReference(part, [...path, encoding, index]) ?? []),
     ),
+    ...databasesAmong(places).map(({ path, reference: database }): AddressReference => {
+      return { path, name: String(database.service), key: 'address', via: 'proxy', database };
+    }),
   ];
 }
 

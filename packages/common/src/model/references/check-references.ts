@@ -7,6 +7,7 @@ import type { ServiceSpec, Spec } from '../spec/spec.js';
 import { addressReferences } from './address-references.js';
 import { callOf } from './calls.js';
 import { callMistakes, optionMistakes, type ReferenceFinding } from './check-calls.js';
+import { databaseMistakes } from './database-urls.js';
 import { proxyTarget } from './local-proxy.js';
 
 /** References to addresses that can't be resolved. */
@@ -16,9 +17,11 @@ export function addressMistakes(
   blueprints: BlueprintSet,
 ): ReferenceFinding[] {
   const mistakes = addressReferences(service, blueprints).flatMap((reference) => {
-    const { path, name, key, via, isImplied } = reference;
+    const { path, name, key, via, isImplied, database } = reference;
+    const inDatabase = database ? databaseMistakes({ path, reference: database }, spec, blueprints) : [];
+    if (inDatabase.length > 0) return inDatabase;
     const found = (message: string, at: string = key) => [
-      { path: isImplied ? path : [...path, at], message },
+      { path: isImplied || database ? path : [...path, at], message },
     ];
     if (!Object.hasOwn(spec.services, name))
       return found(`unknown service "${name}"${meantOrKnown(name, Object.keys(spec.services))}`);

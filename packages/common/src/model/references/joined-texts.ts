@@ -3,14 +3,14 @@ import type { SchemaPlace } from '../blueprint/schema-places.js';
 import type { ManifestJoin } from '../manifest/manifest.js';
 import { replaceCertificates } from './certificate-references.js';
 
+/** Percent-encodes a text. Some parsers of URLs treat what `encodeURIComponent` leaves as special. */
+export function encodeForUrl(text: string): string {
+  return encodeURIComponent(text).replace(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+}
+
 const encoders: Readonly<Record<ManifestJoin['encoding'], (secret: string) => string>> = {
   text: (secret) => secret,
-  // Some parsers of URLs treat what `encodeURIComponent` leaves as special.
-  url: (secret) =>
-    encodeURIComponent(secret).replace(
-      /[!'()*]/g,
-      (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
-    ),
+  url: encodeForUrl,
   json: (secret) => JSON.stringify(secret).slice(1, -1),
 };
 

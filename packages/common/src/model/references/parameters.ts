@@ -16,6 +16,7 @@ import {
 import type { Params } from '../spec/spec.js';
 import { addressesAmong, addressReference } from './address-references.js';
 import { referencesAmong, replaceCertificates } from './certificate-references.js';
+import { databasesAmong, withDatabaseUrls } from './database-urls.js';
 import {
   enclosingJoin,
   encodeSecret,
@@ -87,9 +88,10 @@ function partMistakes({ path, encoding, parts }: JoinedText, base: DocumentPath)
  */
 export function withReferencesAsText(
   blueprint: DescribedParams,
-  params: Params,
+  written: Params,
   secret?: (name: string) => string,
 ): Params {
+  const params = withDatabaseUrls(written, databasesAmong(parameterPlaces(blueprint, written)));
   const places = parameterPlaces(blueprint, params);
   const joins = joinedTextsAmong(places);
   const named = [

@@ -74,10 +74,10 @@ export class NodeNeeds {
     return this.#manifests(node).some(({ services }) => services.some(answersChallenges));
   }
 
-  /** Whether a local proxy on it verifies instances with the cluster's CA. */
+  /** Whether a local proxy on it verifies instances or a database with the cluster's CA. */
   verifiesCalls(node: string): boolean {
     return this.#manifests(node).some(({ services }) =>
-      services.some(({ calls }) => calls?.some(({ tls }) => tls?.ca === 'cluster')),
+      services.some(({ calls, addresses }) => calls?.some(({ tls }) => tls?.ca === 'cluster') || addresses?.some(({ proxy }) => proxy?.tls)),
     );
   }
 

@@ -29,6 +29,7 @@ const features: readonly [
   // These came with the same version as calls.
   ['proxiesCalls', 'parameter "preferSite"', prefersSite],
   ['proxiesCalls', 'database check', readsProxyStatus],
+  ['proxiesCalls', 'database URL', ({ addresses }) => addresses?.some(({ proxy }) => proxy?.tls)],
   ['closesPorts', 'setting "publicPorts"', ({ publicPorts }) => publicPorts],
   ['streamsTasks', 'task with arguments', ({ tasks }) => tasks?.some((task) => task.arguments)],
   ['fetchesUploads', 'upload or download headers', needsUploads],
