@@ -189,6 +189,7 @@ steps:
   #program backup_job.py
   #program end_of_life.py
   #program lineage.py diverged.py generations.py force_quorum.py
+  #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
   - id: rewind

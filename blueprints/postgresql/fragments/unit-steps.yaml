@@ -59,6 +59,8 @@
     [Service]
     User=postgres
     ExecStart={{ command }} run-monitor
+    # A thread that is blocked on the disk can't end, and the next monitor must report that disk.
+    TimeoutStopSec=2
     Restart=always
 
     [Install]

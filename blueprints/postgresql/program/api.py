@@ -105,6 +105,10 @@ class Etcd:
     def put(self, key: str, value: str) -> None:
         self.call("kv/put", key=self._key(key), value=encode(value))
 
+    def put_for(self, key: str, value: str, seconds: int) -> None:
+        """The key expires, whatever the hosts' clocks say."""
+        self.call("kv/put", key=self._key(key), value=encode(value), lease=self.call("lease/grant", TTL=seconds)["ID"])
+
     def delete_if(self, key: str, value: str) -> None:
         is_same = {"key": self._key(key), "target": "VALUE", "result": "EQUAL", "value": encode(value)}
         self.call("kv/txn", compare=[is_same], success=[{"request_delete_range": {"key": self._key(key)}}])

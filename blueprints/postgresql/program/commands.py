@@ -36,6 +36,7 @@ def status(as_json: bool) -> int:
     etcd = Etcd() if Etcd().is_up() else membership.find(membership.other_hosts(), timeout=2) or Etcd()
     nodes = switchover.servers(etcd)
     samples = {name: server.try_sample() for name, server in sorted(nodes.items())}
+    hung = switchover.hung_disks(switchover.addresses(etcd))
     primary = primary_of([sample for sample in samples.values() if sample is not None])
     try:
         recorded, note = switchover.succession(etcd), None
@@ -43,7 +44,7 @@ def status(as_json: bool) -> int:
         recorded, note = Succession(False, "", []), f"there is no failover, because etcd has no majority ({error})"
     successors = [] if primary is None else recorded.successors(primary)
     if primary is None:
-        note = note or switchover.stuck_problem(recorded, [name for name, sample in samples.items() if sample])
+        note = note or switchover.stuck_problem(recorded, [name for name, sample in samples.items() if sample and name not in hung])
     elif len(nodes) > 1 and not successors:
         note = note or f"no replica is synchronous, so none would replace {primary.name} automatically"
     else:
@@ -54,7 +55,7 @@ def status(as_json: bool) -> int:
         if sample is not None and sample is primary:
             row |= {"role": "primary", "system": sample.system_id, "problem": None}
         elif sample is not None:
-            problem = link_problem(sample, primary) or switchover.problem_of(nodes[name], nodes[primary.name])
+            problem = link_problem(sample, primary) or (None if primary.name in hung else switchover.problem_of(nodes[name], nodes[primary.name]))
             behind = None if primary is None else max(0, primary.position - sample.position)
             row |= {"role": "synchronous" if name in successors else "replica", "system": sample.system_id, "behind": behind, "problem": problem}
         if name == host.NAME and etcd.address != host.ADDRESS:
@@ -64,6 +65,7 @@ def status(as_json: bool) -> int:
         if name not in nodes:
             problem = None if Etcd(address, timeout=2).is_up() else "has no vote"
             rows.append({"node": name, "role": "voter", "system": None, "behind": None, "problem": problem})
+    rows = [row | {"problem": "its disk hangs"} if row["node"] in hung else row for row in rows]
     show(rows, as_json)
     for warning in filter(None, [note, generations.warning(), diverged.warning()]):
         print(f"warning: {warning}", file=sys.stderr)

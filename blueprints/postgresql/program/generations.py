@@ -6,10 +6,11 @@ Nodes hear of it from each other's monitors, which need no majority, and from th
 
 import hmac
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from json import loads
+from typing import Any
 
 import diverged
 import host
@@ -20,9 +21,10 @@ from api import ask_monitor
 from judge import Refused, primary_of
 
 
-def highest() -> int:
-    """That this node has heard of."""
-    return max(host.generation(), int(host.state().get("newer", 0)))
+def highest(state: Mapping[str, Any] | None = None) -> int:
+    """That this node has heard of. `state`: by default, that on the disk."""
+    known = host.state() if state is None else state
+    return max(int(known.get("generation", 0)), int(known.get("newer", 0)))
 
 
 def announcement(generation: int) -> dict[str, object]:

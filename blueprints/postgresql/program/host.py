@@ -53,7 +53,7 @@ def state() -> dict[str, Any]:
     hasAllWrites: whether it was the primary or synchronous when it last reached a majority;
     sites: of the nodes, also while they are offline; spansSites: see Placement.is_default;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
-    version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem: why etcd doesn't run;
+    version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem, patroniProblem: why that doesn't run;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.
     """
     try:

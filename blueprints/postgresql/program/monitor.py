@@ -19,6 +19,8 @@ from api import Etcd, patroni, versions
 from backup_job import BackupJob
 from database import Server
 from judge import Lag, Lasting, Refused, Sample, primary_of, seconds_of, version_warning
+from lost_clients import LostClients
+from watchdog import PROBE_SECONDS, Watchdog
 
 WARN_AFTER_SECONDS = 30
 # How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.
@@ -68,6 +70,7 @@ class Monitor:
         # New connections in a row that the server didn't accept.
         self._hangs = 0
         self._witness: Etcd | None = None
+        self.watchdog = Watchdog()
 
     def start(self) -> None:
         jobs = [
@@ -75,10 +78,14 @@ class Monitor:
             ("generations", 0.5, self._watch_generation),
             ("marks", 1, self._write_mark),
             ("the checks", 5, self._inspect),
+            ("the disk", PROBE_SECONDS, self.watchdog.probe),
+            ("progress", 1, lambda: self.watchdog.tick(self.own)),
         ]
         data_jobs = [
             ("the server", 0.05, self._sample),
             ("new connections", 1, self._connect_anew),
+            ("failover", 1, self.watchdog.give_way),
+            ("lost clients", 2, LostClients().end_sessions),
             ("replication", 1, self._compare),
             ("drain", 1, self._drain),
             ("synchronous replicas", 5, self._keep_one_synchronous),
@@ -91,13 +98,17 @@ class Monitor:
 
     def health(self) -> tuple[bool, str]:
         """A primary's health doesn't depend on its replicas: load balancers would stop using it."""
+        if problem := self.watchdog.problem():
+            return False, problem
         if host.IS_VOTER:
             return self._voter_health()
         own = self.own
         if own is None:
-            return False, f"PostgreSQL doesn't answer: {host.disk() or generations.problem() or reverts.problem() or self.problems.get('etcd', self.silence)}"
+            return False, f"PostgreSQL doesn't answer: {host.disk() or generations.problem() or reverts.problem() or host.state().get('patroniProblem') or self.problems.get('etcd', self.silence)}"
         if self._hangs > 1:
             return False, "PostgreSQL accepts no new connections"
+        if own.is_primary and self.watchdog.cannot_commit():
+            return False, f"the primary can't commit: {self.problems.get('the checks', 'its WAL stands still')}"
         if own.is_primary:
             return self.is_leader, "primary" if self.is_leader else "it acts as a primary, but Patroni doesn't confirm that"
         if (stuck := self.stuck) is not None:
@@ -151,7 +162,8 @@ class Monitor:
             print(text, flush=True)
 
     def _connect_anew(self) -> float | None:
-        if not postmaster.is_hanging():
+        # If the disk is the cause, a restart wouldn't help, and the watchdog decides.
+        if not postmaster.is_hanging() or self.watchdog.is_slow():
             self._hangs = 0
             return None
         # Tries are counted instead of time, because this process may have stood still too.
@@ -186,7 +198,8 @@ class Monitor:
 
     def _why_stuck(self, answering: list[str]) -> str | None:
         try:
-            return switchover.stuck_problem(switchover.succession(Etcd()), answering)
+            hung = switchover.hung_disks({name: self.members.get(name) for name in answering})
+            return switchover.stuck_problem(switchover.succession(Etcd()), {*answering} - {*hung})
         except Refused as error:
             return f"there is no primary, and none can be chosen: {error}"
 
@@ -284,6 +297,8 @@ class Monitor:
         passing = [f"{job}: {problem}" for job, problem in list(self.problems.items())] + self._backups.warnings
         try:
             if (own := self.own) is not None:
+                if own.is_primary:
+                    self._inspector.mark()
                 is_read_only, read_only_names, pending, connections, commits = self._inspector.query(FACTS)[0]
                 self.figures.update(connections=connections, commits_total=commits)
                 synchronous = [name for name, state in own.senders.items() if state == "sync"]
@@ -300,9 +315,7 @@ class Monitor:
                     own.is_primary and host.placement().problem(host.NAME, synchronous),
                     pending and f"these settings need another restart: {pending}",
                 ]
-                if own.is_primary:
-                    self._inspector.mark()
-                elif address := self.members.get(primary := self._primary):
+                if not own.is_primary and (address := self.members.get(primary := self._primary)):
                     passing.append(version_warning(versions(host.ADDRESS), primary, versions(address)))
         finally:
             lasting = self._lasting.filter(time.monotonic(), list(filter(None, passing)), WARN_AFTER_SECONDS)

@@ -2,9 +2,11 @@
 
 import os
 import socket
+from functools import wraps
 from importlib import import_module
-from typing import Any
+from typing import Any, NoReturn
 
+import disk
 import fence
 import host
 
@@ -25,6 +27,7 @@ def keep_to_one_etcd() -> None:
     call_rpc = client.call_rpc
     clusters: set[str] = set()
 
+    @wraps(call_rpc)
     def pinned(*arguments: Any, **options: Any) -> Any:
         result = call_rpc(*arguments, **options)
         if cluster := result.get("header", {}).get("cluster_id"):
@@ -71,11 +74,53 @@ def prefer_other_sites() -> None:
     handler.current_state = narrowed
 
 
+def lead_with_working_disk() -> None:
+    """On a disk that hangs, Patroni waits here, instead of taking the leader key and hanging with that."""
+    ha = import_module("patroni.ha").Ha
+    acquire_lock = ha.acquire_lock
+
+    def checked(self: Any) -> Any:
+        return disk.probe() and acquire_lock(self)
+
+    ha.acquire_lock = checked
+
+
+def require_fence() -> None:
+    """By the time that Patroni sets up its main loop, it has read from etcd, and not yet started the server."""
+    ha = import_module("patroni.ha").Ha
+    initialize = ha.__init__
+
+    def checked(*arguments: Any, **options: Any) -> None:
+        if not fence.in_use.is_set():
+            halt("it reads from etcd without the fence")
+        if host.state().get("patroniProblem"):
+            host.remember(patroniProblem=None)
+        initialize(*arguments, **options)
+
+    ha.__init__ = checked
+
+
+def halt(reason: object) -> NoReturn:
+    """The unit keeps running, so that this node's etcd still votes."""
+    problem = (
+        f"this version of Patroni could lose writes with this blueprint, so it isn't started ({reason}). "
+        f"Upgrade Shoal, or install Patroni {fence.TESTED_VERSION} or older, then restart the service"
+    )
+    print(problem, flush=True)
+    host.remember(patroniProblem=problem)
+    os.execvp("sleep", ["sleep", "infinity"])
+
+
 # Patroni imports this file again in the process that starts PostgreSQL.
 if __name__ == "__main__":
-    keep_to_one_etcd()
-    fence.install()
-    avoid_hairpin()
-    refuse_revoked()
-    prefer_other_sites()
+    try:
+        keep_to_one_etcd()
+        fence.install()
+        require_fence()
+        lead_with_working_disk()
+        avoid_hairpin()
+        refuse_revoked()
+        prefer_other_sites()
+    except (ImportError, AttributeError, TypeError) as error:
+        halt(error)
     import_module("patroni.__main__").main()

@@ -4,6 +4,7 @@ import os
 import signal
 import socket
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import host
@@ -40,6 +41,29 @@ def kill_patroni() -> None:
     if f"/{host.COMMAND}.service" not in Path(f"/proc/{pid}/cgroup").read_text():
         raise Refused(f"process {pid} isn't Patroni")
     os.kill(pid, signal.SIGKILL)
+
+
+def unit_processes() -> set[int]:
+    """Patroni, the server, and whatever they have started."""
+    found = set()
+    for name in filter(str.isdigit, os.listdir("/proc")):
+        with suppress(OSError):
+            if f"/{host.COMMAND}.service\n" in Path(f"/proc/{name}/cgroup").read_text():
+                found.add(int(name))
+    return found
+
+
+def kill_all() -> None:
+    """
+    Afterwards nothing here can confirm a write. It needs no disk, and doesn't wait: a process that is blocked
+    on the disk stays, but never runs its program again.
+    """
+    killed: set[int] = set()
+    while running := unit_processes() - killed:
+        for pid in sorted(running):
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        killed |= running
 
 
 def end() -> None:

@@ -1,6 +1,8 @@
 """What the monitor has measured, over HTTP, for the agent and for load balancers."""
 
 import json
+import os
+import signal
 import socket
 import threading
 import time
@@ -37,6 +39,13 @@ def is_accepting() -> bool:
 def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
     if path == "/health":
         return monitor.health()
+    if path == "/disk":
+        return True, json.dumps(monitor.watchdog.report())
+    if path == "/metrics":
+        return True, metrics(monitor)
+    # The other answers read from the disk. A primary that nobody replaces can still serve some reads.
+    if (problem := monitor.watchdog.problem()) is not None:
+        return path == "/primary" and monitor.is_primary(), problem
     if path == "/primary":
         is_primary = monitor.is_primary() and is_accepting() and not host.is_superseded()
         return is_primary, "primary" if is_primary else "not the primary"
@@ -44,8 +53,6 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
         return True, json.dumps(reverts.remembered())
     if path == "/generation":
         return True, json.dumps(generations.announcement(generations.highest()))
-    if path == "/metrics":
-        return True, metrics(monitor)
     if path.startswith("/provided/"):
         is_done = host.IS_VOTER or monitor.provided == path.removeprefix("/provided/")
         return is_done, "done" if is_done else f"the databases aren't set up: {monitor.problems.get('databases', 'in progress')}"
@@ -65,7 +72,8 @@ def serve() -> None:
 
         def do_GET(self) -> None:
             # First, so that a primary never answers with a generation that has just replaced it.
-            generation = generations.highest()
+            is_read = self.path == "/primary" and not monitor.watchdog.is_hung()
+            generation = generations.highest(None if is_read else monitor.watchdog.state)
             found = answer(monitor, self.path)
             is_good, text = found or (False, "no such path")
             self.send_response(200 if is_good else 404 if found is None else 503)
@@ -95,6 +103,13 @@ def serve() -> None:
             """HAProxy resets the connections of its checks."""
 
     listener = Listener((host.LISTEN_ADDRESS, host.settings["healthPort"]), Handler)
+
+    def stop(*_: object) -> None:
+        """A thread that is blocked on the disk outlives the process, and would keep the port from the next one."""
+        listener.socket.close()
+        os._exit(0)
+
+    signal.signal(signal.SIGTERM, stop)
     monitor.start()
     threading.Thread(target=revocation.watch, daemon=True).start()
     listener.serve_forever()

@@ -5,12 +5,14 @@ import time
 from collections.abc import Callable, Collection
 
 import host
-from api import Etcd, Member, patroni
+from api import Etcd, Member, ask_monitor, patroni
 from database import Server
 from judge import Refused, Sample, Succession, failover_loss, keeps_majority, primary_of, takeover_problem
 
 # How long a switchover waits for Patroni to accept its candidate.
 BEGIN_SECONDS = 20
+# In etcd: the hang that an operator wants to end with a failover. See watchdog.py.
+FENCE_KEY = "shoal-fence"
 
 
 def servers(etcd: Etcd | None = None) -> dict[str, Server]:
@@ -39,6 +41,12 @@ def stuck_problem(recorded: Succession, answering: Collection[str]) -> str | Non
         return None
     lost = recorded.primary
     return f"the primary {lost} is lost, and no replica is known to have all its writes. Start {lost}, or run: {host.COMMAND} failover NODE"
+
+
+def hung_disks(nodes: dict[str, str | None]) -> dict[str, str]:
+    """The nodes whose disks hang, each with the name of its hang. `nodes`: addresses by name."""
+    reports = {name: ask_monitor(host.route(address), "/disk") for name, address in nodes.items() if address}
+    return {name: report["hang"] for name, report in reports.items() if report and report.get("hang")}
 
 
 def samples_of(nodes: dict[str, Server]) -> list[Sample]:
@@ -148,10 +156,13 @@ def await_successor(primary: Server) -> bool:
 
 
 def fail_over(name: str, is_confirmed: bool) -> None:
-    """Promotes a replica that Patroni wouldn't promote, because it may lack confirmed writes."""
+    """Promotes a replica that Patroni wouldn't promote, because it may lack confirmed writes, or the primary's disk hangs."""
     etcd, nodes = Etcd(), servers()
     require_node(nodes, name)
-    samples = {sample.name: sample for sample in samples_of(nodes)}
+    hung = hung_disks({one: server.address for one, server in nodes.items()})
+    if name in hung:
+        raise Refused(f"The disk of {name} hangs. Choose another node")
+    samples = {sample.name: sample for sample in samples_of({one: nodes[one] for one in nodes if one not in hung})}
     if primary := primary_of(list(samples.values())):
         raise Refused(f"{primary.name} is the primary and answers. To change it without a loss, run: {host.COMMAND} switchover {name}")
     if name not in samples:
@@ -159,18 +170,40 @@ def fail_over(name: str, is_confirmed: bool) -> None:
     if not etcd.is_up():
         raise Refused(f"etcd has no majority, or doesn't run on {host.NAME}, so no primary can be chosen. Start more nodes. If they are lost, run as root on {name}: {host.COMMAND} force-quorum")
     recorded = succession(etcd)
-    if not recorded.is_stuck(samples):
+    must_fence = recorded.primary in hung
+    if not must_fence and not recorded.is_stuck(samples):
         raise Refused(f"An automatic failover is still possible. Wait for {host.settings['failoverAfter']}, then see: {host.COMMAND} status")
     last_position = json.loads(etcd.get("status") or "{}").get("optime", 0)
-    print(failover_loss(samples[name], list(samples.values()), recorded.primary, last_position), flush=True)
+    complete = [one for one in recorded.synchronous if one in samples]
+    if complete and name not in complete:
+        raise Refused(f"{complete[0]} has all confirmed writes, and {name} may not. Choose {complete[0]}")
+    print(f"{name} has all confirmed writes." if complete else failover_loss(samples[name], list(samples.values()), recorded.primary, last_position), flush=True)
     if not is_confirmed:
-        raise Refused(f"Nothing was changed. To lose nothing, start {recorded.primary}. To continue: {host.COMMAND} failover {name} --yes")
-    status, text = patroni(nodes[name].address or "", "POST", "/failover", {"candidate": name}, timeout=60)
-    if status == 412:
-        raise Refused(f"Patroni refused the failover: {text}")
+        advice = "" if complete else f" To lose nothing, {'repair the disk of' if recorded.primary in hung else 'start'} {recorded.primary}."
+        raise Refused(f"Nothing was changed.{advice} To continue: {host.COMMAND} failover {name} --yes")
+    if must_fence:
+        await_fence(etcd, nodes[recorded.primary], hung[recorded.primary])
+    # Patroni promotes a synchronous replica by itself.
+    if not complete:
+        status, text = patroni(nodes[name].address or "", "POST", "/failover", {"candidate": name}, timeout=60)
+        if status == 412:
+            raise Refused(f"Patroni refused the failover: {text}")
     await_primary(nodes[name])
     if len(samples) == 1 or not await_successor(nodes[name]):
         print("no replica is synchronous, so there is no automatic failover yet")
+
+
+def await_fence(etcd: Etcd, primary: Server, hang: str) -> None:
+    """Has the primary's monitor kill its server, and give up the leader key."""
+    etcd.put_for(FENCE_KEY, hang, 20)
+
+    def problem() -> str | None:
+        report = ask_monitor(host.route(primary.address or ""), "/disk") or {}
+        return None if report.get("isFenced") and etcd.get("leader") != primary.name else "not yet"
+
+    if retry(30, problem):
+        raise Refused(f"{primary.name} didn't stop. If its disk still hangs, power it off")
+    print(f"{primary.name} has stopped", flush=True)
 
 
 def ask_patroni(address: str, leader: str, candidate: str) -> str | None:

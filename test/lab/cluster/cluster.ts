@@ -8,7 +8,7 @@ import { labVendor } from './license.js';
 import { installShoal, packagesDirectory, packagesMount } from './shoal.js';
 
 /** What a cluster consists of. Nodes have the names of their `sites`, and announce the address in front of a NAT. */
-export interface ClusterOptions extends Pick<LabOptions, 'isPublic' | 'sites'> {
+export interface ClusterOptions extends Pick<LabOptions, 'isPublic' | 'sites' | 'volumes'> {
   /** Names of the nodes. Default: `node1`, `node2`, `node3`. */
   nodes?: readonly string[];
   /** Names of further hosts, on which nothing is installed. */
@@ -68,6 +68,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     shared: options.shared ?? {},
     containers: options.containers ?? false,
     memoryDisks: options.memoryDisks ?? false,
+    volumes: options.volumes ?? {},
     layers: await layersOf(names, options.layers ?? {}),
   });
   for (const name of ['controller', ...names]) await options.prepare?.(lab.host(name));

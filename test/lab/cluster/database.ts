@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { StatusView } from '@shoal/common';
 import type { Host } from '../machine/host.js';
 import { ensureDatabaseLayer } from '../machine/repository-layer.js';
 import { sharedBackups } from '../machine/shared-backups.js';
@@ -48,11 +49,25 @@ export class DatabaseCluster {
     };
     for (const name of newer) layers[name] = await ensurePostgresqlLayers('trixie');
     const cluster = await createCluster({ nodes, layers, shared: { '/mnt/backups': backups } });
-    await cluster.shoal(['secret', 'set', 'app'], { input: password });
-    await cluster.shoal(['certificate', 'add', 'db', '--cluster', '--host', 'postgresql.internal']);
     // Files in the shared repository belong to a user's number.
     const uid = (await cluster.lab.host('db2').exec('id -u postgres')).stdout.trim();
     await cluster.lab.host('db1').exec(`useradd -r -u ${uid} -d /var/lib/postgresql -s /bin/bash postgres`);
+    return await DatabaseCluster.#prepare(cluster);
+  }
+
+  /** Only db1 to db3, which have their packages, and their data on a volume. There is no /mnt/backups. */
+  static async startWithVolumes(): Promise<DatabaseCluster> {
+    const servers = ['db1', 'db2', 'db3'];
+    const nodes = [...servers, 'lb'];
+    const installed = await ensurePostgresqlLayers();
+    const layers = Object.fromEntries(nodes.map((name) => [name, installed]));
+    const volumes = Object.fromEntries(servers.map((name) => [name, '/var/lib/postgresql']));
+    return await DatabaseCluster.#prepare(await createCluster({ nodes, layers, volumes }));
+  }
+
+  static async #prepare(cluster: Cluster): Promise<DatabaseCluster> {
+    await cluster.shoal(['secret', 'set', 'app'], { input: password });
+    await cluster.shoal(['certificate', 'add', 'db', '--cluster', '--host', 'postgresql.internal']);
     const client = cluster.lab.host('lb');
     await client.write('/root/ca.pem', (await cluster.shoal(['certificate', 'ca'])).stdout);
     await client.write('/root/writer.py', readFileSync(writer, 'utf8'));
@@ -73,6 +88,23 @@ with psycopg2.connect(target_session_attrs="any") as connection, connection.curs
       statement,
     ]);
     return stdout.split('\n').filter((line) => line !== '');
+  }
+
+  /** What psql prints for these statements on a node. */
+  async asSuperuser(node: string, ...statements: string[]): Promise<string> {
+    const psql = ['runuser', '-u', 'postgres', '--', 'psql', '-qAt', '-v', 'ON_ERROR_STOP=1'];
+    const command = [...psql, ...statements.flatMap((one) => ['-c', one])];
+    return (await this.cluster.lab.host(node).exec(command, { timeoutMs: 120_000 })).stdout.trim();
+  }
+
+  /** Waits until `shoal status` has such a notice, and returns its text. */
+  notice(pattern: RegExp): Promise<string> {
+    const find = async () => {
+      const texts = (await this.cluster.ask<StatusView>('status')).notices.map(({ text }) => text);
+      return texts.find((text) => pattern.test(text)) ?? Promise.reject(new Error(texts.join('\n')));
+    };
+    const options = { what: `a notice like ${pattern}`, timeoutMs: 120_000, intervalMs: 2000 };
+    return this.cluster.lab.waitFor(find, options);
   }
 
   /** Runs `postgresql-db ARGS` on a node. */
@@ -153,8 +185,13 @@ with psycopg2.connect(target_session_attrs="any") as connection, connection.curs
   }
 }
 
+/** For a test's comment. */
+export function describeWrites({ confirmed, failed, longestGap, lost }: Writes): string {
+  return `${longestGap.toFixed(1)} s without a write; ${confirmed} confirmed, ${failed} failed, ${lost} lost`;
+}
+
 /** The start of a command line that connects as the application, and verifies the server's name. */
-function login(address: string, port: number): string[] {
+export function login(address: string, port: number): string[] {
   const variables = {
     PGHOST: 'postgresql.internal',
     PGHOSTADDR: address,

@@ -6,6 +6,7 @@ import { type CommandOptions, type CommandResult, run } from './command.js';
 import type { Fabric } from './fabric.js';
 import { bootMachine, consoleEnd, type Machine } from './machine.js';
 import { diskMount, ownName, type RunRecord, runCgroup } from './run-record.js';
+import { Volume } from './volume.js';
 import { waitFor } from './wait-for.js';
 
 /** Options of a host. */
@@ -19,6 +20,8 @@ export interface HostOptions {
   shared: Readonly<Record<string, string>>;
   /** See `LabOptions`. */
   memoryDisks: boolean;
+  /** Where it mounts a volume; undefined: it has none. */
+  volumeAt: string | undefined;
 }
 
 const memoryDiskBytes = 4 * 2 ** 30;
@@ -32,6 +35,8 @@ export class Host {
   readonly address: string;
   /** Only behind NAT: the address of its network card. */
   privateAddress: string | undefined;
+  /** Only with `LabOptions.volumes`. */
+  readonly volume: Volume | undefined;
   readonly #record: RunRecord;
   readonly #fabric: Fabric;
   readonly #options: HostOptions;
@@ -41,6 +46,7 @@ export class Host {
   constructor(record: RunRecord, fabric: Fabric, options: HostOptions) {
     this.name = options.name;
     this.address = fabric.hostAddress(options.index);
+    this.volume = options.volumeAt === undefined ? undefined : new Volume(join(record.workDir, this.name));
     this.#record = record;
     this.#fabric = fabric;
     this.#options = options;
@@ -73,6 +79,7 @@ export class Host {
         mkdirSync(directory, { recursive: true });
       writeFileSync(join(root, 'etc/containers/containers.conf'), containersConf);
     }
+    await this.volume?.create();
     await this.#fabric.attach(ownName(this.#record, this.name), this.#options.index);
   }
 
@@ -90,6 +97,7 @@ export class Host {
     const storage = controllers && {
       '/var/lib/containers': join(this.#record.workDir, this.name, 'containers'),
     };
+    const { volumeAt = '' } = this.#options;
     this.#machine = await bootMachine({
       machine,
       hostname: this.name,
@@ -99,7 +107,7 @@ export class Host {
       controllers,
       console,
       binds: this.#options.binds,
-      shared: { ...storage, ...this.#options.shared },
+      shared: { ...storage, ...(this.volume && { [volumeAt]: this.volume.path }), ...this.#options.shared },
     });
     await waitFor(async () => /^(running|degraded)$/.test(await this.state()), {
       what: `${this.name} to finish booting`,
@@ -124,6 +132,7 @@ export class Host {
     const machine = this.#require();
     await this.#fabric.setPort(this.#options.index, false);
     this.#machine = undefined;
+    this.volume?.resume();
     await machine.kill();
   }
 
@@ -164,6 +173,7 @@ export class Host {
     };
     // It fails if a file has grown meanwhile.
     await waitFor(resize, { what: `the new size of ${this.name}'s disk` });
+    await this.volume?.fill(isFull);
   }
 
   /** Disconnects the network, or (false) connects it again. */

@@ -25,6 +25,8 @@ export interface LabOptions {
   containers?: boolean;
   /** Gives each host a file system of its own in memory, so that `fillDisk` works. Default: false. */
   memoryDisks?: boolean;
+  /** A second disk for some hosts, which can hang: host name → where it is mounted. */
+  volumes?: Readonly<Record<string, string>>;
   /** The hosts' addresses are public ones, in 203.0.113.0/24. Default: false. */
   isPublic?: boolean;
   /** By name. Hosts without one are at the center of the network, like the lab itself. */
@@ -77,9 +79,9 @@ export async function createLab(options: LabOptions): Promise<Lab> {
   const remove = onExit(() => removeRun(record));
   try {
     const fabric = new Fabric(record, options.isPublic);
-    const { binds = {}, shared = {}, memoryDisks = false } = options;
+    const { binds = {}, shared = {}, memoryDisks = false, volumes = {} } = options;
     const hosts = names.map(
-      (name, index) => new Host(record, fabric, { name, index, binds, shared, memoryDisks }),
+      (name, index) => new Host(record, fabric, { name, index, binds, shared, memoryDisks, volumeAt: volumes[name] }),
     );
     await fabric.create();
     const etcHosts = [

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { killCgroup } from './cgroup.js';
 import { controllerCgroups } from './cgroup-controllers.js';
 import { runSync } from './command.js';
+import { Volume } from './volume.js';
 
 const registry = '/run/shoal-lab';
 
@@ -57,7 +58,12 @@ export function diskMount(record: RunRecord, host: string): string {
  * throws.
  */
 export function removeRun(record: RunRecord): void {
+  const volumes = record.hosts
+    .map((host) => new Volume(join(record.workDir, host)))
+    .filter(({ path }) => existsSync(path));
+  for (const volume of volumes) volume.resume();
   killCgroup(runCgroup(record), record.controllers);
+  for (const volume of volumes) volume.unmount();
   for (const host of record.hosts) {
     runSync('umount', '--lazy', diskMount(record, host));
     runSync('umount', '--lazy', join(record.workDir, host));
