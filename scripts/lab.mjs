@@ -12,6 +12,7 @@ const needed = [
   'iproute2',
   'nftables',
   'dpkg-dev',
+  'e2fsprogs',
   'etcd-server',
   'etcd-client',
   'rpm',

@@ -6,9 +6,11 @@ import tempfile
 import time
 import unittest
 from contextlib import suppress
+from inspect import signature
+from unittest.mock import patch
 
 import fence
-from patroni.dcs.etcd3 import Etcd3
+from patroni.dcs import get_dcs
 from patroni.exceptions import DCSError
 
 URL = "http://127.0.0.1:2379"
@@ -32,11 +34,13 @@ class LeaderKey(unittest.TestCase):
         """The primary is a, and b has all its writes."""
         self.scope = self.id()
         self.a, self.b, self.c = (
-            Etcd3({"scope": self.scope, "name": name, "url": URL, "ttl": 600, "retry_timeout": 30})
+            get_dcs(
+                {"scope": self.scope, "name": name, "etcd3": {"url": URL}, "ttl": 600, "retry_timeout": 30}
+            )
             for name in "abc"
         )
         self.assertTrue(self.a.attempt_to_acquire_leader())
-        self.a.write_sync_state("a", ["b"])
+        self.a.set_sync_state_value('{"leader": "a", "sync_standby": "b"}')
         self.seen_by_a = self.a.get_cluster()
         self.assertEqual(self.seen_by_a.leader.name, "a")
 
@@ -52,12 +56,14 @@ class LeaderKey(unittest.TestCase):
     def promote_b(self):
         self.lose_a()
         self.assertTrue(self.b.attempt_to_acquire_leader())
-        self.b.write_sync_state("b", None)
+        self.b.set_sync_state_value('{"leader": "b"}')
 
     def renew_a(self):
         """With what it saw before it was lost."""
         with suppress(DCSError):
-            return self.a.update_leader(1)
+            # Newer versions are given what the older ones remember.
+            seen = [self.seen_by_a] if "cluster" in signature(self.a.update_leader).parameters else []
+            return self.a.update_leader(*seen, 1)
         return False
 
     def test_a_returning_primary_leaves_its_successor_alone(self):
@@ -83,6 +89,16 @@ class LeaderKey(unittest.TestCase):
         self.c.manual_failover("", "c")
         self.assertTrue(self.c.attempt_to_acquire_leader())
         self.assertEqual(self.leader(), "c")
+
+    def test_a_claim_is_found_anywhere_in_a_transaction(self):
+        put = {"key": fence.encode(f"/service/{self.scope}/leader"), "value": fence.encode("c")}
+        nested = {"success": [{"request_txn": {"success": [{"request_put": put}]}}]}
+        self.assertFalse(self.c._client.call_rpc("/kv/txn", nested)["succeeded"])
+        self.assertEqual(self.leader(), "a")
+
+    def test_another_way_to_call_etcd_is_refused(self):
+        with patch("patroni.dcs.etcd3.Etcd3Client.call_rpc", lambda self, request: {}):
+            self.assertRaisesRegex(TypeError, "other parameters", fence.install)
 
 
 unittest.main()
