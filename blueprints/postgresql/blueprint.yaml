@@ -8,7 +8,7 @@ checks: checks.liquid
 peers:
   # etcd needs a majority, so an even number survives no more losses than one node less.
   counts: [1, 3, 5, 7]
-  immutable: [hostname, listenPort, healthPort, patroniPort, etcdPort, etcdPeerPort]
+  immutable: [hostname, locale, listenPort, healthPort, patroniPort, etcdPort, etcdPeerPort]
   certificate: certificate
   voters: voters
 
@@ -63,6 +63,13 @@ parameters:
           description: >-
             PostgreSQL extensions to create in the database, with their dependencies. Removing one from the list
             doesn't drop it
+        maxConnections:
+          type: integer
+          minimum: 0
+          maximum: 10000
+          description: >-
+            Maximum number of simultaneous connections to this database, or 0 for no limit of its own. Removing this
+            key keeps the last limit
       required: [password]
       additionalProperties: false
     default: {}
@@ -90,7 +97,22 @@ parameters:
     minimum: 20
     maximum: 10000
     default: 200
-    description: Maximum number of simultaneous connections to each server (max_connections)
+    description: >-
+      Maximum number of simultaneous connections to each server (max_connections). Values below 25 count as 25.
+      Lowering it interrupts clients twice
+  locale:
+    type: string
+    pattern: "^(C[.]UTF-8|[a-z]{2,3}(-[A-Za-z0-9]{1,8})*)$"
+    expected: C.UTF-8, or a language tag such as en-US
+    default: C.UTF-8
+    description: >-
+      Sort order of text, as a language tag such as en-US. C.UTF-8 sorts by code point. It only applies to a new
+      service, and can't be changed later
+  walLevel:
+    type: string
+    enum: [replica, logical]
+    default: replica
+    description: Detail of the write-ahead log (wal_level). Logical replication and change data capture need logical
   settings:
     type: object
     propertyNames:
@@ -102,7 +124,9 @@ parameters:
       expected: a number, true, false, or one line of text
     default: {}
     examples: [{ shared_buffers: 2GB }]
-    description: Additional settings for postgresql.conf, by name. A change restarts the servers, one at a time
+    description: >-
+      Additional settings for postgresql.conf, by name. The servers reload them, and only restart for those that
+      PostgreSQL can't reload
   failoverAfter:
     type: string
     pattern: "^([7-9]|[1-9][0-9]|[1-2][0-9]{2})s$"
@@ -190,6 +214,7 @@ steps:
   #program end_of_life.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
+  #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }
   - id: rewind
@@ -236,6 +261,12 @@ steps:
       - "{{ staged }}"
       - "{{ home }}"
       - "{% if params.majorVersion == 0 %}*{% else %}{{ params.majorVersion }}{% endif %}"
+    notify: reload
+  - id: restart-settings
+    type: file
+    path: "{{ config }}/restart-settings"
+    template: restart-settings.liquid
+    mode: "0600"
     notify: restart
   - {
       id: patroni-yaml,
@@ -309,6 +340,11 @@ steps:
     check: [grep, -qsF, '"databases": "{{ files.databases.digest }}"', "{{ home }}/state.json"]
     command: ["{{ command }}", request-databases]
     undo: ["{{ command }}", cancel-databases]
+  - id: connection-limit
+    type: exec
+    check: ["{{ command }}", has-limit]
+    command: ["{{ command }}", lower-limit]
+    timeout: 5m
   - { id: run, type: service, validate: ["{{ command }}", load] }
 
 process:

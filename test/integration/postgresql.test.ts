@@ -37,6 +37,8 @@ t.test('mistakes in the spec are refused', async (t) => {
   );
   await t.rejects(checked('[a]', 'hostname: other.example'), /other.example/);
   await t.rejects(checked('[a]', 'settings: { max_connections: 5 }'), /use the parameter maxConnections/);
+  await t.rejects(checked('[a]', 'settings: { wal_level: logical }'), /use the parameter walLevel/);
+  await t.rejects(checked('[a]', 'locale: en_US.UTF-8'), /a language tag such as en-US/);
   await t.rejects(checked('[a]', 'databases: { postgres: { password: x } }'), /reserves this name/);
   await t.rejects(
     checked('[a]', `databases: { ${'a'.repeat(62)}: { password: x, secondPassword: y } }`),
@@ -74,6 +76,13 @@ t.test("a database's passwords are secrets, and its extensions aren't", async (t
 
 t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
   for (const file of ['postgresql-judge.py', 'postgresql-lineage.py', 'postgresql-upgrade.py']) {
+    const { status, stderr } = python([join(root, 'test/integration', file)], 'postgresql');
+    t.equal(status, 0, stderr);
+  }
+});
+
+t.test('stalls, sizes and passwords are judged correctly', { skip: needs('python3') }, async (t) => {
+  for (const file of ['postgresql-stalls.py', 'postgresql-settings.py']) {
     const { status, stderr } = python([join(root, 'test/integration', file)], 'postgresql');
     t.equal(status, 0, stderr);
   }

@@ -500,6 +500,10 @@ export const subjects: readonly Subject[] = [
     [lab('together/together-policy.')],
   ),
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
+  subject(
+    [blueprints('postgresql/ shared/python/'), controller('fleet/nodes/primaries-last.')],
+    [lab('data/data-health. data/data-settings.')],
+  ),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject(
     [blueprints('redis openldap keycloak/ shared/systemd/ shared/host/'), ['blueprint-kit/']],

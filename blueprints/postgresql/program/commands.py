@@ -14,6 +14,7 @@ import membership
 import postmaster
 import reverts
 import switchover
+import wal_retention
 from api import Etcd, patroni
 from database import Server
 from judge import Refused, Succession, link_problem, primary_of
@@ -56,6 +57,8 @@ def status(as_json: bool) -> int:
             row |= {"role": "primary", "system": sample.system_id, "problem": None}
         elif sample is not None:
             problem = link_problem(sample, primary) or (None if primary.name in hung else switchover.problem_of(nodes[name], nodes[primary.name]))
+            if primary and problem == f"doesn't stream from {primary.name}":
+                problem = wal_retention.gap_problem(sample, nodes[primary.name]) or problem
             behind = None if primary is None else max(0, primary.position - sample.position)
             row |= {"role": "synchronous" if name in successors else "replica", "system": sample.system_id, "behind": behind, "problem": problem}
         if name == host.NAME and etcd.address != host.ADDRESS:

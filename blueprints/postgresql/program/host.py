@@ -51,7 +51,7 @@ def state() -> dict[str, Any]:
     voters: the addresses of etcd's voting members, by name;
     generation, fork, newer (a generation that it has yet to join) and former (the nodes before it): see generations.py;
     hasAllWrites: whether it was the primary or synchronous when it last reached a majority;
-    sites: of the nodes, also while they are offline; spansSites: see Placement.is_default;
+    sites: of the nodes, also while they are offline; spansSites: whether the service was created with 1.3.0 or later;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem, patroniProblem: why that doesn't run;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.

@@ -8,6 +8,7 @@ import commands
 import force_quorum
 import host
 import logins
+import lower_limit
 import membership
 import provision
 import reverts
@@ -22,6 +23,11 @@ def hand_over() -> None:
     switchover.hand_over(is_removal)
     if is_removal:
         membership.leave()
+        return
+    try:
+        lower_limit.restart_primary()
+    except Refused as refusal:
+        print(f"max_connections stays as it is: {refusal}")
 
 
 # For the blueprint's steps and units.
@@ -29,6 +35,8 @@ INTERNAL = {
     "load": membership.check_start,
     "is-member": lambda: int(not membership.is_member()),
     "is-tidy": lambda: int(not membership.is_tidy()),
+    "has-limit": lambda: int(lower_limit.is_due()),
+    "lower-limit": lower_limit.apply,
     "may-rewind": lambda: int(reverts.is_ahead()),
     "prepare": membership.prepare,
     "tidy": membership.tidy,

@@ -11,10 +11,12 @@ import generations
 import host
 import logins
 import membership
+import passwords
 import postmaster
 import provision
 import reverts
 import switchover
+import wal_retention
 from api import Etcd, patroni, versions
 from backup_job import BackupJob
 from database import Server
@@ -71,6 +73,11 @@ class Monitor:
         self._hangs = 0
         self._witness: Etcd | None = None
         self.watchdog = Watchdog()
+        self._passwords = passwords.Passwords()
+        # The primary as this replica last saw it, and why it can't catch up with that.
+        self._upstream: Sample | None = None
+        self._gap: str | None = None
+        self._stranded = Lasting()
 
     def start(self) -> None:
         jobs = [
@@ -114,7 +121,7 @@ class Monitor:
         if (stuck := self.stuck) is not None:
             return False, stuck
         problem = self.lag.problem(time.monotonic(), seconds_of(host.read("current.json")["maxLag"]))
-        return problem is None, "replica, up to date" if problem is None else f"the replica {problem}"
+        return problem is None, "replica, up to date" if problem is None else f"the replica {self._gap or problem}"
 
     def _voter_health(self) -> tuple[bool, str]:
         """A rollout can reach it first, and only continues to the others if it is healthy."""
@@ -186,7 +193,7 @@ class Monitor:
 
     def _compare(self) -> None:
         if self.own is None or self.own.is_primary:
-            self.lag, self.stuck = Lag(), None
+            self.lag, self.stuck, self._upstream, self._gap = Lag(), None, None, None
             return
         asked_at = time.monotonic()
         others = self._sample_others()
@@ -195,6 +202,14 @@ class Monitor:
         if (own := self.own) is not None:
             self.lag.observe(asked_at, own, primary)
         self.stuck = None if primary else self._why_stuck([host.NAME, *(other.name for other in others)])
+        self._upstream = primary
+        self._gap = self._find_gap(own, primary) if own and primary and host.NAME not in primary.senders else None
+
+    def _find_gap(self, own: Sample, primary: Sample) -> str | None:
+        """A replica first replays the WAL that it has."""
+        if not self._stranded.filter(time.monotonic(), [str(own.position)], 5):
+            return None
+        return wal_retention.gap_problem(own, self._remote[primary.name, self.members[primary.name]])
 
     def _why_stuck(self, answering: list[str]) -> str | None:
         try:
@@ -306,6 +321,7 @@ class Monitor:
                 certain += [
                     is_read_only and "the database is read-only, because default_transaction_read_only is on",
                     own.is_primary and read_only_names and f"default_transaction_read_only is on for the database {read_only_names}",
+                    own.is_primary and self._passwords.restore_superuser(self._inspector),
                     own.is_primary and logins.warning(self._inspector),
                     own.is_primary and host.placement().notice(host.NAME),
                     own.is_primary and end_of_life.warning(host.version(), time.time()),
@@ -314,7 +330,10 @@ class Monitor:
                     own.is_primary and is_alone and "no replica confirms writes, so there is no failover",
                     own.is_primary and host.placement().problem(host.NAME, synchronous),
                     pending and f"these settings need another restart: {pending}",
+                    own.is_primary and passwords.warning(self._inspector),
                 ]
+                if (upstream := own if own.is_primary else self._upstream) and not self.watchdog.is_slow():
+                    wal_retention.adjust(self._inspector, upstream)
                 if not own.is_primary and (address := self.members.get(primary := self._primary)):
                     passing.append(version_warning(versions(host.ADDRESS), primary, versions(address)))
         finally:

@@ -10,6 +10,8 @@ from contextlib import closing
 from dataclasses import asdict, replace
 from typing import Any
 
+from psycopg2 import sql
+
 import extensions
 import host
 from api import Etcd
@@ -81,6 +83,9 @@ def follow(primary: Server, databases: dict[str, Any], is_rollback: bool, is_for
             save(server, replace(ledger, applied=""))
             for name, database in databases.items():
                 server.provide(name, database["password"], database.get("secondPassword"))
+                if "maxConnections" in database:
+                    statement = sql.SQL("alter database {} connection limit %s").format(sql.Identifier(name))
+                    server.query(statement, database["maxConnections"] or -1)
                 extensions.create(server, name, database.get("extensions", []))
             # Applications will rely on it, so a failover must not lose it.
             server.query("set synchronous_commit = on")

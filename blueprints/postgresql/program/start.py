@@ -13,10 +13,14 @@ import host
 import membership
 import reverts
 import revocation
+from api import Etcd
 from judge import seconds_of
+from sizing import USUAL_WAL, memory_settings
 
 # etcd demands a port even here.
 SOCKET = "etcd.sock:0"
+# Patroni would replace a lower max_connections with 100.
+LEAST_CONNECTIONS = 25
 
 
 def etcd() -> int:
@@ -57,6 +61,8 @@ def shared_settings() -> dict:
     """What Patroni only reads from etcd, because it must be the same on all nodes."""
     ttl = seconds_of(host.settings["failoverAfter"])
     loop = max(1, ttl // 10)
+    parameters = {"max_connections": max(host.settings["maxConnections"], LEAST_CONNECTIONS), "wal_keep_size": f"{USUAL_WAL // 1024}GB"}
+    is_logical = host.settings["walLevel"] == "logical"
     return {
         "ttl": ttl,
         "loop_wait": loop,
@@ -66,9 +72,25 @@ def shared_settings() -> dict:
         "primary_start_timeout": ttl,
         "postgresql": {
             "use_pg_rewind": True,
-            "parameters": {"max_connections": host.settings["maxConnections"], "wal_keep_size": "1GB"},
+            "parameters": parameters | ({"wal_level": "logical"} if is_logical else {}),
         },
+        # Patroni drops the slots that it doesn't know.
+        **({"ignore_slots": [{"type": "logical"}]} if is_logical else {}),
     }
+
+
+def publish_settings(etcd: Etcd) -> None:
+    """Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings."""
+    if host.state().get("configured") != shared_settings():
+        etcd.put("config", json.dumps(shared_settings()))
+        host.remember(configured=shared_settings())
+
+
+def size_memory() -> None:
+    """A service that was created before 1.3.0 keeps PostgreSQL's defaults."""
+    megabytes = int(Path("/proc/meminfo").read_text().split()[1]) // 1024
+    sizes = memory_settings(megabytes) if host.state().get("spansSites") else {}
+    revocation.write(host.HOME / "memory.conf", "".join(f"{name} = {size}MB\n" for name, size in sizes.items()).encode())
 
 
 def guarded_programs() -> Path:
@@ -91,10 +113,8 @@ def patroni() -> None:
         # The unit must run, because the others are part of it.
         (host.HOME / "patroni.pid").write_text(str(os.getpid()))
         os.execvp("sleep", ["sleep", "infinity"])
-    # Only after a change here. Otherwise a node that reboots during a rollout would restore the old settings.
-    if host.state().get("configured") != shared_settings():
-        own.put("config", json.dumps(shared_settings()))
-        host.remember(configured=shared_settings())
+    publish_settings(own)
+    size_memory()
     host.remember(version=host.version())
     password = host.state()["password"]
     environment = {f"PATRONI_{part}_PASSWORD": password for part in ("SUPERUSER", "REPLICATION", "RESTAPI")}

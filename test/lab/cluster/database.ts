@@ -55,13 +55,13 @@ export class DatabaseCluster {
     return await DatabaseCluster.#prepare(cluster);
   }
 
-  /** Only db1 to db3, which have their packages, and their data on a volume. There is no /mnt/backups. */
-  static async startWithVolumes(): Promise<DatabaseCluster> {
+  /** Only db1 to db3, which have their packages, and no /mnt/backups. `hasVolumes`: their data is on a volume. */
+  static async startThree({ hasVolumes = false } = {}): Promise<DatabaseCluster> {
     const servers = ['db1', 'db2', 'db3'];
     const nodes = [...servers, 'lb'];
     const installed = await ensurePostgresqlLayers();
     const layers = Object.fromEntries(nodes.map((name) => [name, installed]));
-    const volumes = Object.fromEntries(servers.map((name) => [name, '/var/lib/postgresql']));
+    const volumes = Object.fromEntries(hasVolumes ? servers.map((name) => [name, '/var/lib/postgresql']) : []);
     return await DatabaseCluster.#prepare(await createCluster({ nodes, layers, volumes }));
   }
 

@@ -27,6 +27,8 @@ import { isHealthy } from '../fleet/nodes/report.js';
 import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
 import { TruncatedTags } from '../fleet/nodes/truncated-tags.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
+import { servicesOf } from '../fleet/nodes/observe.js';
+import { primaryChange } from '../fleet/nodes/primaries-last.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../fleet/rollout/state.js';
@@ -181,12 +183,14 @@ export class SpecPlanner {
         const measured = nodes.measured(place.name);
         const changed = planned[index]?.services ?? [];
         const services = changed.filter((name) => manifest.services.some((service) => service.name === name));
+        const primary = primaryChange(manifest.services, servicesOf(manifests.at(place, from)), measured);
         return {
           place,
           hash,
           running: runningHash,
           healthy: isHealthy(measured),
           services,
+          ...(primary && { primary }),
         };
       }),
       {

@@ -48,7 +48,7 @@ async function apply(parts: Parameters<typeof databaseSpec>[0], check = true): P
   const { stdout, stderr } = await cluster.apply(databaseSpec(parts), 'test', { check, timeoutMs: 600_000 });
   return stdout + stderr;
 }
-const settings = '{ work_mem: 8MB }';
+const settings = '{ work_mem: 8MB, shared_buffers: 200MB }';
 const smallDisk = '/var/lib/postgresql/shoal-copy';
 
 t.test('one apply sets up three hosts', { bail: true }, async (t) => {

@@ -183,6 +183,16 @@ export const actions: Readonly<Record<string, Action>> = {
     // It may have been replaced.
     finish: ({ testbed, host }) => testbed.exec(host, `kill -CONT ${postmaster} || true`),
   },
+  // Only PostgreSQL and its etcd are on that disk.
+  'hung-disk': {
+    targets: ['primary', 'replica1'],
+    impact: () => 'write-failover',
+    async begin({ host }) {
+      if (host.volume === undefined) throw new Error(`${host.name} has no volume`);
+      await host.volume.hang();
+    },
+    finish: async ({ host }) => host.volume?.resume(),
+  },
   'full-disk': {
     targets: nodes,
     impact: stopsWrites,

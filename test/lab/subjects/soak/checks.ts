@@ -21,8 +21,11 @@ const recoveryMs = 120_000;
 const detectionMs = 30_000;
 /** Redis's guide: the writes just before a fault can be lost, and those of a primary that is cut off; ms. */
 const cacheLoss = { beforeMs: 2000, afterMs: 10_000 };
-/** PostgreSQL's guide: a primary that is lost while no replica is synchronous isn't replaced, and the status reports it. */
-const withoutSuccessor = /no replica is known to have all its writes/;
+/**
+ * PostgreSQL's guide: a primary isn't replaced while no replica is synchronous, or at once for a second hung disk. The
+ * status reports both.
+ */
+const withoutSuccessor = /no replica is known to have all its writes|a hung disk caused a failover recently/;
 
 type Interval = Pick<Span, 'from' | 'to'>;
 

@@ -82,11 +82,13 @@ async function play(rounds: Iterable<Round>, flags: Flags): Promise<Finding[]> {
   const found: Finding[] = [];
   let soak: Soak | undefined;
   let schedule = '';
+  // Drawn rounds aren't known yet.
+  const hasVolumes = !Array.isArray(rounds) || rounds.flat().some(({ action }) => action === 'hung-disk');
   for (const round of rounds) {
     if (soak === undefined) console.log('Setting up a cluster ...');
     soak ??= await Soak.start(
       (entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`),
-      flags.released,
+      { isReleased: flags.released ?? false, hasVolumes },
     );
     const began = Date.now();
     console.log(`Round: ${formatRound(round)}`);

@@ -55,8 +55,8 @@ export class Soak {
   }
 
   /** Returns once the applications serve. `isReleased`: the hosts have the packages of 0.3.0. */
-  static async start(onEntry: (entry: Entry) => void = () => {}, isReleased = false): Promise<Soak> {
-    const soak = new Soak(await Testbed.create(), onEntry, isReleased);
+  static async start(onEntry: (entry: Entry) => void = () => {}, { isReleased = false, hasVolumes = false } = {}): Promise<Soak> {
+    const soak = new Soak(await Testbed.create(hasVolumes), onEntry, isReleased);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');
     await operator.shoal(`upload add blog ${await operator.buildBlog('good')}`);

@@ -52,7 +52,8 @@ export class Testbed {
     for (const node of cluster.nodes) this.#bootAfterShutdown(node);
   }
 
-  static async create(): Promise<Testbed> {
+  /** `hasVolumes`: PostgreSQL's data is on disks of its own, which can hang. */
+  static async create(hasVolumes = false): Promise<Testbed> {
     const layer = await ensureSoakLayers();
     const [nodes, spares] = [
       [...dataNodes, 'lb1', 'lb2'],
@@ -60,7 +61,8 @@ export class Testbed {
     ];
     const layers = Object.fromEntries([...nodes, ...spares].map((name) => [name, layer]));
     layers['controller'] = await ensureInstalledLayer(['shoal'], layer);
-    const cluster = await createCluster({ nodes, spares, layers, memoryDisks: true });
+    const volumes = Object.fromEntries(hasVolumes ? dataNodes.map((name) => [name, '/var/lib/postgresql']) : []);
+    const cluster = await createCluster({ nodes, spares, layers, memoryDisks: true, volumes });
     const [forge, extra] = [cluster.lab.host('forge'), cluster.lab.host('extra')];
     await extra.write('/root/.ssh/authorized_keys', await createOperator(cluster.controller));
     await extra.exec('systemctl start ssh');

@@ -8,6 +8,7 @@ import type { Entry } from './node-entry.js';
 import type { KnownForRollout } from './observe.js';
 import { observeNode, type RolloutQuery } from './observe.js';
 import type { ObservedNode, Presence } from './observed-node.js';
+import { withPrimariesLast } from './primaries-last.js';
 import { withOwnServices } from './own-services.js';
 import { isOutstanding } from './presence.js';
 import { keptOut, revisionBefore } from './service-targets.js';
@@ -76,7 +77,7 @@ export function observeEntries(
       ...(isShared && measured?.changes === undefined && olderAgent(known, isOwn)),
     });
   }
-  return observed;
+  return withPrimariesLast(observed);
 }
 
 /** The node's manifest with the rollout's change, and without it. The other services stay as their targets are. */

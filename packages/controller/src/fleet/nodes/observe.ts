@@ -10,6 +10,7 @@ import {
   type ObservedNode,
   type Presence,
 } from './observed-node.js';
+import { primaryChange } from './primaries-last.js';
 import { isHealthy, isSettled, type MeasuredState } from './report.js';
 import type { Ownership } from './service-targets.js';
 import { lastAttempt } from './service-targets.js';
@@ -64,7 +65,8 @@ function hashOf(compiled: Compiled): string {
   return ShoalError.is(compiled) ? notCompiled : compiled.hash;
 }
 
-function servicesOf(compiled: Compiled): readonly ManifestService[] {
+/** None if there is no manifest, or if it can't be compiled. */
+export function servicesOf(compiled: Compiled): readonly ManifestService[] {
   return compiled === undefined || ShoalError.is(compiled) ? [] : compiled.manifest.services;
 }
 
@@ -144,6 +146,8 @@ export function observeNode(known: KnownForRollout): ObservedNode {
     observed.peerServices = [...servicesOf(next), ...servicesOf(back)]
       .filter(hasPeers)
       .map(({ name }) => name);
+    const primary = primaryChange(servicesOf(next), servicesOf(back), measured);
+    if (primary !== undefined) observed.primary = primary;
   }
   return observed;
 }

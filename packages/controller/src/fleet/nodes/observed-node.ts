@@ -15,6 +15,14 @@ export interface InstanceChange {
   readonly stops: readonly string[];
 }
 
+/** A change of services of which a node is the primary. */
+export interface PrimaryChange {
+  /** The nodes of these services. */
+  readonly peers: readonly string[];
+  /** All that changes on the node are running services with other peers. */
+  readonly onlyShared: boolean;
+}
+
 /** The last that a node reported about its steps. */
 export type LastEvent = Pick<StepEventView, 'service' | 'step' | 'kind' | 'text'>;
 
@@ -68,6 +76,8 @@ export interface ObservedNode {
   readonly drainsItself?: true;
   /** Its services with `peers`, before or after the change. Absent: none. */
   readonly peerServices?: readonly string[];
+  /** Absent: none. */
+  readonly primary?: PrimaryChange;
   /** Absent: none. */
   readonly instances?: InstanceChange;
   /** It is offline, and the change only takes services from it. Absent: false. */

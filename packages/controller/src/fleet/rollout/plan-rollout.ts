@@ -10,7 +10,8 @@ import {
   type Spec,
 } from '@shoal/common';
 import type { NodePlace } from '../../records/manifests/manifests.js';
-import type { ObservedNode } from '../nodes/observed-node.js';
+import type { ObservedNode, PrimaryChange } from '../nodes/observed-node.js';
+import { withPrimariesLast } from '../nodes/primaries-last.js';
 import { updateNodes } from './batches.js';
 import { planGate, planWatch } from './plan-gate.js';
 import { policyOf } from './policy.js';
@@ -27,6 +28,7 @@ export interface NodeForPlan {
   readonly healthy: boolean;
   /** Services that change and stay on it. */
   readonly services: readonly string[];
+  readonly primary?: PrimaryChange;
 }
 
 /**
@@ -61,11 +63,11 @@ export function planRollout(
   const observed = new Map(
     nodes.map(({ place, services: _, ...node }) => [
       place.name,
-      { ...unknown, ...node, site: place.site, rank: ranks.get(place.name) ?? 0 },
+      { ...unknown, ...node, back: node.running, site: place.site, rank: ranks.get(place.name) ?? 0 },
     ]),
   );
   const begun = beginRollout({ revision: 1, from: 0, at: 0, policy });
-  const met = updateNodes(begun, observed);
+  const met = updateNodes(begun, withPrimariesLast(observed));
   const touched = met.nodes.filter(({ batch }) => batch > 0);
   const batches: string[][] = Array.from({ length: touched.at(-1)?.batch ?? 0 }, () => []);
   for (const { node, batch } of touched) batches[batch - 1]?.push(node);
@@ -95,9 +97,8 @@ export function planRollout(
 }
 
 /** Fields that don't affect the order of the nodes. */
-const unknown: Omit<ObservedNode, 'site' | 'rank' | 'hash' | 'running' | 'healthy'> = {
+const unknown: Omit<ObservedNode, 'site' | 'rank' | 'hash' | 'back' | 'running' | 'healthy'> = {
   presence: 'connected',
-  back: '',
   failed: null,
   settled: true,
   affected: false,

@@ -221,7 +221,7 @@ export class Maintenance {
     return runView(run, (name) => this.#deps.nodes.measured(name)?.tasks);
   }
 
-  /** Nodes come in the order of a rollout, and the controller's own host comes last. */
+  /** Nodes come in the order of a rollout, and the controller's own host comes last, or the service's primary. */
   #begin(request: MaintenanceRequest, by: string): Run {
     const { nodes } = this.#deps;
     const kind = this.#kinds.get(request.kind);
@@ -230,8 +230,12 @@ export class Maintenance {
     const snapshot = this.#look(kind);
     const ranks = nodeRanks(this.#spec ?? { services: {} }, nodes.places());
     const own = hostname();
-    const rank = (name: string): number =>
-      (ranks.get(name) ?? 0) + (snapshot.nodes.get(name)?.view.facts['hostname'] === own ? ranks.size : 0);
+    const rank = (name: string): number => {
+      const view = snapshot.nodes.get(name)?.view;
+      const isPrimary = view?.services.some((one) => one.primary && one.service === request.params['service']);
+      if (isPrimary) return Number.MAX_SAFE_INTEGER;
+      return (ranks.get(name) ?? 0) + (view?.facts['hostname'] === own ? ranks.size : 0);
+    };
     const timeoutMs = Math.max(request.timeoutMs, 2 * this.requiredGateMs);
     return beginRun({ ...request, timeoutMs, id: (this.#run?.id ?? 0) + 1, by }, snapshot, rank);
   }
