@@ -56,12 +56,14 @@ export class DatabaseCluster {
   }
 
   /** Only db1 to db3, which have their packages, and no /mnt/backups. `hasVolumes`: their data is on a volume. */
-  static async startThree({ hasVolumes = false } = {}): Promise<DatabaseCluster> {
+  static async startThree({ hasVolumes = false }: { hasVolumes?: boolean } = {}): Promise<DatabaseCluster> {
     const servers = ['db1', 'db2', 'db3'];
     const nodes = [...servers, 'lb'];
     const installed = await ensurePostgresqlLayers();
     const layers = Object.fromEntries(nodes.map((name) => [name, installed]));
-    const volumes = Object.fromEntries(hasVolumes ? servers.map((name) => [name, '/var/lib/postgresql']) : []);
+    const volumes = Object.fromEntries(
+      hasVolumes ? servers.map((name) => [name, '/var/lib/postgresql']) : [],
+    );
     return await DatabaseCluster.#prepare(await createCluster({ nodes, layers, volumes }));
   }
 

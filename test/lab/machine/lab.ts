@@ -81,7 +81,8 @@ export async function createLab(options: LabOptions): Promise<Lab> {
     const fabric = new Fabric(record, options.isPublic);
     const { binds = {}, shared = {}, memoryDisks = false, volumes = {} } = options;
     const hosts = names.map(
-      (name, index) => new Host(record, fabric, { name, index, binds, shared, memoryDisks, volumeAt: volumes[name] }),
+      (name, index) =>
+        new Host(record, fabric, { name, index, binds, shared, memoryDisks, volumeAt: volumes[name] }),
     );
     await fabric.create();
     const etcHosts = [

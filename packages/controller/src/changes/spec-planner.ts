@@ -23,12 +23,12 @@ import type { CertificateDelivery } from '../fleet/certificate-delivery/certific
 import { networkWarnings } from '../fleet/network/exposure.js';
 import type { DrainRequests } from '../fleet/nodes/drain-requests.js';
 import type { Nodes } from '../fleet/nodes/nodes.js';
+import { servicesOf } from '../fleet/nodes/observe.js';
+import { primaryChange } from '../fleet/nodes/primaries-last.js';
 import { isHealthy } from '../fleet/nodes/report.js';
 import { desiredManifest, type Targets } from '../fleet/nodes/targets.js';
 import { TruncatedTags } from '../fleet/nodes/truncated-tags.js';
 import { touchedServices } from '../fleet/rollout/change-summary.js';
-import { servicesOf } from '../fleet/nodes/observe.js';
-import { primaryChange } from '../fleet/nodes/primaries-last.js';
 import { planRollout } from '../fleet/rollout/plan-rollout.js';
 import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import type { RolloutState } from '../fleet/rollout/state.js';

@@ -94,7 +94,10 @@ t.test('soon afterwards, the next one waits, unless an admin decides', async (t)
     t.comment(await diskNotice(primary, ", and the primary isn't replaced: .* the next waits 5 minutes"));
     t.equal((await ask(synchronous, '/primary')).status, 503);
     const refused = await failover(replica);
-    t.match(refused.stdout + refused.stderr, `${synchronous} has all confirmed writes, and ${replica} may not`);
+    t.match(
+      refused.stdout + refused.stderr,
+      `${synchronous} has all confirmed writes, and ${replica} may not`,
+    );
     t.match(await failover(synchronous), { code: 0, stdout: `${synchronous} is the primary` });
   });
   t.comment(`a second hung disk, and the action failover: ${describeWrites(writes)}`);
@@ -136,10 +139,12 @@ time.sleep(600)`;
 
   await lab.cut(lab.host('lb'), server);
   const began = performance.now();
-  const released = Object.entries({ idle: '3', 'in a query': '4', receiving: '5' }).map(async ([what, lock]) => {
-    await until(`the lock ${lock} to end`, async () => !(await locks()).includes(lock));
-    t.comment(`a lost client that was ${what}: its lock ended after ${seconds(began)} s`);
-  });
+  const released = Object.entries({ idle: '3', 'in a query': '4', receiving: '5' }).map(
+    async ([what, lock]) => {
+      await until(`the lock ${lock} to end`, async () => !(await locks()).includes(lock));
+      t.comment(`a lost client that was ${what}: its lock ended after ${seconds(began)} s`);
+    },
+  );
   await Promise.all(released);
   // The others have been silent for longer than the lost ones were.
   await delay(5000);

@@ -18,7 +18,8 @@ const servers = ['db1', 'db2', 'db3'];
 const patiently = { timeoutMs: 600_000 };
 const until = <T>(what: string, find: () => Promise<T>) =>
   lab.waitFor(find, { what, timeoutMs: 120_000, intervalMs: 1000 });
-const onAll = (statement: string) => Promise.all(servers.map((node) => database.asSuperuser(node, statement)));
+const onAll = (statement: string) =>
+  Promise.all(servers.map((node) => database.asSuperuser(node, statement)));
 const startTimes = () => onAll('select pg_postmaster_start_time()');
 
 /** `limit`: further parameters of both services. */
@@ -70,7 +71,9 @@ t.test('a new service sizes its memory, and has its locale and its limit for a d
   const kilobytes = Number(/\d+/.exec(await host.read('/proc/meminfo')));
   const cache = "select pg_size_bytes(current_setting('effective_cache_size')) / 1024";
   t.equal((Number(await database.asSuperuser('lb', cache)) / kilobytes).toFixed(2), '0.50');
-  t.comment(`${kilobytes >> 10} MB: shared_buffers = ${await database.asSuperuser('lb', 'show shared_buffers')}`);
+  t.comment(
+    `${kilobytes >> 10} MB: shared_buffers = ${await database.asSuperuser('lb', 'show shared_buffers')}`,
+  );
   const ask = (statement: string) => database.query(statement, host.address, 5432);
   const words = "select unnest('{Zebra,apple,Émile,bob}'::text[]) order by 1";
   t.same(await ask(words), ['apple', 'bob', 'Émile', 'Zebra']);
@@ -89,7 +92,9 @@ t.test('the blueprint knows which settings PostgreSQL cannot reload', async (t) 
   const [restarting, refused] = [wordsOf('restart-settings.liquid'), wordsOf('checks.liquid')];
   const rows = await database.asSuperuser('db1', "select name, context = 'postmaster' from pg_settings");
   const settings = rows.split('\n').map((row) => row.split('|'));
-  const wrong = settings.filter(([name = '', is]) => !refused.has(name) && restarting.has(name) !== (is === 't'));
+  const wrong = settings.filter(
+    ([name = '', is]) => !refused.has(name) && restarting.has(name) !== (is === 't'),
+  );
   t.same(wrong, []);
 });
 
@@ -121,7 +126,9 @@ t.test("the superuser's password is set back, and an application's is reported",
   await database.asSuperuser(primary, "alter role postgres password 'new'", "alter role app password 'new'");
   t.comment(await database.notice(/the password of the user postgres was changed by hand, and was set back/));
   t.match(await database.settled(replica), { primary }, 'the nodes can log in to each other');
-  t.comment(await database.notice(/these users' passwords were changed by hand, and differ from the spec: app /));
+  t.comment(
+    await database.notice(/these users' passwords were changed by hand, and differ from the spec: app /),
+  );
   await database.asSuperuser(primary, `alter role app password '${hash}'`);
   await until('the warning to end', async () => {
     const { headers } = await lab.fetch(`http://${lab.host(primary).address}:8009/health`);
@@ -138,12 +145,17 @@ t.test('shoal service restart', async (t) => {
 const fillWalFiles = (primary: string, count: number) =>
   database.asSuperuser(
     primary,
-    ...Array.from({ length: count }, () => "select pg_logical_emit_message(false, 'test', ''), pg_switch_wal()"),
+    ...Array.from(
+      { length: count },
+      () => "select pg_logical_emit_message(false, 'test', ''), pg_switch_wal()",
+    ),
     'checkpoint',
   );
 const slotIsDropped = (primary: string, replica: string) =>
   until('Patroni to drop the slot', async () => {
-    return !(await database.asSuperuser(primary, 'select slot_name from pg_replication_slots')).includes(replica);
+    return !(await database.asSuperuser(primary, 'select slot_name from pg_replication_slots')).includes(
+      replica,
+    );
   });
 
 t.test('a replica that was away for six hours catches up, also after a switchover', async (t) => {
@@ -151,13 +163,16 @@ t.test('a replica that was away for six hours catches up, also after a switchove
   await lab.host(replica).powerCut();
   await slotIsDropped(primary, replica);
   const kept = (node: string) => database.asSuperuser(node, 'show wal_keep_size');
-  for (const node of [primary, synchronous]) await until('more WAL to be kept', async () => (await kept(node)) !== '1GB');
+  for (const node of [primary, synchronous])
+    await until('more WAL to be kept', async () => (await kept(node)) !== '1GB');
   await fillWalFiles(primary, 72);
   t.match(await database.command(primary, 'switchover', synchronous), { code: 0 });
   await fillWalFiles(synchronous, 1);
   await lab.host(replica).boot();
   t.match(await database.settled(primary), { primary: synchronous });
-  await t.resolves(until('the usual amount', async () => (await onAll('show wal_keep_size')).join() === '1GB,1GB,1GB'));
+  await t.resolves(
+    until('the usual amount', async () => (await onAll('show wal_keep_size')).join() === '1GB,1GB,1GB'),
+  );
 });
 
 t.test('if its WAL is gone, the status names rebuild', async (t) => {

@@ -56,7 +56,10 @@ t.test('with majorVersion it joins, and the other differences are reported', { b
 });
 
 t.test('restarts and power cuts lose nothing', async (t) => {
-  t.equal(await lostDuring('rolling restart', () => apply(15, true, { settings: '{ shared_buffers: 200MB }' })), 0);
+  t.equal(
+    await lostDuring('rolling restart', () => apply(15, true, { settings: '{ shared_buffers: 200MB }' })),
+    0,
+  );
   for (const node of ['db3', 'db1']) {
     await database.settled('db2');
     const lost = await lostDuring(`switchover to ${node}, then its power cut`, async () => {

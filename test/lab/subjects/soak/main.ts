@@ -86,10 +86,10 @@ async function play(rounds: Iterable<Round>, flags: Flags): Promise<Finding[]> {
   const hasVolumes = !Array.isArray(rounds) || rounds.flat().some(({ action }) => action === 'hung-disk');
   for (const round of rounds) {
     if (soak === undefined) console.log('Setting up a cluster ...');
-    soak ??= await Soak.start(
-      (entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`),
-      { isReleased: flags.released ?? false, hasVolumes },
-    );
+    soak ??= await Soak.start((entry) => flags.verbose && console.log(`  ${formatEntry(entry)}`), {
+      isReleased: flags.released ?? false,
+      hasVolumes,
+    });
     const began = Date.now();
     console.log(`Round: ${formatRound(round)}`);
     schedule += `${formatRound(round)}\n`;

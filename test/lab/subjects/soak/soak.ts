@@ -55,7 +55,10 @@ export class Soak {
   }
 
   /** Returns once the applications serve. `isReleased`: the hosts have the packages of 0.3.0. */
-  static async start(onEntry: (entry: Entry) => void = () => {}, { isReleased = false, hasVolumes = false } = {}): Promise<Soak> {
+  static async start(
+    onEntry: (entry: Entry) => void = () => {},
+    { isReleased = false, hasVolumes = false }: { isReleased?: boolean; hasVolumes?: boolean } = {},
+  ): Promise<Soak> {
     const soak = new Soak(await Testbed.create(hasVolumes), onEntry, isReleased);
     const [{ testbed }, operator] = [soak, soak.#operator];
     await operator.publish('good');

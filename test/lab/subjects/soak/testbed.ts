@@ -61,7 +61,9 @@ export class Testbed {
     ];
     const layers = Object.fromEntries([...nodes, ...spares].map((name) => [name, layer]));
     layers['controller'] = await ensureInstalledLayer(['shoal'], layer);
-    const volumes = Object.fromEntries(hasVolumes ? dataNodes.map((name) => [name, '/var/lib/postgresql']) : []);
+    const volumes = Object.fromEntries(
+      hasVolumes ? dataNodes.map((name) => [name, '/var/lib/postgresql']) : [],
+    );
     const cluster = await createCluster({ nodes, spares, layers, memoryDisks: true, volumes });
     const [forge, extra] = [cluster.lab.host('forge'), cluster.lab.host('extra')];
     await extra.write('/root/.ssh/authorized_keys', await createOperator(cluster.controller));

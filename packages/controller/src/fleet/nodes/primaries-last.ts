@@ -34,7 +34,8 @@ export function withPrimariesLast(nodes: ReadonlyMap<string, ObservedNode>): Map
     const ranks = peers.flatMap((peer) => (peer === name ? [] : (nodes.get(peer)?.rank ?? [])));
     const first = Math.min(...ranks);
     const isAwaited = [...nodes].some(
-      ([other, { rank, hash, back }]) => !peers.includes(other) && hash !== back && rank > node.rank && rank <= first,
+      ([other, { rank, hash, back }]) =>
+        !peers.includes(other) && hash !== back && rank > node.rank && rank <= first,
     );
     const rank = onlyShared && !isAwaited ? Math.max(node.rank, ...ranks) : node.rank;
     ranked.set(name, { ...node, rank: rank + afterEquals });

@@ -27,8 +27,16 @@ function order(nodes: Record<string, Partial<ObservedNode>>, strategy: 'one-by-o
 for (const strategy of ['one-by-one', 'all-at-once'] as const) {
   t.test(`${strategy}: the primary comes after its replicas`, async (t) => {
     t.equal(order({ a: { primary }, b: {}, c: {} }, strategy), 'b c a');
-    t.equal(order({ a: { primary }, b: { rank: 1 }, c: { rank: 1 } }, strategy), 'b c a', 'which also run its users');
-    t.equal(order({ a: { primary, healthy: false }, b: {}, c: {} }, strategy), 'a b c', 'unless it is unhealthy');
+    t.equal(
+      order({ a: { primary }, b: { rank: 1 }, c: { rank: 1 } }, strategy),
+      'b c a',
+      'which also run its users',
+    );
+    t.equal(
+      order({ a: { primary, healthy: false }, b: {}, c: {} }, strategy),
+      'a b c',
+      'unless it is unhealthy',
+    );
   });
 }
 
@@ -42,7 +50,10 @@ t.test('a primary stays before the nodes that may need it', async (t) => {
 t.test('only a change of the service of which a node is the primary counts', async (t) => {
   const service = (name: string, version: number, more = {}) =>
     ({ name, params: { version }, ...more }) as unknown as ManifestService;
-  const [db, web] = [(version: number) => service('db', version, { peers }), (one: number) => service('web', one)];
+  const [db, web] = [
+    (version: number) => service('db', version, { peers }),
+    (one: number) => service('web', one),
+  ];
   const measured = (isPrimary: boolean) =>
     ({ services: [{ service: 'db', primary: isPrimary }] }) as unknown as MeasuredState;
   const before = [db(1), web(1)];

@@ -232,7 +232,9 @@ export class Maintenance {
     const own = hostname();
     const rank = (name: string): number => {
       const view = snapshot.nodes.get(name)?.view;
-      const isPrimary = view?.services.some((one) => one.primary && one.service === request.params['service']);
+      const isPrimary = view?.services.some(
+        (one) => one.primary && one.service === request.params['service'],
+      );
       if (isPrimary) return Number.MAX_SAFE_INTEGER;
       return (ranks.get(name) ?? 0) + (view?.facts['hostname'] === own ? ranks.size : 0);
     };

@@ -197,6 +197,9 @@ t.test('a patch upgrade fails no login', async (t) => {
 });
 
 t.test('logins continue while one rollout restarts the databases and Keycloak', async (t) => {
-  const change = { 'services.db.params.settings': { shared_buffers: '200MB' }, 'services.id.params.settings': {} };
+  const change = {
+    'services.db.params.settings': { shared_buffers: '200MB' },
+    'services.id.params.settings': {},
+  };
   await during(t, 'database and Keycloak in one rollout', () => identity.apply(change));
 });
