@@ -38,7 +38,9 @@ class LostClients:
             return
         with closing(Server()) as server:
             settings = dict(server.query(KEEPALIVES))
-            idle, interval, count = (settings[f"tcp_keepalives_{one}"] for one in ("idle", "interval", "count"))
+            idle, interval, count = (
+                settings[f"tcp_keepalives_{one}"] for one in ("idle", "interval", "count")
+            )
             # 0 stands for the system's default, which is longer than the kernel retries.
             self._limit = idle + interval * count if idle else float("inf")
             for peer in lost:

@@ -54,7 +54,9 @@ def restart_primary() -> None:
         raise Refused(f"Patroni on {primary.name} hasn't taken over max_connections = {wanted}")
     print(f"restarting the primary {primary.name} to lower max_connections to {wanted}", flush=True)
     primary.close()
-    status, text = patroni(primary.address or "", "POST", "/restart", {"timeout": RESTART_SECONDS}, RESTART_SECONDS)
+    status, text = patroni(
+        primary.address or "", "POST", "/restart", {"timeout": RESTART_SECONDS}, RESTART_SECONDS
+    )
     if status != 200:
         raise Refused(f"Patroni didn't restart {primary.name}: {text}")
     if len(nodes) > 1:

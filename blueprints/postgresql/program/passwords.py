@@ -16,7 +16,7 @@ class Passwords:
 
     def restore_superuser(self, server: Server) -> str | None:
         """The nodes log in to each other with it. Returns a warning for some time afterwards."""
-        warning = "the password of the user postgres was changed by hand, and was set back, because replicas need it"
+        warning = "the password of the user postgres was changed by hand, and was set back for the replicas"
         password = host.state()["password"]
         if not scram.matches(password, verifiers(server).get("postgres")):
             server.set_password("postgres", password)
@@ -37,7 +37,11 @@ def warning(server: Server) -> str | None:
     wanted = {name: one["password"] for name, one in databases.items()}
     wanted |= {f"{name}-2": one.get("secondPassword") for name, one in databases.items()}
     stored = verifiers(server)
-    changed = [name for name, password in wanted.items() if password and not scram.matches(password, stored.get(name))]
+    changed = [
+        name
+        for name, password in wanted.items()
+        if password and not scram.matches(password, stored.get(name))
+    ]
     if not changed:
         return None
     return (

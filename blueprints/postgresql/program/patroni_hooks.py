@@ -86,7 +86,7 @@ def lead_with_working_disk() -> None:
 
 
 def require_fence() -> None:
-    """By the time that Patroni sets up its main loop, it has read from etcd, and not yet started the server."""
+    """When Patroni sets up its main loop, it has read from etcd, but not yet started the server."""
     ha = import_module("patroni.ha").Ha
     initialize = ha.__init__
 

@@ -19,7 +19,9 @@ def matches(password: str, verifier: str | None) -> bool:
         return False
     rounds, salt, stored = int(found[1]), b64decode(found[2]), b64decode(found[3])
     # PostgreSQL takes the password as it is if SASLprep forbids one of its characters.
-    keys = (hashlib.pbkdf2_hmac("sha256", one.encode(), salt, rounds) for one in {password, prepared(password)})
+    keys = (
+        hashlib.pbkdf2_hmac("sha256", one.encode(), salt, rounds) for one in {password, prepared(password)}
+    )
     return any(hashlib.sha256(hmac.digest(key, b"Client Key", "sha256")).digest() == stored for key in keys)
 
 

@@ -110,6 +110,8 @@
     data that the service may lack since force-quorum is kept in: The node has set its former data aside. Copy what you need from it, then delete the folder.
     WAL can't be written to the backup repository: New changes aren't backed up, and pile up on the primary's disk. Check the repository's address, keys and space.
     these settings need another restart: PostgreSQL still runs with their old values. Run `shoal service restart SERVICE`.
+    the password of the user postgres was changed by hand: Shoal has set it back, because the nodes log in to each other with it. The warning ends after ten minutes. For SQL as the superuser, run `sudo -u postgres psql` on a node.
+    these users' passwords were changed by hand: Applications that use the spec's passwords can't log in. Put the new passwords into their secrets and apply the spec. The next failover or switchover sets them back.
     default_transaction_read_only is on: Writes fail on the server, or in the named database. Unless you intend that, reset this setting in PostgreSQL.
     the users of databases that the spec doesn't list can still log in: List each database under `databases`, or disable its user with the action `disable-login`.
     PostgreSQL … gets no security fixes after: This major version ends within half a year, or has ended. Upgrade the service to a newer one.
