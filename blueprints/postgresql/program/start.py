@@ -62,7 +62,7 @@ def shared_settings() -> dict:
     ttl = seconds_of(host.settings["failoverAfter"])
     loop = max(1, ttl // 10)
     parameters = {"max_connections": max(host.settings["maxConnections"], LEAST_CONNECTIONS), "wal_keep_size": f"{USUAL_WAL // 1024}GB"}
-    is_logical = host.settings["walLevel"] == "logical"
+    is_logical = host.settings.get("walLevel") == "logical"
     return {
         "ttl": ttl,
         "loop_wait": loop,

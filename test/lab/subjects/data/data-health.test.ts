@@ -110,7 +110,7 @@ t.test("a lost client's locks are released, but not those of one that is idle or
   const { primary } = await database.settled('db1');
   const server = lab.host(primary);
   const program = `import psycopg2, sys, time
-connection = psycopg2.connect(async_=True)
+connection = psycopg2.connect('', async_=True)
 while connection.poll(): time.sleep(0.01)
 cursor = connection.cursor()
 cursor.execute(sys.argv[1])
@@ -130,6 +130,7 @@ time.sleep(600)`;
       "select string_agg(objid::text, ' ' order by objid) from pg_locks where locktype = 'advisory' and objid < 9",
     );
   const other = primary === 'db1' ? 'db2' : 'db1';
+  await lab.host(other).write('/root/ca.pem', await lab.host('lb').read('/root/ca.pem'));
   await hold(other, 1);
   await hold(other, 2, "select repeat('x', 1000) from generate_series(1, 100000)");
   await hold('lb', 3);
