@@ -15,6 +15,7 @@ t.afterEach(async (t) => {
 t.teardown(() => cluster.destroy());
 
 const servers = ['db1', 'db2', 'db3'];
+const limits = 'maxConnections: 100\n      walLevel: logical';
 const patiently = { timeoutMs: 600_000 };
 const until = <T>(what: string, find: () => Promise<T>) =>
   lab.waitFor(find, { what, timeoutMs: 120_000, intervalMs: 1000 });
@@ -105,14 +106,8 @@ t.test('a setting that can be reloaded', async (t) => {
   t.same(await startTimes(), before);
 });
 
-t.test('settings that need a restart', async (t) => {
-  const changed = spec('{ shared_buffers: 64MB }');
-  t.equal(await switchoversIn(t, () => cluster.apply(changed, 'test', patiently)), 1);
-  t.same(await onAll('show shared_buffers'), ['64MB', '64MB', '64MB']);
-});
-
 t.test('a lower maxConnections, and another walLevel', async (t) => {
-  const lowered = spec('{ shared_buffers: 64MB }', 'maxConnections: 100\n      walLevel: logical');
+  const lowered = spec('{}', limits);
   t.equal(await switchoversIn(t, () => cluster.apply(lowered, 'test', patiently)), 1);
   const both = "select current_setting('max_connections'), current_setting('wal_level')";
   t.same(await onAll(both), ['100|logical', '100|logical', '100|logical']);
@@ -134,11 +129,6 @@ t.test("the superuser's password is set back, and an application's is reported",
     const { headers } = await lab.fetch(`http://${lab.host(primary).address}:8009/health`);
     return !headers['shoal-warning']?.includes('differ from the spec');
   });
-});
-
-t.test('shoal service restart', async (t) => {
-  t.equal(await switchoversIn(t, () => cluster.shoal(['service', 'restart', 'db'], patiently)), 1);
-  t.equal(await database.asSuperuser('lb', 'select slot_name from pg_replication_slots'), 'changes');
 });
 
 /** Each is as much WAL as five idle minutes. */
@@ -189,4 +179,15 @@ t.test('if its WAL is gone, the status names rebuild', async (t) => {
   t.match(await database.command(primary, 'status'), { code: 1, stdout: command });
   await cluster.shoal([...command.split(' ').slice(1), '--yes'], patiently);
   t.match(await database.settled(primary), { primary });
+});
+
+t.test('shoal service restart', async (t) => {
+  t.equal(await switchoversIn(t, () => cluster.shoal(['service', 'restart', 'db'], patiently)), 1);
+  t.equal(await database.asSuperuser('lb', 'select slot_name from pg_replication_slots'), 'changes');
+});
+
+t.test('settings that need a restart', async (t) => {
+  const changed = spec('{ shared_buffers: 64MB }', limits);
+  t.equal(await switchoversIn(t, () => cluster.apply(changed, 'test', patiently)), 1);
+  t.same(await onAll('show shared_buffers'), ['64MB', '64MB', '64MB']);
 });
