@@ -26,6 +26,7 @@ const needed = [
   'victoria-metrics',
   'vde-switch',
   'vde-wirefilter',
+  'bindfs',
 ];
 const lab = (name) => import(`../test/dist/lab/${name}`);
 
@@ -100,6 +101,11 @@ const slowParts = {
     (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'systems-(oldest|cloud)-edge': () => script('programs/oauth2-proxy.mjs', '--install'),
   'systems-.*-identity': () => script('programs/keycloak.mjs', '--install'),
+  'data-(backups|off-site)': async () => (await lab('subjects/data/backups-layer.js')).ensureBackupsLayers(),
+  'data-off-site': async () => {
+    script('programs/seaweedfs.mjs', '--install');
+    await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
+  },
   'teams-git': async () => (await lab('subjects/git/git-server.js')).ensureGitLayers(),
   'git-|guards-upgrade': async () => {
     script('programs/sops.mjs', '--install');

@@ -201,6 +201,7 @@ parameters:
     minLength: 1
     default: duration
     description: Name of the log field with a request's response time in seconds. Only used with `statusField`
+  #include shared/backups/off-site-parameter.yaml
 
 variables:
   unit: shoal-app-{{ service.name }}.service
@@ -299,6 +300,7 @@ steps:
     when: params.stripDirectory
 
   - { id: config, type: directory, path: "{{ config }}" }
+  #include shared/backups/off-site-steps.yaml user="account" paths="params.writablePaths | push: home" volumes="none" holdsBackups="false"
   #include fragments/prepare-steps.yaml
   - { id: stop-script, type: file, path: "{{ config }}/stop.sh", template: stop.sh.liquid }
   - id: environment
@@ -317,6 +319,7 @@ steps:
   - { id: unit, type: file, path: "{{ unitFile }}", template: unit.liquid, notify: restart }
   #include fragments/surge-steps.yaml
   - { id: enable, type: unit, unit: "{{ unit }}", enabled: true }
+  #include shared/backups/off-site-timer-steps.yaml
   - id: run
     type: service
     # The old process still serves. Bytes 18 and 19 of an ELF file name its processor.
@@ -372,6 +375,9 @@ drain:
   from: environment
   surge: { unit: "{{ surgeUnit }}", port: "{{ params.surgePort }}", replaces: "{{ params.port }}" }
 
+metrics:
+  #include shared/backups/off-site-metrics.yaml
+
 logs:
   - { source: surge, unit: "{{ surgeUnit }}", when: params.surgePort > 0 }
   - { source: output, unit: "{{ unit }}", when: params.logFormat == 'plain' }
@@ -402,3 +408,4 @@ logs:
     parser: json
     traffic: *traffic
     when: params.logFormat == 'json' and params.statusField != ''
+  #include shared/backups/off-site-logs.yaml

@@ -270,6 +270,7 @@ parameters:
     minLength: 1
     default: duration
     description: Name of the log field with a request's response time in seconds, if `logFormat` is `json`
+  #include shared/backups/off-site-parameter.yaml
 
 variables:
   listenAddress: "{{ node.listenAddress | default: node.address }}"
@@ -290,6 +291,8 @@ steps:
       when: &debianBridge params.network == 'bridge' and facts.osFamily == 'debian',
     }
   - { id: nftables, type: package, name: nftables, when: *debianBridge }
+  #include shared/backups/off-site-steps.yaml user="''" paths="none" volumes="params.volumes" holdsBackups="false"
+  #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }
 
 process:
@@ -355,6 +358,9 @@ health:
 # Without a log of requests, only the load balancers' confirmation shows that they have stopped sending them.
 drain: { settle: 5s, minimum: 0s, grace: "{{ params.streamGrace }}" }
 
+metrics:
+  #include shared/backups/off-site-metrics.yaml
+
 logs:
   - { source: stdout, container: stdout, when: params.logFormat == 'plain' }
   - source: stdout
@@ -368,3 +374,4 @@ logs:
     traffic: { status: status }
     when: params.logFormat == 'combined'
   - { source: stderr, container: stderr }
+  #include shared/backups/off-site-logs.yaml

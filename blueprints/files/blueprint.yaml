@@ -134,6 +134,7 @@ parameters:
     maximum: 1000
     default: 7
     description: Number of backups that each node keeps. Older ones are deleted
+  #include shared/backups/restore-parameter.yaml
   listenPort:
     type: integer
     minimum: 1024
@@ -152,6 +153,7 @@ parameters:
     maximum: 65535
     default: 8385
     description: TCP port on which the service's nodes check and coordinate with each other
+  #include shared/backups/off-site-parameter.yaml
 
 variables:
   unit: files-{{ service.name }}
@@ -192,6 +194,7 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
+  #program kit_restore.py kit_storage.py
   #program archives.py backups.py commands.py emptied.py hand_over.py judge.py kit_backups.py kit_command.py
   #program kit_host.py kit_http.py kit_monitor.py kit_peers.py main.py monitor.py prepare.py sets.py
   #program settings.py shared.py syncthing.py tree.py
@@ -229,6 +232,7 @@ steps:
       mode: "0600",
     }
 
+  #include shared/backups/off-site-steps.yaml user="'shoal-files'" paths="none | push: params.backupDirectory" volumes="none" holdsBackups="true"
   - id: folders
     type: exec
     check: ["{{ command }}", is-prepared]
@@ -275,6 +279,7 @@ steps:
       WantedBy=multi-user.target
   - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
   - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
+  #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service, validate: ["{{ command }}", load] }
 
 process:
@@ -304,10 +309,12 @@ charts:
 
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
+  #include shared/backups/off-site-metrics.yaml
 
 logs:
   - { source: syncthing, unit: "{{ unit }}.service" }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
+  #include shared/backups/off-site-logs.yaml
 
 reports:
   - { name: status, description: The state of each folder, command: ["{{ command }}", status, --json] }

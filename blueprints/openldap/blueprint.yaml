@@ -192,6 +192,7 @@ parameters:
     maximum: 1000
     default: 7
     description: Number of backups that each node keeps. Older ones are deleted
+  #include shared/backups/restore-parameter.yaml
   listenPort:
     type: integer
     minimum: 1
@@ -222,6 +223,7 @@ parameters:
     maximum: 65535
     default: 8391
     description: TCP port on which the servers replicate with each other
+  #include shared/backups/off-site-parameter.yaml
 
 variables:
   unit: openldap-{{ service.name }}
@@ -267,6 +269,7 @@ steps:
   - { id: backups, type: directory, path: "{{ backups }}", mode: "0700", when: params.backupDirectory == '' }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
+  #program kit_restore.py kit_storage.py
   #program kit_logins.py kit_password.py reader.py
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py
@@ -405,6 +408,7 @@ steps:
       [Install]
       WantedBy=multi-user.target
 
+  #include shared/backups/off-site-steps.yaml user="''" paths="none | push: backups" volumes="none" holdsBackups="true"
   - id: data
     type: exec
     check: ["{{ command }}", has-data]
@@ -412,6 +416,7 @@ steps:
     timeout: 24h
   - { id: enable-monitor, type: unit, unit: "{{ unit }}-monitor.service", enabled: true }
   - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
+  #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }
 
 process:
@@ -443,11 +448,13 @@ charts:
 
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
+  #include shared/backups/off-site-metrics.yaml
 
 logs:
   - { source: slapd, unit: "{{ unit }}.service" }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
   - { source: backup, unit: "{{ unit }}-backup.service" }
+  #include shared/backups/off-site-logs.yaml
 
 reports:
   - name: status

@@ -210,8 +210,8 @@ steps:
   - { id: program, type: directory, path: "{{ program }}" }
   #program revocation.py ledger.py provision.py extensions.py logins.py fence.py patroni_hooks.py placement.py
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
-  #program backup_job.py
   #program end_of_life.py
+  #program backup_job.py backup_rules.py kit_storage.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py

@@ -86,6 +86,7 @@ parameters:
     maximum: 1000
     default: 7
     description: Number of backups that each node keeps. Older ones are deleted
+  #include shared/backups/restore-parameter.yaml
   listenPort:
     type: integer
     minimum: 1024
@@ -117,6 +118,7 @@ parameters:
     maximum: 65535
     default: 8380
     description: TCP port on which the service's nodes check and coordinate with each other
+  #include shared/backups/off-site-parameter.yaml
 
 variables:
   redis: "{{ service.name }}"
@@ -126,6 +128,7 @@ variables:
   program: "{{ config }}/program"
   home: /var/lib/shoal-redis/{{ service.name }}
   localBackups: /var/backups/redis-{{ service.name }}
+  backups: "{{ params.backupDirectory | default: localBackups }}"
   #include shared/host/listen-variables.yaml name="host"
   monitor: http://{{ host }}:{{ params.healthPort }}
 
@@ -172,6 +175,7 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
+  #program kit_restore.py kit_storage.py
   #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py kit_probe.py redis_tunnel.py
   #program kit_logins.py kit_password.py peer_password.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py
@@ -248,8 +252,9 @@ steps:
     content: |
       {
         "maxLag": {{ params.maxLag | json }},
-        "backupDirectory": {{ params.backupDirectory | default: localBackups | json }},
+        "backupDirectory": {{ backups | json }},
         "backupEvery": {{ params.backupEvery | json }},
+        "restore": {{ params.restore | json }},
         "backupsKept": {{ params.backupsKept }}
       }
 
@@ -366,6 +371,7 @@ steps:
   - { id: enable-tunnel, type: unit, unit: "{{ unit }}-tunnel.service", enabled: true }
   - { id: enable, type: unit, unit: "{{ unit }}.service", enabled: true }
 
+  #include shared/backups/off-site-steps.yaml user="'redis'" paths="none | push: backups" volumes="none" holdsBackups="true"
   - {
       id: join,
       type: exec,
@@ -373,6 +379,7 @@ steps:
       command: ["{{ command }}", join],
       timeout: 2m,
     }
+  #include shared/backups/off-site-timer-steps.yaml
   - { id: run, type: service }
 
 process:
@@ -407,12 +414,14 @@ charts:
 
 metrics:
   - { type: prometheus, url: "{{ monitor }}/metrics" }
+  #include shared/backups/off-site-metrics.yaml
 
 logs:
   - { source: redis, unit: "{{ unit }}-server.service" }
   - { source: sentinel, unit: "{{ unit }}-sentinel.service" }
   - { source: tunnel, unit: "{{ unit }}-tunnel.service" }
   - { source: monitor, unit: "{{ unit }}-monitor.service" }
+  #include shared/backups/off-site-logs.yaml
 
 reports:
   - {

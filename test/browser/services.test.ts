@@ -147,7 +147,7 @@ test('the age of the last good backup is shown', options, async (t) => {
 test('services with data show the age of their backups', options, async (t) => {
   const { page, problems } = await visit(t, madeUpCluster('backend'), '/services');
   t.match(await page.getByText('Last backup of db').textContent(), /2 ?h.* ago/);
-  t.match(await page.getByText('Last backup of shop').textContent(), "doesn't back up volumes");
+  t.match(await page.getByText('Last backup of shop').textContent(), 'no off-site backups');
   await checkLooks(t, page, 'data-backups');
   t.same(problems, []);
 });

@@ -40,7 +40,8 @@ class Server(Node):
         ports = {"listenPort": 3890, "tlsPort": 6360, "healthPort": 8000, "peerPort": 8001}
         more = {"home": str(self.home), "suffix": SUFFIX, "replication": True, "maxLag": "20s"}
         self.write("settings.json", names | ports | more | {"replicationPort": 8002})
-        self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"})
+        backups = {"backupDirectory": str(self.root), "backupsKept": 1, "restore": "ask"}
+        self.write("jobs.json", {"cleaner": {}, "compareEvery": "1h"} | backups)
         self.write("reader.json", True)
         self.set_readers("for applications")
         self.define()

@@ -12,7 +12,7 @@ export function python(
   wrapper: readonly string[] = [],
 ): { status: number | null; stdout: string; stderr: string } {
   const program = /\d$/.test(blueprint) ? `released/${blueprint}/templates` : `${blueprint}/program`;
-  const folders = [join('blueprints', program), 'blueprint-kit/2', 'blueprint-kit/1'];
+  const folders = [join('blueprints', program), 'blueprint-kit/4', 'blueprint-kit/2', 'blueprint-kit/1'];
   const interpreter =
     process.env['SHOAL_TEST_PYTHON'] === 'oldest'
       ? installed<{ python3: string }>('oldest-python').python3

@@ -22,7 +22,8 @@ class Server(Node):
         self.write(
             "settings.json", names | ports | {"home": str(home), "maxMemory": "64mb", "failoverAfter": 30}
         )
-        self.write("current.json", {"maxLag": "30s", "backupEvery": "1d"})
+        backups = {"backupDirectory": str(home), "backupsKept": 1, "restore": "ask"}
+        self.write("current.json", {"maxLag": "30s", "backupEvery": "1d"} | backups)
         self.set_password("old")
 
     def start(self):

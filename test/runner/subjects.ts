@@ -483,6 +483,15 @@ export const subjects: readonly Subject[] = [
     [lab('engine/')],
   ),
   subject(
+    [
+      blueprints('shared/backups/ postgresql/ redis/ openldap/ files/'),
+      controller('recovery/backup/'),
+      common('model/compiler/off-site.'),
+      docs('guides/off-site.md guides/recover-cluster.md'),
+    ],
+    [lab('data/data-backups. data/data-off-site.'), integration('backup-storage.')],
+  ),
+  subject(
     [blueprints('postgresql/ shared/python/')],
     [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),

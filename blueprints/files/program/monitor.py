@@ -17,6 +17,8 @@ from kit_command import Rows
 from kit_host import Refused, disk_problem, seconds_of
 from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import Peer
+from kit_restore import HANGING, is_held
+from kit_storage import is_local, watched
 from settings import CALLS, COMMAND, ENGINE, FIXED, LISTEN_ADDRESS, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
 from syncthing import MARKS, Device
 
@@ -60,6 +62,7 @@ class Monitor:
         self._conflicts: dict[str, tuple[int | None, int]] = {}
         self._inspectors: dict[str, sets.Inspector] = {}
         self._drift: dict[str, int] = {}
+        self._backup_hangs = False
         self._backup_figures: dict[str, float] = {}
         self._ignoring: set[str] = set()
 
@@ -224,6 +227,7 @@ class Monitor:
             ]
         if folders(shared=True) and (error := MEMORY.all().get("backupError")):
             found.append(f"the last backup failed: {error}")
+        found.append(self._backup_hangs and HANGING)
         return [text for text in found if text]
 
     def _figures(self, links: list[Link]) -> dict[str, float]:
@@ -259,20 +263,26 @@ class Monitor:
         time.sleep(min(600, 20 * (time.monotonic() - begun)))
 
     def back_up(self) -> None:
+        try:
+            with watched(lambda: setattr(self, "_backup_hangs", True)):
+                self._back_up_if_due()
+        except Refused as refusal:
+            self._backup_hangs = False
+            print(f"the backup failed: {refusal}")
+            time.sleep(BACKUP_RETRY_SECONDS)
+        self._backup_hangs = False
+
+    def _back_up_if_due(self) -> None:
         """Waits a while for folders that are being filled: such a backup would push out a complete one."""
         rows = [row for row in self._rows if row["kind"] == "shared"]
         newest = max((at.timestamp() for at, _, _ in backups.store().all()), default=0)
-        self._backup_figures = {"last_backup_timestamp_seconds": newest} if rows else {}
-        is_due = bool(rows) and backups.store().is_due(seconds_of(current()["backupEvery"]))
+        self._backup_figures = {"last_backup_timestamp_seconds": newest, "backup_is_local": is_local(backups.store().folder)} if rows else {}
+        is_due = bool(rows) and not is_held(current()["restore"]) and backups.store().is_due(seconds_of(current()["backupEvery"]))
         is_connected = self._links == [] or any(link.has_delivered for link in self._links or [])
         is_complete = is_connected and all(row["state"] == "up to date" for row in rows)
         due_for = self._unchanged.seconds("backup", is_due, time.monotonic())
         if is_due and (is_complete or due_for > BACKUP_WAIT_SECONDS):
-            try:
-                print(f"wrote the backup {backups.make()}")
-            except Refused as refusal:
-                print(f"the backup failed: {refusal}")
-                time.sleep(BACKUP_RETRY_SECONDS)
+            print(f"wrote the backup {backups.make()}")
 
     def provided(self, digest: str) -> str | None:
         """After a change, replication has to prove that it works."""

@@ -6,11 +6,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+import backups
 import sets
 import shared
 import syncthing
 from kit_host import Memory, Refused, run
-from settings import COMMAND, FIXED, HOME, MEMORY, USER, Folder, folders, joined
+from kit_restore import first_backup
+from settings import COMMAND, FIXED, HOME, MEMORY, USER, Folder, current, folders, joined, others
 
 # What the last attempt replaced. A rollback runs before the old spec is back, so it can't use that.
 BEFORE = Memory(HOME / "before.json")
@@ -46,6 +48,15 @@ def is_prepared() -> bool:
     )
 
 
+def backup_to_restore(joining: list[Folder]) -> Path | None:
+    """Only for a node that starts the service, and has no files."""
+    has_files = any(next(folder.path.glob("[!.]*"), None) for folder in joining)
+    if not joining or joined() or has_files or any(peer.runs for peer in others()):
+        return None
+    with backups.acting_as(backups.writer()):
+        return first_backup(backups.store(), current()["restore"], must_exist=False)
+
+
 def prepare() -> None:
     """Checks and builds everything before the first folder changes."""
     BEFORE.remember(links={}, permissions={}, joined=None)
@@ -56,6 +67,7 @@ def prepare() -> None:
     for folder in joining:
         with naming(folder):
             shared.need_joinable(folder)
+    backup = backup_to_restore(joining)
     built = []
     for folder in folders(shared=False):
         if not sets.is_current(folder):
@@ -75,6 +87,8 @@ def prepare() -> None:
         with naming(folder):
             folder.path.parent.mkdir(parents=True, exist_ok=True)
             shared.join(folder)
+    if backup:
+        backups.restore(backup, None, is_confirmed=True)
     if syncthing.connections() is not None and syncthing.outdated(syncthing.stored_config()):
         run("systemctl", "try-restart", f"{COMMAND}.service")
     wrong = list(filter(has_wrong_permissions, folders(shared=True)))

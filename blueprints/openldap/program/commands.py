@@ -1,6 +1,7 @@
 """What operators ask for. Commands start as root, to open the operator's files, and continue as slapd's user."""
 
 import gzip
+import os
 import shutil
 import sys
 import time
@@ -15,6 +16,8 @@ from directory import connect
 from kit_backups import Backups
 from kit_command import Rows
 from kit_host import Refused, no_link, publish, read, run, seconds_of, sync, wait_for
+from kit_restore import HANGING, is_held
+from kit_storage import is_local, watched
 from ldif_text import lines_of, records
 
 
@@ -106,22 +109,36 @@ def back_up() -> None:
     problem = None
     try:
         print(backups().make(fill))
+        is_on_host = is_local(backups().folder)
     except Refused as refusal:
         problem = f"the last backup failed: {refusal}"
         raise
     finally:
         node.drop_root()
         node.memory.remember(backupProblem=problem)
-    node.memory.remember(backupAt=time.time())
+    node.memory.remember(backupAt=time.time(), backupIsLocal=is_on_host)
+
+
+def give_up() -> None:
+    node.drop_root()
+    node.memory.remember(backupProblem=HANGING)
+    os._exit(1)
 
 
 def back_up_if_due() -> None:
     """Backups of outdated data, or of a new directory, would push out good ones."""
-    if backups().is_due(seconds_of(read("jobs.json")["backupEvery"])) and node.own_state().serves:
-        with connect() as local:
-            is_empty = local.is_empty()
-        if not is_empty:
-            back_up()
+    jobs = read("jobs.json")
+    if is_held(jobs["restore"]):
+        return
+    with watched(give_up):
+        if backups().is_due(seconds_of(jobs["backupEvery"])) and node.own_state().serves:
+            with connect() as local:
+                is_empty = local.is_empty()
+            if not is_empty:
+                back_up()
+        elif node.memory.all().get("backupProblem") == HANGING:
+            node.drop_root()
+            node.memory.remember(backupProblem=None)
 
 
 def rebuild() -> None:

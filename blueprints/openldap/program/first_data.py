@@ -5,16 +5,19 @@ import secrets
 import shutil
 import sys
 from collections.abc import Iterable, Iterator
+from io import BufferedReader
 from pathlib import Path
 
 import ldap.dn
 
+import commands
 import node
 import tools
 from directory import STORED, SUFFIX_KEY, Directory, Entry, connect, key_of, storable
 from judge import State, free_ids
-from kit_host import Refused, publish, read, sync, wait_for, write
+from kit_host import Refused, no_link, publish, read, sync, wait_for, write
 from kit_peers import peers
+from kit_restore import first_backup
 from ldif_text import lines_of, records
 
 SUFFIX_CLASSES = {"dc": b"domain", "o": b"organization", "ou": b"organizationalUnit"}
@@ -93,7 +96,20 @@ def other_states() -> list[tuple[str, State]]:
     return [found for name, found in node.states().items() if name != node.NAME]
 
 
+def open_first_backup() -> BufferedReader | Refused | None:
+    """As root, who owns the backups. A refusal only counts if no other node has the directory."""
+    if set(dict(read("running.json"))) - {node.NAME}:
+        return None
+    try:
+        file = first_backup(commands.backups(), read("jobs.json")["restore"])
+        return file and open(file, "rb", opener=no_link)
+    except Refused as refusal:
+        return refusal
+
+
 def prepare() -> None:
+    backup = open_first_backup()
+    node.drop_root()
     known, running = node.memory.all().get("members", {}), dict(read("running.json"))
     holders = {peer.name for peer in peers(node.memory) if not peer.is_online or peer.name in known} | set(running)
     silent = sorted(holders - {node.NAME})
@@ -101,6 +117,12 @@ def prepare() -> None:
         copy()
     elif silent:
         raise Refused(f"{', '.join(silent)} may have the directory, but can't be reached. Start it, or remove it from the service's nodes")
+    elif isinstance(backup, Refused):
+        raise backup
+    elif backup:
+        entries = ((record.dn, storable(record.entry())) for record in records(lines_of(backup)))
+        build(entries, "001", secrets.token_hex(32), "-w", "-S", "1")
+        print(f"Restored {backup.name}")
     elif "healthyAt" in node.memory.all():
         raise Refused(f"this node had a directory, but {node.DATA} is gone. Restore that folder. To start an empty directory, delete {node.HOME}/memory.json")
     else:

@@ -59,11 +59,10 @@ one.add_argument("--yes", action="store_true", required=True, help="confirm that
 internal = {
     "check-definition": first_data.check_definition,
     "has-data": lambda: int(not first_data.has_data()),
-    "prepare": first_data.prepare,
     "copy": first_data.copy,
     "run-server": server.start,
     "after-stop": server.after_stop,
     "hand-over": server.hand_over,
     "run-monitor": monitor.run,
 }
-command.main({name: unprivileged(work) for name, work in internal.items()} | {"backup-if-due": commands.back_up_if_due})
+command.main({name: unprivileged(work) for name, work in internal.items()} | {"prepare": first_data.prepare, "backup-if-due": commands.back_up_if_due})

@@ -207,6 +207,8 @@ class Monitor:
         figures = figures_of(local) | {"replication": 1, "cleaned_entries_total": self._cleaned}
         if backed_up_at := node.memory.all().get("backupAt"):
             figures["last_backup_timestamp_seconds"] = backed_up_at
+        if (is_local := node.memory.all().get("backupIsLocal")) is not None:
+            figures["backup_is_local"] = is_local
         figures |= {series("lag_seconds", "from", name): lag for name, lag in view.own.lags.items()}
         figures |= {series("clock_offset_seconds", "peer", name): offset for name, offset in view.own.clocks.items()}
         warnings = [

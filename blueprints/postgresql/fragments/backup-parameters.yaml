@@ -44,6 +44,12 @@ fullBackupsKept:
   maximum: 1000
   default: 2
   description: Number of full backups to keep. Older ones are deleted, with their incremental backups
+maxWaitingWal:
+  type: string
+  pattern: "^[1-9][0-9]{0,5}[MG]iB$"
+  expected: a size such as 500MiB or 10GiB
+  default: 10GiB
+  description: WAL that the primary keeps while the backup repository doesn't take it. More is discarded
 restore:
   type: object
   properties:
@@ -57,12 +63,16 @@ restore:
       propertyNames: { pattern: "^[a-z][a-z0-9-]{0,62}$" }
       properties: *credentials
       additionalProperties: { type: [string, integer], pattern: "^[^\\r\\n]+$" }
-      description: Storage that holds the backup, written like the original service's backupRepository
+      description: Storage that holds the backup, written like the original service's backupRepository. By default, this service's
     time:
       type: string
       pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,6})?(Z|[+-][0-9]{2}(:[0-9]{2})?)$"
       expected: a time with its zone, such as 2027-03-01T12:00:00Z
       description: "Point in time to restore, with its time zone. Default: the newest data in the repository"
+    empty:
+      type: boolean
+      description: Start with an empty database, although the service has backups or can't look for them
   additionalProperties: false
   default: {}
   description: Backup from which a new service gets its data. Ignored once the service has data
+#include shared/backups/off-site-parameter.yaml

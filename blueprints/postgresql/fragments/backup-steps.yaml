@@ -13,3 +13,8 @@
   owner: postgres
   mode: "0600"
   when: params.restore.repository
+- id: archive-wal
+  type: file
+  path: "{{ config }}/archive-wal"
+  template: archive-wal.sh.liquid
+  mode: "0755"

@@ -33,7 +33,12 @@ def create(password: str) -> None:
         finish(host.DATA, password)
         return
     shutil.rmtree(STAGED, ignore_errors=True)
-    source = host.read("current.json")["restore"]
+    current = host.read("current.json")
+    source = current["restore"]
+    if not current["hasRestore"]:
+        backups.require_none()
+    is_successor = current["hasRestore"] and (not source or source["service"] == host.SERVICE)
+    host.remember(backupsSince=int(time.time()) if is_successor else 0)
     if source:
         print(f"restoring the backup of {source['service']}", flush=True)
         backups.fetch(source, str(STAGED))

@@ -54,6 +54,7 @@ def state() -> dict[str, Any]:
     sites: of the nodes, also while they are offline; spansSites: whether the service was created with 1.3.0 or later;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem, patroniProblem: why that doesn't run;
+    backupsSince: when the data was restored, or created in spite of backups; see backups.stanza;
     databases, formerDatabases and isRollback: see provision.py; provided: the databases that it gave to the primary last.
     """
     try:

@@ -102,6 +102,7 @@ def decisions(etcd: Etcd) -> dict:
         "password": password,
         "hosts": [member.address for member in etcd.members()],
         "spansSites": etcd.get("shoal-spans-sites") == "yes",
+        "backupsSince": int(etcd.get("shoal-backups-since") or 0),
         "fork": json.loads(etcd.get("shoal-fork") or "null"),
         "generation": int(etcd.get("shoal-generation") or 0),
     }
@@ -112,6 +113,7 @@ def publish(etcd: Etcd) -> bool:
     state = host.state()
     try:
         etcd.put("shoal-spans-sites", "yes" if state.get("spansSites") else "no")
+        etcd.put("shoal-backups-since", str(state.get("backupsSince", 0)))
         etcd.put("shoal-fork", json.dumps(state.get("fork")))
         etcd.put("shoal-generation", str(host.generation()))
         etcd.put("shoal-password", state["password"])

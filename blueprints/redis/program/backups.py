@@ -12,8 +12,9 @@ import judge
 from group import state_at
 from kit_backups import Backups
 from kit_host import Refused, publish, read, run, sync, wait_for, write
+from kit_restore import first_backup
 from local import ADDRESS, COMMAND, HOME, LISTEN_ADDRESS, MEMORY, NODE, REDIS, SERVICE, USER, secret
-from start import LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
+from start import AOF, LOAD_SECONDS, MANIFEST, RESTORE, STAGED_SECONDS, stamp
 
 BASE = "appendonly.aof.1.base.rdb"
 
@@ -75,6 +76,16 @@ def stage(file: Path) -> None:
         publish(partial, RESTORE)
     finally:
         shutil.rmtree(partial, ignore_errors=True)
+
+
+def first_data() -> None:
+    """For the node that creates the service."""
+    if not AOF.exists() and (file := first_backup(store(), read("current.json")["restore"])):
+        stage(file)
+        AOF.parent.mkdir(exist_ok=True)
+        publish(RESTORE, AOF)
+        MEMORY.remember(staged=None)
+        print(f"restored {file}")
 
 
 def restart() -> None:

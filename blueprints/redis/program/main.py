@@ -99,7 +99,7 @@ made.add_argument("words", nargs="...", help="a Redis command")
 command.main(
     {
         "is-member": lambda: int(not start.is_member() or start.is_left_behind()),
-        "join": start.join_in_rollout,
+        "join": lambda: start.join_in_rollout(backups.first_data),
         "hand-over": hand_over,
         "run-redis": start.run_redis,
         "run-sentinel": start.run_sentinel,

@@ -16,6 +16,8 @@ from kit_logins import Logins
 from kit_monitor import Measurement, Watch, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
+from kit_restore import HANGING, is_held
+from kit_storage import is_local, watched
 from local import CALLS, HOME, LISTEN_ADDRESS, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, own_hashes, password_rules, sha256
 from node import FAILOVER_AFTER, Node
 
@@ -59,7 +61,7 @@ class Monitor:
         self._logins = Logins(NODE, MEMORY, CALLS, set_passwords)
         self._certificate: str | None = None
         self._backup_problem: str | None = None
-        self._backed_up_at: float | None = None
+        self._backup_figures: dict[str, float] = {}
         self._since: dict[str, float] = {}
         self._choice_saved_at = 0
 
@@ -79,10 +81,13 @@ class Monitor:
 
     def _back_up(self) -> None:
         try:
-            if not self._node.problem and backups.store().is_due(seconds_of(read("current.json")["backupEvery"])):
-                if backups.is_worth_saving(backups.present_keys()):
-                    print(f"made the backup {backups.make(is_scheduled=True)}")
-            self._backed_up_at = max((at.timestamp() for at, _, _ in backups.store().all()), default=0)
+            with watched(lambda: setattr(self, "_backup_problem", HANGING)):
+                current, store = read("current.json"), backups.store()
+                if not self._node.problem and not is_held(current["restore"]) and store.is_due(seconds_of(current["backupEvery"])):
+                    if backups.is_worth_saving(backups.present_keys()):
+                        print(f"made the backup {backups.make(is_scheduled=True)}")
+                newest = max((at.timestamp() for at, _, _ in store.all()), default=0)
+                self._backup_figures = {"last_backup_timestamp_seconds": newest, "backup_is_local": is_local(store.folder)}
             self._backup_problem = None
         except (Refused, OSError) as error:
             self._backup_problem = f"backups fail: {error}"
@@ -141,7 +146,7 @@ class Monitor:
             "sentinel_tilt": own.is_tilted,
             "clock_difference_seconds": max(abs(state.ahead) for state in states),
             **({} if own.lag is None else {"replication_lag_seconds": own.lag}),
-            **({} if self._backed_up_at is None else {"last_backup_timestamp_seconds": self._backed_up_at}),
+            **self._backup_figures,
         }
         problem = node.problem
         if problem and node.group.foreign:

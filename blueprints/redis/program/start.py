@@ -4,6 +4,7 @@ import os
 import secrets
 import shutil
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import sentinel
@@ -46,14 +47,14 @@ def answers(address: str) -> bool:
         return False
 
 
-def join_in_rollout() -> None:
+def join_in_rollout(first_data: Callable[[], None]) -> None:
     if is_member() and is_left_behind():
         raise Refused(
             f"{NODE} left this service while it still ran on {OUTDATED.read_text()}, so its data may be outdated. "
             "Start with only the node that ran it last, then add the others. "
             f"To start with the data of {NODE} instead, delete {OUTDATED} there, and list only {NODE}"
         )
-    join(may_create=True)
+    join(first_data)
 
 
 def invitation() -> dict[str, object]:
@@ -62,7 +63,9 @@ def invitation() -> dict[str, object]:
     return {"secret": first_secret(), "choice": [choice["epoch"], choice["primary"]], "members": MEMORY.all().get("members", [])}
 
 
-def join(may_create: bool) -> None:
+def join(first_data: Callable[[], None] | None = None) -> None:
+    """`first_data`: called before this node creates the service. Without it, it can only join others."""
+
     def attempt() -> bool:
         others = [peer for peer in peers(MEMORY) if peer.name != NODE]
         for peer in others:
@@ -75,14 +78,17 @@ def join(may_create: bool) -> None:
                 continue
         if unsure := [peer.name for peer in others if peer.runs or not peer.is_online]:
             raise Refused(f"{', '.join(unsure)} may have data, but can't be reached at port {CALLS.port}")
-        if not may_create:
+        if not first_data:
             raise Refused("this node has lost its files; to start empty, apply a new revision")
-        MEMORY.remember(secret=secrets.token_hex(32), choice=[NEW[0], ADDRESS], position=NEW)
-        print("created an empty Redis")
         return True
 
-    if not is_member():
-        wait_for(attempt, 40, "another node", interval=1)
+    if is_member():
+        return
+    wait_for(attempt, 40, "another node", interval=1)
+    if first_data and not is_member():
+        first_data()
+        MEMORY.remember(secret=secrets.token_hex(32), choice=[NEW[0], ADDRESS], position=NEW)
+        print("created the service")
 
 
 def run_server(file: Path, port: int, socket: Path, rights: str, lines: list[str], *options: str) -> None:
@@ -132,7 +138,7 @@ def use_restored() -> None:
 
 def run_redis() -> None:
     """It always starts as a replica of nothing (port 0): it takes no writes, and no replica can copy from it."""
-    join(may_create=False)
+    join()
     DATA.mkdir(exist_ok=True)
     if is_staged():
         use_restored()

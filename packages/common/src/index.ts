@@ -157,6 +157,7 @@ export * from './model/compiler/admissions.js';
 export * from './model/compiler/compile-manifest.js';
 export { compileSteps } from './model/compiler/compile-steps.js';
 export { withLogins } from './model/compiler/logins.js';
+export { hasWritableVolumes, offSitePlace, withOffSite } from './model/compiler/off-site.js';
 export * from './model/compiler/proxies.js';
 export * from './model/compiler/reachability.js';
 export * from './model/containers/container.js';

@@ -516,13 +516,21 @@ Backups:
     means: Backups are encrypted with a key that only the controller's host has. If you lose the host, they are useless.
     remedy: Run `shoal backup key`, and keep the key on another machine.
   data-not-backed-up:
-    shows: ["… holds data, but has no backup"]
-    means: A service such as a database has no backup of its data. The controller's backup doesn't include that data.
-    remedy: Set the service's [backup parameters](docs/reference/parameters.md), such as PostgreSQL's `backupRepository`.
+    shows: ["… holds data, but has no backup", "The backups of … are only on its own hosts"]
+    means: A service such as a database has no backup that would survive its hosts. The controller's backup doesn't include that data.
+    remedy: Set up [off-site backups](docs/guides/off-site.md), or set the service's [backup parameters](docs/reference/parameters.md), such as PostgreSQL's `backupRepository`.
   data-backup-late:
     shows: ["The last backup of … is … old"]
-    means: The service's newest backup is older than twice its `backupEvery`, plus an hour.
+    means: The service has missed two backups, and the time for making one (at most an hour) has passed too.
     remedy: Look for the backup's error with `shoal service show SERVICE` and `shoal logs --service SERVICE`.
+  data-backup-failed:
+    shows: ["The off-site backup of … has failed"]
+    means: A node couldn't copy the service's files to the [bucket](docs/guides/off-site.md), or made no progress for five minutes.
+    remedy: Read the error with `shoal logs --service SERVICE --source off-site`. The node tries again after five minutes.
+  backups-paused:
+    shows: ["The backups of … are paused", "Scheduled backups of the controller are paused since its restore"]
+    means: Restored or empty data might be a mistake, or only a test. So it neither adds to the earlier backups nor removes them.
+    remedy: Check the data. Then remove `restore` from the spec for a service, or run `shoal backup` for the controller.
   nodes-ahead:
     shows: ["… ahead of the controller…. No node will be changed until you decide"]
     means: >-

@@ -13,6 +13,7 @@
   from: blueprint-kit
   warnings:
     less than 5 % of the disk of … is free: The service will soon be unable to store data. Free some space, or enlarge the disk.
+    the storage for backups doesn't answer: A backup has made no progress for five minutes. Check the server behind `backupDirectory`.
     the disk of … is full: Writes fail. Free some space, but don't delete files of the database.
     the file system of … is read-only: Writes fail. Look for a disk error with `journalctl -k`, and repair the file system.
 
@@ -109,6 +110,8 @@
     since force-quorum, the service runs without: These nodes haven't joined the new generation. Start them where they can reach the others, or replace them in `nodes`.
     data that the service may lack since force-quorum is kept in: The node has set its former data aside. Copy what you need from it, then delete the folder.
     WAL can't be written to the backup repository: New changes aren't backed up, and pile up on the primary's disk. Check the repository's address, keys and space.
+    WAL has waited for the backup repository for over 3 minutes: The repository hangs, or is too slow. New changes aren't backed up. Check its server and the network.
+    WAL was discarded, because the backup repository didn't take it: More than `maxWaitingWal` was waiting. Repair the repository. The primary then makes a backup, which ends the gap.
     these settings need another restart: PostgreSQL still runs with their old values. Run `shoal service restart SERVICE`.
     the password of the user postgres was changed by hand: Shoal has set it back, because the nodes log in to each other with it. The warning ends after ten minutes. For SQL as the superuser, run `sudo -u postgres psql` on a node.
     these users' passwords were changed by hand: Applications that use the spec's passwords can't log in. Put the new passwords into their secrets and apply the spec. The next failover or switchover sets them back.

@@ -100,6 +100,17 @@ services.*.params: "Values for the blueprint's parameters, on every node. { secr
 services.*.perSite: Parameters for single locations, by the location's name. They override `params`.
 services.*.perNode: Parameters for single nodes, by the node's name. They override `params` and `perSite`.
 hostsFile: { description: List all nodes in /etc/hosts on every node., default: false }
+offSite: A bucket of S3-compatible storage for the backups of the controller and of all services.
+offSite.url: The bucket's address, as https://HOST/BUCKET. A folder can follow. Give each cluster its own bucket or folder.
+offSite.region: { description: The bucket's region., default: us-east-1 }
+offSite.accessKeyId: The ID of an access key that may list, put, get and delete objects.
+offSite.secretKey: The secret part of that key.
+offSite.secretKey.secret: The name of the secret that holds it.
+offSite.every: { description: "Time between copies of directories, volumes and backup folders.", default: 1h }
+offSite.keepDays: { description: For how many days one of those copies per day is kept., default: 14 }
+offSite.restore:
+  description: What a service does if it has backups, but no data. It can stop and ask, restore the newest backup, or start empty. The last two pause backups.
+  default: ask
 network: How the services on different nodes reach each other.
 network.encryption: With wireguard, their traffic goes through a tunnel. With external, your own network already encrypts it. Only external and none turn a tunnel off; without this key, it stays as it is.
 network.port: { description: The tunnel's UDP port on each node., default: 9894 }

@@ -5,8 +5,8 @@ import type { PageProps } from '../data/state/session.js';
 import { useStore } from '../data/state/store.js';
 import { BackupActions } from '../nodes/backups/backup-actions.js';
 import { BackupFiles } from '../nodes/backups/backup-files.js';
+import { DataList } from '../nodes/backups/data-list.js';
 import { SchedulePanel } from '../nodes/backups/schedule-panel.js';
-import { DataBackupLines } from '../ui/backup-line.js';
 import { FactList } from '../ui/fact-list.js';
 import { Page, Section } from '../ui/page.js';
 import { StoredSettings } from '../ui/settings/stored-settings.js';
@@ -38,7 +38,7 @@ export function BackupsPage({ user }: PageProps): JSX.Element {
       {isAdmin && backup?.destination != null && (
         <BackupFiles destination={backup.destination} lastGoodAt={backup.lastGoodAt} />
       )}
-      <DataBackupLines />
+      <DataList />
     </Page>
   );
 }

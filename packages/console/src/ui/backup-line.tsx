@@ -1,4 +1,4 @@
-import { noBackupText } from '@shoal/common/words';
+import { isNotable, noBackupText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { cluster } from '../data/state/cluster.js';
 import { useStore } from '../data/state/store.js';
@@ -10,9 +10,10 @@ export function DataBackupLines(): JSX.Element {
   const backups = useStore(cluster, (state) => state.status?.dataBackups);
   return (
     <>
-      {backups?.map(({ service, state, lastAt }) => (
+      {backups?.filter(isNotable).map(({ service, state, lastAt }) => (
         <p key={service} class="hint">
-          Last backup of {service}: <Time at={lastAt} none={noBackupText(state)} />.
+          Last backup of {service}: <Time at={lastAt} none={noBackupText(state)} />
+          {state === 'local' && ', only on its host'}.
         </p>
       ))}
     </>

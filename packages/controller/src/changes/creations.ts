@@ -1,4 +1,11 @@
-import { type BlueprintSet, type Logger, type PlanCreate, type Spec, withLogins } from '@shoal/common';
+import {
+  type BlueprintSet,
+  type Logger,
+  type PlanCreate,
+  type Spec,
+  withLogins,
+  withOffSite,
+} from '@shoal/common';
 import { allStaged, type StagedChange } from '../base/store/staged.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
@@ -30,7 +37,7 @@ interface Commit {
 
 /** The new secrets, certificates and blueprints of a spec. They exist only in memory until `staged` is committed. */
 export interface Creation {
-  /** The spec with what its logins need. */
+  /** The spec with what its logins and off-site backups need. */
   readonly spec: Spec;
   /** Undefined: nothing is missing. */
   readonly missing: PlanCreate | undefined;
@@ -76,7 +83,7 @@ export class Creations {
     }: { readonly createsNothing?: boolean; readonly attached?: OpenedAttachments | undefined },
   ): Promise<Creation> {
     const { vault, certificateStore, secretsInUse, library, scopes } = this.#deps;
-    const complete = withLogins(spec, blueprints);
+    const complete = withOffSite(withLogins(spec, blueprints), blueprints);
     const create = createsNothing ? {} : (complete.create ?? {});
     const used = new Set(Object.values(spec.services).map(({ blueprint }) => blueprints.get(blueprint)));
     const uploads =

@@ -54,6 +54,7 @@ import type { Vault } from '../records/vault/vault.js';
 import { openAttachments, previewAttachments, withAttached } from './attachments.js';
 import { blueprintChanges } from './blueprint-changes.js';
 import type { Creation, Creations } from './creations.js';
+import { idleRestoreWarnings } from './databases/idle-restores.js';
 import { removedDatabaseWarnings } from './databases/removed-databases.js';
 import type { EditRequest, ServiceEdits } from './edits/service-edits.js';
 import { settingsWarnings } from './edits/settings-warnings.js';
@@ -242,6 +243,7 @@ export class SpecPlanner {
         ...forSecrets.warnings,
         ...settingsWarnings(spec, owned),
         ...removedDatabaseWarnings(running, content),
+        ...idleRestoreWarnings(running, content, () => nodes.views()),
         ...unknownServiceWarnings(spec, blueprints),
         ...sharedUserWarnings(content.spec, blueprints, nodes.places()),
         ...ruleBypasses(balancersOf(content, nodes.places())).map(({ text }) => text),

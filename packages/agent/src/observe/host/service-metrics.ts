@@ -1,4 +1,7 @@
+import { createReadStream } from 'node:fs';
 import { get } from 'node:http';
+import { text as readAll } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { MetricSource } from '@shoal/common';
 import { parseHaproxyServers } from './haproxy-servers.js';
 import type { MetricValues } from './host-sampler.js';
@@ -68,9 +71,17 @@ export async function readServiceMetrics(
     memory = new Map(),
   }: { readonly timeoutMs?: number; readonly memory?: SourceMemory } = {},
 ): Promise<MetricValues | undefined> {
-  const text = await fetchText(source.url, timeoutMs).catch(() => undefined);
+  const read = source.url.startsWith('file:') ? fileText : fetchText;
+  const text = await read(source.url, timeoutMs).catch(() => undefined);
   if (text === undefined) return undefined;
   return parsers[source.type](text, memory);
+}
+
+/** For jobs that only run now and then. */
+async function fileText(url: string, timeoutMs: number): Promise<string> {
+  const text = readAll(createReadStream(new URL(url), { end: maxBytes }));
+  // A read from a disk that hangs can't be aborted.
+  return await Promise.race([text, delay(timeoutMs, '', { ref: false })]);
 }
 
 /** Rejects unless the page has the status 200. */

@@ -1,9 +1,10 @@
 import { formatBytes } from '@shoal/common';
+import { dataRows } from '@shoal/common/words';
 import type { RestoreResult } from '@shoal/controller';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
 import { action, type CommandContext } from '../../terminal/context.js';
-import { backupTable, backupText } from '../../terminal/output/backup.js';
+import { backupTable, backupText, dataTable } from '../../terminal/output/backup.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { addRunFlags, localUser, type RunFlags, runOptions } from '../base/run-flags.js';
 import { downloadBackup, type SavedBackup } from './download-backup.js';
@@ -33,12 +34,16 @@ Only the backup key opens it (shoal backup key). Keep both off the controller's 
 `;
 }
 
-function restoredText({ replaced, configuration, running }: RestoreResult): string {
+function restoredText({ replaced, configuration, running, files }: RestoreResult): string {
   const lines = [
     `Restored. The replaced data is kept in ${replaced}`,
     ...(configuration === null
       ? []
       : [`The configuration is unchanged. The one from the backup is ${configuration}`]),
+    ...(files?.uploads ? [`Uploaded releases restored: ${files.uploads}`] : []),
+    ...(files?.images
+      ? [`Add the restored container images again: shoal image add ${files.images}/*.tar`]
+      : []),
     'Users, passwords and tokens are as in the backup. If you changed or removed any since, do it again.',
     'If you revoked admin-credentials.json since, run again: shoal controller rotate-credentials',
     running
@@ -51,7 +56,10 @@ function restoredText({ replaced, configuration, running }: RestoreResult): stri
 
 function addOpenFlags(command: Command): Command {
   return addRunFlags(command, '/etc/shoal/controller.yaml')
-    .argument('<file>', 'A backup file, a name from "shoal backup ls", or a copy of the data directory')
+    .argument(
+      '<file>',
+      'A backup file, a name from "shoal backup ls", "latest" for the newest of those, or a copy of the data directory',
+    )
     .option(
       '--key <file>',
       "Decrypt the backup with the key in this file (default: the key of this host's controller)",
@@ -122,6 +130,17 @@ export function addBackupCommands(program: Command): void {
         const { backups, destination } = await context.withClient((client) => client.call('backup.list', {}));
         context.show(backups, () =>
           backups.length === 0 ? `No backups in ${destination}\n` : backupTable(backups),
+        );
+      }),
+    );
+  command
+    .command('status')
+    .description('List all data in the cluster, and when a backup of each last left its host')
+    .action(
+      action(async (context) => {
+        context.show(
+          dataRows(await context.withClient((client) => client.call('status.get', {}))),
+          dataTable,
         );
       }),
     );

@@ -1,19 +1,32 @@
 import type { BackupContentView, BackupFileView, BackupStatusView, DataBackupView } from '@shoal/common';
 import { formatBytes } from '@shoal/common';
-import { noBackupText } from '@shoal/common/words';
+import { type DataRow, dataStateTexts, noBackupText } from '@shoal/common/words';
 import { formatTable } from './table.js';
 import { ago, left, localTime, printable } from './text.js';
 
 /** The line of `shoal status`. */
-export function backupLine({ lastGoodAt, nextAt }: BackupStatusView): string {
+export function backupLine({ lastGoodAt, nextAt, isPaused }: BackupStatusView): string {
   const last = lastGoodAt === null ? 'none yet (shoal backup)' : `last good one ${ago(lastGoodAt)}`;
+  if (isPaused) return `${last}, paused`;
   if (nextAt === null) return lastGoodAt === null ? last : `${last}, no schedule`;
   return `${last}, next ${nextAt > Date.now() ? `in ${left(nextAt)}` : 'now'}`;
 }
 
 /** The line of a service with data in `shoal status`. */
 export function dataBackupLine({ service, state, lastAt }: DataBackupView): string {
-  return `${printable(service)}: ${lastAt === null ? noBackupText(state) : `last one ${ago(lastAt)}`}`;
+  return `${printable(service)}: ${lastAt === null ? noBackupText(state) : `last one ${ago(lastAt)}`}${state === 'local' ? ', only on its host' : ''}`;
+}
+
+/** The table of `shoal backup status`. */
+export function dataTable(rows: readonly DataRow[]): string {
+  const time = (at: number | null): string => (at === null ? '-' : ago(at));
+  return formatTable(rows, [
+    { heading: 'OWNER', cell: ({ service }) => service ?? '(controller)' },
+    { heading: 'DATA', cell: ({ data }) => data },
+    { heading: 'LAST BACKUP', cell: ({ lastAt }) => time(lastAt) },
+    { heading: 'LEFT ITS HOST', cell: ({ leftHostAt }) => time(leftHostAt) },
+    { heading: 'STATE', cell: ({ state }) => dataStateTexts[state] },
+  ]);
 }
 
 /** What a backup holds. */

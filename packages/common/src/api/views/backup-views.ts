@@ -33,11 +33,18 @@ export interface BackupView extends BackupContentView, BackupFileView {
 export interface DataBackupView {
   readonly service: string;
   /**
-   * `late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: Shoal doesn't back up its
-   * volumes.
+   * `database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container.
+   * Absent before 0.4.0.
    */
-  readonly state: 'ok' | 'late' | 'none' | 'unknown' | 'unmanaged';
+  readonly data?: 'database' | 'directories' | 'volumes';
+  /**
+   * `late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: it has no off-site backups;
+   * `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the off-site backup fails.
+   */
+  readonly state: 'ok' | 'late' | 'none' | 'unknown' | 'unmanaged' | 'local' | 'paused' | 'failing';
   readonly lastAt: Timestamp | null;
+  /** The time of the newest backup that is stored outside its host; null: there is none. Absent before 0.4.0. */
+  readonly leftHostAt?: Timestamp | null;
 }
 
 /** How current the controller's backups are. */
@@ -48,4 +55,8 @@ export interface BackupStatusView {
   readonly destination: string | null;
   /** When the next scheduled backup is due. */
   readonly nextAt: Timestamp | null;
+  /** When the last backup went to a bucket or a network file system; null: never. Absent before 0.4.0. */
+  readonly leftHostAt?: Timestamp | null;
+  /** The schedule waits for a confirmation after a restore. Absent: it doesn't. */
+  readonly isPaused?: boolean;
 }

@@ -37,6 +37,7 @@ import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
 import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps } from './compile-steps.js';
+import { withoutIdleOffSite } from './off-site.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 
@@ -239,7 +240,7 @@ function compileService(
     ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
     ...(voters.length > 0 && { voters }),
     variables: blueprint.variables ?? {},
-    steps: compileSteps(blueprint, params),
+    steps: withoutIdleOffSite(compileSteps(blueprint, params), params),
     process: withDuration(blueprint.process, 'stopTimeout', params),
     ...(extraTimeMs > 0 && { extraTimeMs }),
     ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
@@ -249,8 +250,8 @@ function compileService(
       ? withDuration(withDuration(blueprint.health, 'deadline', params), 'timeout', params)
       : null,
     ...(blueprint.drain === undefined ? {} : { drain: withDuration(blueprint.drain, 'grace', params) }),
-    metrics: blueprint.metrics ?? [],
-    logs: blueprint.logs ?? [],
+    metrics: withoutIdleOffSite(blueprint.metrics ?? [], params),
+    logs: withoutIdleOffSite(blueprint.logs ?? [], params),
     ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
     ...(blueprint.actions === undefined ? {} : { actions: blueprint.actions }),
     ...(service.drift === 'repair' ? { drift: 'repair' } : {}),

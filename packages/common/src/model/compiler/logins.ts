@@ -24,9 +24,9 @@ export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
 }
 
 /** The name of a secret or certificate of a service. It has at most 63 characters, like a service's. */
-function storedName(service: string, suffix: string): string {
+export function storedName(service: string, suffix: string): string {
   const short = service.slice(0, 40);
-  return `${short === service ? service : `${short}.${sha256(service).slice(0, 8)}`}.oauth2-${suffix}`;
+  return `${short === service ? service : `${short}.${sha256(service).slice(0, 8)}`}.${suffix}`;
 }
 
 function paramsOf({ services }: Spec, name: string): Params {
@@ -44,7 +44,7 @@ function withParams(spec: Spec, name: string, more: Params): Spec {
 
 function withSecret(spec: Spec, name: string, parameter: string, suffix: string): Spec {
   if (paramsOf(spec, name)[parameter]) return spec;
-  const secret = storedName(name, suffix);
+  const secret = storedName(name, `oauth2-${suffix}`);
   const create = { ...spec.create, secrets: [...new Set([...(spec.create?.secrets ?? []), secret])] };
   return withParams({ ...spec, create }, name, { [parameter]: { secret } });
 }
@@ -52,7 +52,7 @@ function withSecret(spec: Spec, name: string, parameter: string, suffix: string)
 /** Nodes only get the cluster's CA together with a certificate. Keycloak's public one would bring its key along. */
 function withCa(spec: Spec, name: string): Spec {
   if (paramsOf(spec, name)['certificate']) return spec;
-  const certificate = storedName(name, 'ca');
+  const certificate = storedName(name, 'oauth2-ca');
   const certificates = { [certificate]: { hosts: ['oauth2-proxy.internal'] }, ...spec.create?.certificates };
   return withParams({ ...spec, create: { ...spec.create, certificates } }, name, {
     certificate: { certificate },

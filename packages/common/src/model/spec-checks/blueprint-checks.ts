@@ -8,6 +8,7 @@ import { hasEnoughProblems, problemsError } from '../../base/errors/problems.js'
 import { adapters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
+import { withOffSite } from '../compiler/off-site.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
 import { type NodePlace, resolveOnNodes } from '../manifest/resolve-params.js';
 import { withReferencesAsText } from '../references/parameters.js';
@@ -72,7 +73,7 @@ export async function runBlueprintChecks(
 ): Promise<void> {
   const problems = [];
   const names = Object.keys(spec.services);
-  for (const [name, service] of Object.entries(spec.services)) {
+  for (const [name, service] of Object.entries(withOffSite(spec, blueprints).services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined || (blueprint.checks ?? blueprint.adapter) === undefined) continue;
     // Rendering never waits, so hundreds of services would hold up everything else.

@@ -109,6 +109,7 @@ export function checkSpec(
     certificate: known.map(({ name }) => name).filter((name) => !hiddenCertificates?.has(name)),
     secret: referable.secret,
   };
+  checkOffSite(spec, context, report);
   for (const [name, service] of Object.entries(spec.services)) {
     checkNeeds(service, ['services', name, 'needs'], spec, report);
     checkNodes(service, ['services', name], context, report);
@@ -329,6 +330,14 @@ function checkLogs(
 ): void {
   for (const [below, message] of logPolicyMistakes(logs, blueprint, hasController))
     report([...path, ...below], `${formatPath([...path, ...below])}: ${message}`);
+}
+
+function checkOffSite({ offSite }: Spec, { secrets, certificates }: SpecContext, report: Report): void {
+  if (offSite === undefined) return;
+  const name = offSite.secretKey.secret;
+  if (certificates === undefined) report(['offSite'], 'offSite needs a controller', 'key');
+  else if (!secrets?.names.includes(name))
+    report(['offSite', 'secretKey', 'secret'], `unknown secret "${name}"; ${secrets?.howToSet(name)}`);
 }
 
 function checkSecrets(

@@ -128,6 +128,35 @@ const network: JsonSchema = {
   additionalProperties: false,
 };
 
+const offSite: JsonSchema = {
+  type: 'object',
+  properties: {
+    url: {
+      type: 'string',
+      pattern: '^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[A-Za-z0-9][A-Za-z0-9._-]*)+/?$',
+      expected: "a bucket's address, such as https://s3.example.com/BUCKET",
+    },
+    region: { type: 'string', pattern: '^[A-Za-z0-9_-]+$', expected: 'a region, such as eu-central-1' },
+    accessKeyId: { type: 'string', pattern: '^[!-~]+$', expected: 'ASCII text without spaces' },
+    secretKey: {
+      type: 'object',
+      properties: { secret: { type: 'string' } },
+      required: ['secret'],
+      additionalProperties: false,
+      expected: '{ secret: NAME }',
+    },
+    every: {
+      type: 'string',
+      pattern: '^[1-9][0-9]{0,3}[mhd]$',
+      expected: 'minutes, hours or days, such as 6h',
+    },
+    keepDays: { type: 'integer', minimum: 1, maximum: 3650 },
+    restore: { type: 'string', enum: ['ask', 'newest', 'never'] },
+  },
+  required: ['url', 'accessKeyId', 'secretKey'],
+  additionalProperties: false,
+};
+
 /** JSON Schema of `cluster.yaml`. What depends on blueprints and nodes is checked by `checkSpec`. */
 export const specSchema: JsonSchema = {
   type: 'object',
@@ -147,6 +176,7 @@ export const specSchema: JsonSchema = {
     rollout: rolloutSchema,
     hostsFile: { type: 'boolean' },
     network,
+    offSite,
   },
   // For anchors that services merge; ignored otherwise.
   patternProperties: { '^x-': {} },

@@ -230,4 +230,21 @@ export interface Spec {
   /** List all nodes in /etc/hosts on every node. Default: false. */
   readonly hostsFile?: boolean;
   readonly network?: NetworkSpec;
+  readonly offSite?: OffSiteSpec;
+}
+
+/** The bucket for the backups of the controller and of all services. */
+export interface OffSiteSpec {
+  /** `https://HOST/BUCKET`, optionally followed by a folder. */
+  readonly url: string;
+  /** Default: us-east-1. */
+  readonly region?: string;
+  readonly accessKeyId: string;
+  readonly secretKey: { readonly secret: string };
+  /** Time between copies of files. Default: 1h. */
+  readonly every?: Duration;
+  /** For how many days copies of files are kept. Default: 14. */
+  readonly keepDays?: number;
+  /** What a service does if it has backups, but no data. Default: ask. */
+  readonly restore?: 'ask' | 'newest' | 'never';
 }

@@ -1,4 +1,11 @@
-import { type BlueprintSet, paramLayers, type RevisionImages, type Spec, withLogins } from '@shoal/common';
+import {
+  type BlueprintSet,
+  paramLayers,
+  type RevisionImages,
+  type Spec,
+  withLogins,
+  withOffSite,
+} from '@shoal/common';
 import { servicesBySecret } from '../../records/manifests/changed-secrets.js';
 import type { RevisionContent, SecretVersions } from '../../records/manifests/manifests.js';
 
@@ -39,7 +46,7 @@ export function keepSecrets(
   exists: (name: string, version: string) => unknown,
   attached: { has(name: string): boolean } = new Set(),
 ): SecretVersions {
-  const users = [...servicesBySecret(withLogins(next.spec, next.blueprints))];
+  const users = [...servicesBySecret(withOffSite(withLogins(next.spec, next.blueprints), next.blueprints))];
   return Object.fromEntries(
     users.flatMap(([name, using]) => {
       const current = Object.hasOwn(base.secrets, name) ? base.secrets[name] : undefined;

@@ -28,6 +28,8 @@ export function referenceUsers(
   const places = withFuturePlaces(nodes, contents);
   for (const use of contents.flatMap((content) => usesOf(kind, content, places)))
     users[inScope(scope, use) ? 'inside' : 'outside'].set(use.name, use.service);
+  for (const { spec } of kind === 'secret' ? contents : [])
+    if (spec.offSite) users.outside.set(spec.offSite.secretKey.secret, 'offSite');
   return users;
 }
 

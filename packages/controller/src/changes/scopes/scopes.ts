@@ -13,6 +13,7 @@ import {
   type SecretView,
   scopeListHas,
   withLogins,
+  withOffSite,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -385,9 +386,15 @@ export class Scopes {
   }
 }
 
-/** A login also changes its provider, and uses secrets that the spec doesn't name. */
+/**
+ * A login also changes its provider, and uses secrets that the spec doesn't name. So do off-site backups, but the
+ * bucket's key doesn't become a service's own by that.
+ */
 function completed(content: RevisionContent): RevisionContent {
-  return { ...content, spec: withLogins(content.spec, content.blueprints) };
+  return {
+    ...content,
+    spec: withOffSite(withLogins(content.spec, content.blueprints), content.blueprints, ''),
+  };
 }
 
 interface Admission {

@@ -62,6 +62,7 @@ export function changesOutside(
     found.push("the cluster's rollout settings");
   if (Boolean(before.spec.hostsFile) !== Boolean(after.spec.hostsFile)) found.push('/etc/hosts on all nodes');
   if (!isSame(before.spec.network ?? {}, after.spec.network ?? {})) found.push("the cluster's network");
+  if (!isSame(before.spec.offSite, after.spec.offSite)) found.push("the cluster's off-site backups");
   if (!isSame(before.spec.signingKeys ?? {}, after.spec.signingKeys ?? {}))
     found.push("the cluster's signing keys");
   if (found.length > 0) return found;

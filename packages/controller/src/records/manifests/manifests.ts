@@ -20,6 +20,7 @@ import {
   withBackendsFirst,
   withImpliedNeeds,
   withLogins,
+  withOffSite,
   withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -57,7 +58,7 @@ export function withDecisions(
   { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
   const { spec: written, blueprints } = content;
-  const complete = withLogins(withPlacement(written, placement), blueprints);
+  const complete = withOffSite(withLogins(withPlacement(written, placement), blueprints), blueprints);
   const spec = withImpliedNeeds(withBackendsFirst(complete, blueprints), blueprints);
   return {
     ...content,

@@ -6,8 +6,8 @@ export interface OutsideUse {
   readonly name: string;
   /** Default: the newest. */
   readonly version?: string | undefined;
-  readonly purpose: 'registry-login' | 'acme-binding';
-  /** A registry's host and port, or a CA's directory. */
+  readonly purpose: 'registry-login' | 'acme-binding' | 'off-site-backups';
+  /** A registry's host and port, a CA's directory, or a bucket. */
   readonly to: string;
 }
 

@@ -39,7 +39,7 @@ export function secretsOf(spec: Spec): readonly string[] {
     perNode,
     logs,
   ]);
-  return [...new Set([...secretReferences(params)].map(({ name }) => name))].sort();
+  return [...new Set([...secretReferences([params, spec.offSite])].map(({ name }) => name))].sort();
 }
 
 /**

@@ -8,7 +8,7 @@ import { keys } from '../../base/store/keys.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import type { Store } from '../../base/store/store.js';
 import { logger } from '../../controller.test.support.js';
-import { Backups } from './backups.js';
+import { type BackupDeps, Backups } from './backups.js';
 import type { BackupSettings } from './settings.js';
 
 /** The interval of the schedule in `backupWorld`, ms. */
@@ -28,6 +28,7 @@ export async function backupWorld(
   t: Test,
   dataDir: string,
   settings: Partial<BackupSettings>,
+  findOffSite: BackupDeps['findOffSite'] = async () => undefined,
 ): Promise<BackupWorld> {
   const store = new MemoryStore();
   const cluster = { id: 'c1', name: 'shoal' };
@@ -39,7 +40,12 @@ export async function backupWorld(
     isHeld: false,
     store,
     async start() {
-      const backups = new Backups({ ...parts, isPaused: () => world.isHeld, now: () => world.now });
+      const backups = new Backups({
+        ...parts,
+        findOffSite,
+        isPaused: () => world.isHeld,
+        now: () => world.now,
+      });
       t.teardown(() => backups.stop());
       await backups.start();
       await backups.runIfDue();

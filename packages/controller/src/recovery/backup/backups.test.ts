@@ -59,13 +59,28 @@ t.test('a controller on hold displaces no backups, and reports that they are ove
   t.same(await days(), [4, 1, 0]);
 });
 
-t.test('a restore begins a new interval, so that it displaces no backup', async (t) => {
+t.test('after a restore, nothing is written or removed until somebody asks for a backup', async (t) => {
   const { world, backups, days } = await scheduled(t);
   await backups.stop();
-  world.now += 5 * day;
   await world.store.transact({ writes: [putJson(keys.restored, { at: world.now, by: 'ann', backupAt: 1 })] });
-  t.equal((await world.start()).view().nextAt, world.now + day);
+  await (await world.start()).stop();
+  world.now += 5 * day;
+  const restarted = await world.start();
   t.same(await days(), [0]);
+  t.has(restarted.view(), { nextAt: null, isPaused: true });
+  t.same(
+    restarted.notices().map(({ code }) => code),
+    ['backups-paused'],
+  );
+  await restarted.create('ann');
+  world.now += day;
+  await restarted.runIfDue();
+  t.same(await days(), [6, 5]);
+});
+
+t.test("a backup in a folder of the controller's disk hasn't left its host", async (t) => {
+  const { world, backups } = await scheduled(t);
+  t.has(backups.view(), { lastGoodAt: world.now, leftHostAt: null });
 });
 
 t.test('a failure is a notice until the retry succeeds', async (t) => {

@@ -20,8 +20,10 @@ import { auditWrite } from '../../records/audit/audit.js';
 import { type BackupKey, ensureBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
 import type { Destination } from './destination.js';
+import { removeFiles, storeFiles, type UsedFile } from './large-files.js';
 import { backupName, parseBackupName } from './names.js';
 import { type NewBackup, storeBackup, streamBackup } from './new-backup.js';
+import type { OffSiteTarget } from './off-site.js';
 import { readClusterFiles, recordsOf } from './records.js';
 import {
   type BackupFacts,
@@ -44,6 +46,8 @@ export interface BackupDeps {
   readonly timeline: Pick<Timeline, 'add'>;
   /** While true, schedule and retention wait: outdated data must not expire good backups. */
   readonly isPaused?: () => boolean;
+  /** A target replaces the configured destination. Default: there is none. */
+  readonly findOffSite?: () => Promise<OffSiteTarget | undefined>;
   readonly logger: Logger;
   /** Wall clock, ms since the epoch. */
   readonly now: () => number;
@@ -60,6 +64,7 @@ export class Backups {
   /** Ends the requests to a destination that is being replaced. */
   #replacing = new AbortController();
   #destination: Destination | undefined;
+  #offSite: OffSiteTarget | undefined;
   readonly #runs = new SerialQueue();
   readonly #keyUses = new SerialQueue();
   #downloads: { readonly backup: BackupView; readonly key: BackupKey }[] = [];
@@ -105,6 +110,8 @@ export class Backups {
       lastGoodAt: facts.state.lastGoodAt ?? null,
       destination: facts.destination,
       nextAt: nextBackupAt(facts),
+      leftHostAt: facts.state.leftHostAt ?? null,
+      ...(facts.state.isRestored && facts.destination !== null && { isPaused: true }),
     };
   }
 
@@ -115,15 +122,21 @@ export class Backups {
   /** Makes the scheduled backup if it is due. Never rejects: a failure becomes a notice. */
   runIfDue(): Promise<void> {
     return this.#runs.run(async () => {
+      await this.#followOffSite().catch((error: unknown) =>
+        this.#failed("The off-site bucket can't be used", error, true),
+      );
       if (this.#deps.isPaused?.()) return;
       const facts = this.#facts();
       if (nextBackupAt(facts) === facts.now) await this.#run(null).catch(() => undefined);
     });
   }
 
-  /** Stores and checks a backup, then removes the oldest ones. */
+  /** Stores and checks a backup, then removes the oldest ones. After a restore, that resumes the schedule. */
   create(by: string): Promise<BackupView> {
-    return this.#runs.run(() => this.#run(by));
+    return this.#runs.run(async () => {
+      await this.#followOffSite();
+      return this.#run(by);
+    });
   }
 
   async list(): Promise<OperationOutput<'backup.list'>> {
@@ -173,9 +186,18 @@ export class Backups {
     return readClusterFiles(this.#deps.config.dataDir);
   }
 
+  async #followOffSite(): Promise<void> {
+    const before = this.#offSite;
+    this.#offSite = await this.#deps.findOffSite?.();
+    if (this.#offSite?.s3 === before?.s3) return;
+    this.#destination = this.#createDestination();
+    this.#failure = undefined;
+  }
+
   #createDestination(): Destination | undefined {
+    const { config } = this.#deps;
     return createDestination(
-      this.#deps.config,
+      this.#offSite ? { ...config, backup: { ...config.backup, s3: this.#offSite.s3 } } : config,
       AbortSignal.any([this.#stopping.signal, this.#replacing.signal]),
     );
   }
@@ -188,6 +210,7 @@ export class Backups {
       failure: this.#failure,
       destination,
       everyMs: config.backup.everyMs,
+      revision: this.#offSite?.revision,
       now: now(),
     };
   }
@@ -203,7 +226,7 @@ export class Backups {
     });
   }
 
-  async #prepare(): Promise<NewBackup> {
+  async #prepare(files: readonly UsedFile[] = []): Promise<NewBackup> {
     const { store, config, configFile, cluster, now } = this.#deps;
     const { signal } = this.#stopping;
     signal.throwIfAborted();
@@ -212,6 +235,7 @@ export class Backups {
     const hostFiles = {
       'controller.yaml': configFile && (await readTextFile(configFile).catch(() => undefined)),
       license: config.license && (await readLicenseFile(config.license).catch(() => undefined)),
+      'files.json': files.length === 0 ? undefined : JSON.stringify(files),
     };
     const at = now();
     return {
@@ -225,11 +249,22 @@ export class Backups {
   async #run(by: string | null): Promise<BackupView> {
     const destination = this.#configured();
     try {
-      const prepared = await this.#prepare();
+      const offSite = this.#offSite;
+      const files = (await offSite?.files()) ?? [];
+      if (files.length > 0)
+        await storeFiles(files, { destination, key: await this.#key(), clusterId: this.#deps.cluster.id });
+      const prepared = await this.#prepare(files);
       const backup = await storeBackup(prepared, destination);
+      const listed = Object.fromEntries(files.map(({ sha256 }) => [sha256, backup.createdAt]));
       const interval = { since: backup.createdAt, destination: destination.label };
       this.#failure = undefined;
-      await this.#succeeded(backup, by, { usedKey: prepared.key.recipient, interval });
+      await this.#succeeded(backup, by, {
+        usedKey: prepared.key.recipient,
+        interval,
+        isRestored: false,
+        ...(!(await destination.isLocal()) && { leftHostAt: backup.createdAt }),
+        ...(offSite && { revision: offSite.revision, files: { ...this.#state.files, ...listed } }),
+      });
       await this.#removeExpired(backup).catch((error: unknown) =>
         this.#failed("Old backups can't be removed", error, false),
       );
@@ -243,9 +278,19 @@ export class Backups {
   async #removeExpired(good: BackupView): Promise<void> {
     if (this.#deps.isPaused?.()) return;
     const { backups } = await this.list();
-    for (const { name } of expiredBackups(backups, good, this.#deps.config.backup.keep)) {
-      await this.#configured().remove(name);
-    }
+    const { keep, everyMs } = this.#deps.config.backup;
+    // Off-site, each revision adds a backup, and a busy day must not push out the earlier days.
+    const keptSince = this.#offSite ? good.createdAt - keep * everyMs : Number.POSITIVE_INFINITY;
+    const expired = expiredBackups(backups, good, keep).filter(({ createdAt }) => createdAt <= keptSince);
+    const destination = this.#configured();
+    for (const { name } of expired) await destination.remove(name);
+    if (this.#offSite === undefined) return;
+    const kept = backups.filter((one) => one.clusterId === good.clusterId && !expired.includes(one));
+    const oldest = Math.min(good.createdAt, ...kept.map(({ createdAt }) => createdAt));
+    const files = Object.entries(this.#state.files ?? {});
+    const unused = files.filter(([, listedAt]) => listedAt < oldest).map(([sha256]) => sha256);
+    await removeFiles(unused, { destination, clusterId: good.clusterId });
+    await this.#save({ files: Object.fromEntries(files.filter(([, listedAt]) => listedAt >= oldest)) });
   }
 
   async #succeeded(backup: BackupView, by: string | null, change: BackupState): Promise<void> {
@@ -283,12 +328,6 @@ export class Backups {
     const text = `The controller's data was restored to its state of ${utcTime(mark.backupAt)}`;
     logger.warn({ by: mark.by }, text);
     timeline.add({ kind: 'backup', severity: 'warning', by: mark.by, text });
-    // A new interval begins, so that trying several backups in a row doesn't expire any of them.
-    const { interval } = this.#state;
-    const destination = interval?.destination ?? this.#destination?.label ?? '';
-    await this.#save(
-      { interval: { since: mark.at, destination } },
-      putJson(keys.restored, { ...mark, reported: true }),
-    );
+    await this.#save({ isRestored: true }, putJson(keys.restored, { ...mark, reported: true }));
   }
 }

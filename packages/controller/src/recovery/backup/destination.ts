@@ -4,6 +4,8 @@ import type { Bytes } from './archive.js';
 export interface Destination {
   /** The path or address, without secrets. */
   readonly label: string;
+  /** Whether its files would be lost with this host. */
+  isLocal(): Promise<boolean>;
   /** The file appears completely or not at all. */
   write(name: string, bytes: Bytes): Promise<void>;
   read(name: string): Bytes;

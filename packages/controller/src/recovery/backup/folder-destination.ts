@@ -1,9 +1,12 @@
-import { mkdir, rm, stat } from 'node:fs/promises';
+import { mkdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listIfExists, messageOf, ShoalError, writeFileAtomic } from '@shoal/common';
 import type { Destination } from './destination.js';
 import { openToRead } from './disk.js';
 import { parseBackupName } from './names.js';
+
+/** NFS, CIFS, SMB2, Ceph, FUSE and 9P, as statfs(2) reports them. */
+const networkTypes = [0x6969, 0xff534d42, 0xfe534d42, 0xc36400, 0x65735546, 0x1021997];
 
 /** Removes what a crash left of this cluster's unfinished backups. */
 async function removeUnfinished(folder: string, name: string): Promise<void> {
@@ -29,6 +32,7 @@ export function folderDestination(folder: string): Destination {
     });
   return {
     label: folder,
+    isLocal: () => explained(async () => !networkTypes.includes((await statfs(folder)).type >>> 0)),
     write: (name, bytes) =>
       explained(async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });

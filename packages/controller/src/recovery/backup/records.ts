@@ -48,6 +48,8 @@ export async function writeClusterFiles(
 export interface HostFiles {
   readonly 'controller.yaml'?: string | undefined;
   readonly license?: string | undefined;
+  /** The uploads and images that are stored beside an off-site backup, as JSON. */
+  readonly 'files.json'?: string | undefined;
 }
 
 /** Everything that makes the cluster, as of one moment. */

@@ -10,6 +10,7 @@ import { asDataOwner, isNotPermitted } from './data-owner.js';
 import { checkSpace } from './disk.js';
 import { refuseLocalController } from './etcd-access.js';
 import { inspect } from './inspect.js';
+import { listedFiles, type RestoredFiles, restoreFiles } from './large-files.js';
 import { readClusterFiles, writeClusterFiles } from './records.js';
 import { hasStagedData, stageData, stageEmptyHistory } from './replace-data.js';
 import { checkRestore, presentCluster } from './restore-checks.js';
@@ -36,6 +37,8 @@ export interface RestoreResult extends BackupContentView {
   readonly configuration: string | null;
   /** Whether the controller runs with the restored data. */
   readonly running: boolean;
+  /** Absent if no uploads or images are stored beside the backup. */
+  readonly files?: RestoredFiles;
 }
 
 /** Opens and checks a backup without changing anything. */
@@ -91,6 +94,12 @@ async function restoreFrom(
   // LMDB's pages may be only half full.
   checkSpace(dataDir, 2 * storeBytes, 'restore the backup beside the current data');
   await options.confirm(content, etcd === undefined ? dataDir : 'etcd');
+  const { destination, key } = source;
+  const listed = destination ? await listedFiles(source.records()) : [];
+  const files =
+    destination && key && listed.length > 0
+      ? await restoreFiles(listed, { destination, key, clusterId: content.clusterId }, dataDir)
+      : undefined;
   const at = Date.now();
   const usedKey = source.key?.recipient;
   const state =
@@ -99,6 +108,7 @@ async function restoreFrom(
       : {
           lastGoodAt: content.createdAt,
           usedKey,
+          ...(destination && !(await destination.isLocal()) && { leftHostAt: content.createdAt }),
           ...(options.keyFile === undefined ? {} : { savedKey: usedKey }),
         };
   const hasLicenseFile = config.license !== undefined && existsSync(config.license);
@@ -117,7 +127,13 @@ async function restoreFrom(
   });
   const running = await activate(dataDir);
   if (etcd !== undefined) await finishRestoreToEtcd(etcd, dataDir);
-  return { ...content, replaced: replacedInEtcd ?? replaced, configuration, running };
+  return {
+    ...content,
+    replaced: replacedInEtcd ?? replaced,
+    configuration,
+    running,
+    ...(files && { files }),
+  };
 }
 
 /** From the file, because the store may be damaged or in use. */

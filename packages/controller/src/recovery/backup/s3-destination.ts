@@ -103,6 +103,7 @@ export function s3Destination(
   };
   return {
     label,
+    isLocal: async () => false,
     async write(name, bytes) {
       const { body, md5 } = await collect(bytes);
       // AWS requires a checksum for buckets with Object Lock. More servers know this one than x-amz-checksum-*.

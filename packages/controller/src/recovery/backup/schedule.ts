@@ -3,6 +3,14 @@ import { type BackupFileView, createNotice, lengthOfTime, type Notice } from '@s
 /** What the store records about backups. Times are in ms since the epoch. */
 export interface BackupState {
   readonly lastGoodAt?: number;
+  /** Of the last backup that is stored outside this host. */
+  readonly leftHostAt?: number;
+  /** The data was restored, and nobody has asked for a backup since. It may be the wrong one, or only a test. */
+  readonly isRestored?: boolean;
+  /** The running revision in the last off-site backup. */
+  readonly revision?: number;
+  /** By the checksum of each large file: the time of the last backup that lists it. */
+  readonly files?: Readonly<Record<string, number>>;
   /** When the current interval began, and for which destination. */
   readonly interval?: { readonly since: number; readonly destination: string };
   /** The public key of the last good backup. */
@@ -25,21 +33,25 @@ export interface BackupFacts {
   readonly failure: BackupFailure | undefined;
   readonly destination: string | null;
   readonly everyMs: number;
+  /** The running revision, if backups go off-site. A new one can bring keys and uploads that a recovery needs. */
+  readonly revision?: number | undefined;
   readonly now: number;
 }
 
 const retryMs = 600_000;
 
-/** When the next backup is due; null without a schedule. Times in the future are from a wrong clock. */
+/** When the next backup is due; null without a schedule, and after a restore. Times in the future are from a wrong clock. */
 export function nextBackupAt({
-  state: { interval },
+  state: { interval, isRestored, revision: saved },
+  revision,
   failure,
   destination,
   everyMs,
   now,
 }: BackupFacts): number | null {
-  if (destination === null) return null;
-  const due = interval?.destination === destination && interval.since <= now ? interval.since + everyMs : now;
+  if (destination === null || isRestored) return null;
+  const waitMs = revision === undefined || revision === saved ? everyMs : Math.min(retryMs, everyMs);
+  const due = interval?.destination === destination && interval.since <= now ? interval.since + waitMs : now;
   const retryAt = failure?.retry && failure.at <= now ? failure.at + Math.min(retryMs, everyMs) : undefined;
   return Math.max(retryAt ?? due, now);
 }
@@ -61,11 +73,16 @@ export function backupNotices({ state, failure, destination, everyMs, now }: Bac
   const actions = [{ code: 'back-up', text: 'Back up now', command: 'shoal backup', link: '/backups' }];
   const notices: Notice[] = [];
   const ageMs = now - (state.lastGoodAt ?? now);
+  if (state.isRestored && destination !== null) {
+    const text =
+      'Scheduled backups of the controller are paused since its restore. If its data is right, make a backup';
+    notices.push(createNotice({ code: 'backups-paused', subject, text, actions }));
+  }
   if (failure !== undefined) {
     notices.push(
       createNotice({ code: 'backup-failed', subject, text: failure.text, at: failure.at, actions }),
     );
-  } else if (destination !== null && ageMs > 2 * everyMs) {
+  } else if (destination !== null && !state.isRestored && ageMs > 2 * everyMs) {
     const text = `The last good backup is ${lengthOfTime(ageMs)} old`;
     notices.push(createNotice({ code: 'backup-overdue', subject, text, actions }));
   }

@@ -7,6 +7,7 @@ import { LmdbStore } from '../../base/store/lmdb-store.js';
 import { type Bytes, damaged, notABackup, readArchive } from './archive.js';
 import { type BackupKey, backupKeyFile, keyHint, readBackupKey } from './backup-key.js';
 import { createDestination } from './create-destination.js';
+import type { Destination } from './destination.js';
 import { openToRead } from './disk.js';
 import { parseBackupName } from './names.js';
 import { type BackupRecord, recordsOf } from './records.js';
@@ -15,7 +16,7 @@ import { storeFileIn } from './store-copies.js';
 
 /** The backup that a person asks for. */
 export interface BackupChoice {
-  /** A file, a name in the configured destination, or a copy of a data directory. */
+  /** A file, a name in the configured destination, `latest` for the newest there, or a copy of a data directory. */
   readonly backup: string;
   /** Default: the key in the data directory. */
   readonly keyFile?: string | undefined;
@@ -25,6 +26,8 @@ export interface BackupChoice {
 export interface Source {
   /** Absent for a directory. */
   readonly key?: BackupKey;
+  /** Absent for a file or a directory. */
+  readonly destination?: Destination;
   records(): AsyncIterable<BackupRecord>;
   close?(): Promise<void>;
 }
@@ -59,15 +62,33 @@ async function* fromStart(file: FileHandle): Bytes {
   }
 }
 
+/** Backups of other clusters don't count, such as those of the empty controller on a new host. */
+async function latestIn(destination: Destination, key: BackupKey): Promise<string> {
+  const backups = (await destination.list()).flatMap(({ name }) => parseBackupName(name) ?? []);
+  const newestLast = backups.sort((a, b) => a.createdAt - b.createdAt);
+  const ofEachCluster = [...new Map(newestLast.map(({ clusterId, name }) => [clusterId, name])).values()];
+  for (const name of ofEachCluster) {
+    try {
+      for await (const _ of readArchive(destination.read(name), key, name)) return name;
+    } catch (error) {
+      if (ShoalError.from(error).reason !== 'backup-key-wrong') throw error;
+    }
+  }
+  throw new ShoalError('file-not-found', `${destination.label} has no backup that this key opens`, {
+    hint: keyHint,
+  });
+}
+
 /** Finds a backup and its key. A file stays readable if the process changes its user afterwards. */
 export async function openSource(choice: BackupChoice, config: ConfigReader): Promise<Source> {
   const { backup } = choice;
   if (existsSync(storeFileIn(backup))) return { records: () => directoryRecords(backup) };
-  const isName = !existsSync(backup) && parseBackupName(backup) !== undefined;
+  const isName = !existsSync(backup) && (backup === 'latest' || parseBackupName(backup) !== undefined);
   const destination = isName ? createDestination(await config()) : undefined;
   if (destination !== undefined) {
     const key = await keyFor(choice, config);
-    return { key, records: () => readArchive(destination.read(backup), key, backup) };
+    const name = backup === 'latest' ? await latestIn(destination, key) : backup;
+    return { key, destination, records: () => readArchive(destination.read(name), key, name) };
   }
   const file = await openToRead(backup);
   try {

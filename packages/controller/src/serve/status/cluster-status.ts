@@ -33,7 +33,7 @@ import type { StatStorage } from '../../observe/telemetry/storage.js';
 import { type ContainedFailures, failureNotice } from '../../records/feature/contained-failures.js';
 import type { Manifests } from '../../records/manifests/manifests.js';
 import type { Backups } from '../../recovery/backup/backups.js';
-import { dataBackupNotices, dataBackups } from './data-backups.js';
+import { dataBackupNotices, dataBackups } from '../../recovery/backup/data-backups.js';
 import { hostNotices } from './host-notices.js';
 import { nodeNotices } from './node-notices.js';
 import { isUnsettled, rolloutNotices } from './rollout-notices.js';

@@ -503,6 +503,18 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         ],
         description: 'When the next scheduled backup is due.',
       },
+      leftHostAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description:
+          'When the last backup went to a bucket or a network file system; null: never. Absent before 0.4.0.',
+      },
+      isPaused: {
+        type: 'boolean',
+        description: "The schedule waits for a confirmation after a restore. Absent: it doesn't.",
+      },
     },
     required: ['lastGoodAt', 'destination', 'nextAt'],
     additionalProperties: false,
@@ -512,17 +524,31 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     type: 'object',
     properties: {
       service: { type: 'string' },
+      data: {
+        type: 'string',
+        enum: ['database', 'directories', 'volumes'],
+        description:
+          '`database`: data that its nodes share; `directories`: those of an application; `volumes`: those of a container. Absent before 0.4.0.',
+      },
       state: {
         type: 'string',
-        enum: ['ok', 'late', 'none', 'unknown', 'unmanaged'],
+        enum: ['ok', 'late', 'none', 'unknown', 'unmanaged', 'local', 'paused', 'failing'],
         description:
-          "`late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: Shoal doesn't back up its volumes.",
+          "`late`: two backups were missed; `unknown`: no node reports its backups; `unmanaged`: it has no off-site backups; `local`: no backup has left its host; `paused`: a restore isn't confirmed; `failing`: the off-site backup fails.",
       },
       lastAt: {
         anyOf: [
           { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
           { type: 'null' },
         ],
+      },
+      leftHostAt: {
+        anyOf: [
+          { type: 'integer', description: 'Milliseconds since the epoch.', format: 'epoch-ms', minimum: 0 },
+          { type: 'null' },
+        ],
+        description:
+          'The time of the newest backup that is stored outside its host; null: there is none. Absent before 0.4.0.',
       },
     },
     required: ['service', 'state', 'lastAt'],

@@ -1,4 +1,4 @@
-import { builtinBlueprintsDir, loadBlueprints, parseSpec } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, parseSpec, withOffSite } from '@shoal/common';
 import t from 'tap';
 import { faultNotices } from '../../records/blueprints/known-faults.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
@@ -57,6 +57,44 @@ t.test('each service with data is listed, and a missing or late backup gives a w
       /^fresh holds data, but has no backup/,
     ],
   );
+});
+
+t.test('data is good once a current backup has left its host', async (t) => {
+  const offSite = { url: 'https://s3.example/b', accessKeyId: 'id', secretKey: { secret: 'key' } };
+  const judge = (blueprint: string, byNode: Record<string, number>[], more = {}) => {
+    const text = JSON.stringify({ cluster: 'c', services: { s: { blueprint, nodes: 'all' } }, ...more });
+    const spec = withOffSite(parseSpec(text, 'cluster.yaml'), blueprints);
+    const nodes = byNode.map((_, at) => ({ name: `n${at}`, site: 'default', services: [{ service: 's' }] }));
+    const samples = byNode.map((values, at) => ({
+      node: `n${at}`,
+      at: now,
+      values: Object.fromEntries(Object.entries(values).map(([name, value]) => [`service.s.${name}`, value])),
+    }));
+    const [found] = dataBackups({ spec, blueprints }, nodes, samples, now);
+    return [found?.state, found?.leftHostAt ? (now - found.leftHostAt) / hour : null];
+  };
+  const ago = (hours: number) => (now - hours * hour) / 1000;
+  const dump = (isLocal: number) => ({ r_last_backup_timestamp_seconds: ago(1), r_backup_is_local: isLocal });
+  const copied = (hours: number) => ({ off_site_timestamp_seconds: ago(hours) });
+  t.same(judge('redis', [dump(1)]), ['local', null]);
+  t.same(judge('redis', [dump(1), dump(0)]), ['ok', 1]);
+  t.same(
+    judge('redis@1.2.0', [{ r_last_backup_timestamp_seconds: ago(1) }]),
+    ['local', null],
+    'an old default',
+  );
+  t.same(judge('redis', [{ ...dump(1), ...copied(25) }], { offSite }), ['ok', 25]);
+  t.same(
+    judge('redis', [{ ...dump(1), ...copied(60) }], { offSite }),
+    ['late', 60],
+    "new local ones don't help",
+  );
+  t.same(judge('app', [{}]), ['unmanaged', null]);
+  t.same(judge('app', [copied(1), copied(2)], { offSite }), ['ok', 2]);
+  t.same(judge('app', [copied(1), copied(4)], { offSite }), ['late', 4], 'each node has its own files');
+  t.same(judge('app', [copied(1), {}], { offSite }), ['unknown', 1]);
+  t.same(judge('app', [{ ...copied(1), off_site_is_failing: 1 }], { offSite }), ['failing', 1]);
+  t.same(judge('app', [copied(9)], { offSite: { ...offSite, restore: 'newest' } }), ['paused', 9]);
 });
 
 t.test('only blueprint versions with a known fault give a notice', async (t) => {

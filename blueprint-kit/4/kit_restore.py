@@ -1,0 +1,38 @@
+"""What a service does if it has no data, but has backups. `mode` is the parameter `restore`."""
+
+import os
+from pathlib import Path
+
+from kit_backups import Backups
+from kit_host import Refused
+from kit_storage import require_mounted
+
+HANGING = "the storage for backups doesn't answer"
+
+
+def is_held(mode: str) -> bool:
+    """New backups would push out those of the former data."""
+    return mode != "ask"
+
+
+def first_backup(backups: Backups, mode: str, must_exist: bool = True) -> Path | None:
+    """The backup to start from; None: start empty. `must_exist`: nothing creates a missing folder."""
+    if mode == "never":
+        return None
+    try:
+        require_mounted(backups.folder)
+        if must_exist or backups.folder.exists():
+            # `all` hides errors.
+            os.listdir(backups.folder)
+    except OSError as error:
+        raise Refused(
+            f"{backups.service} has no data, and can't look for backups: {error}. "
+            "Repair that, or set restore: never to start empty"
+        ) from error
+    found = backups.all()
+    if found and mode == "ask":
+        raise Refused(
+            f"{backups.service} has no data, but has a backup from {found[-1][0]:%Y-%m-%d %H:%M} UTC. "
+            "Set restore: newest to restore it, or restore: never to start empty"
+        )
+    return found[-1][2] if found else None

@@ -1,0 +1,1 @@
+- { source: off-site, unit: "shoal-off-site-{{ service.name }}.service", when: params.offSite.url }

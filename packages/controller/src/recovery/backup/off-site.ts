@@ -1,0 +1,70 @@
+import { offSitePlace, uploadUses } from '@shoal/common';
+import { byController } from '../../base/callers/actor.js';
+import { HeldSecret } from '../../base/config/secret-file.js';
+import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
+import type { Disclose } from '../../records/vault/disclosure.js';
+import type { UsedFile } from './large-files.js';
+import type { S3Settings } from './settings.js';
+
+/** What the running spec's `offSite` means for the controller's backups. */
+export interface OffSiteTarget {
+  /** The same object for as long as the settings stay the same. */
+  readonly s3: S3Settings;
+  readonly revision: number;
+  /** The uploads and images that revisions use now, as far as the controller has them. */
+  files(): Promise<UsedFile[]>;
+}
+
+export interface OffSiteDeps {
+  readonly rollouts: { readonly head: { readonly active: number } };
+  readonly manifests: Pick<Manifests, 'content'>;
+  readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
+  readonly disclose: Disclose;
+  readonly uploadReplicas: {
+    read(sha256: string, offset: number): Promise<{ data: string; bytes: number } | null>;
+  };
+  readonly archives: { part(sha256: string, start: number): Promise<Buffer | undefined> };
+}
+
+/** Returns a function that finds the present target; undefined if the spec has none. */
+export function followOffSite(deps: OffSiteDeps): () => Promise<OffSiteTarget | undefined> {
+  let known: { readonly id: string; readonly s3: S3Settings } | undefined;
+  return async () => {
+    const revision = deps.rollouts.head.active;
+    const content = revision === 0 ? undefined : await deps.manifests.content(revision);
+    if (content?.spec.offSite === undefined) return undefined;
+    const { url, region = 'us-east-1', accessKeyId, secretKey } = content.spec.offSite;
+    const use = { name: secretKey.secret, version: content.secrets[secretKey.secret] };
+    const id = JSON.stringify([url, region, accessKeyId, use]);
+    if (known?.id !== id) {
+      const { origin, bucket, folder } = offSitePlace({ url });
+      const disclosure = await deps.disclose({ ...byController, role: 'admin' });
+      const secretKeyFile = new HeldSecret(
+        await disclosure.reveal({ ...use, purpose: 'off-site-backups', to: url }),
+      );
+      known = {
+        id,
+        s3: { url: `${origin}${bucket}`, prefix: `${folder}controller`, region, accessKeyId, secretKeyFile },
+      };
+    }
+    return { s3: known.s3, revision, files: () => usedFiles(deps) };
+  };
+}
+
+async function usedFiles({ revisionsInUse, uploadReplicas, archives }: OffSiteDeps): Promise<UsedFile[]> {
+  const files = new Map<string, UsedFile>();
+  for (const content of await revisionsInUse()) {
+    for (const sha256 of uploadUses(content).flatMap((use) => use.sha256 ?? [])) {
+      const read = async (offset: number) =>
+        Buffer.from((await uploadReplicas.read(sha256, offset))?.data ?? '', 'base64');
+      const found = await uploadReplicas.read(sha256, 0);
+      if (found) files.set(sha256, { kind: 'upload', sha256, bytes: found.bytes, read });
+    }
+    const pins = Object.values(content.images ?? {}).flatMap((byName) => Object.values(byName));
+    for (const { sha256, bytes } of pins.flatMap((pin) => pin.archives ?? [])) {
+      const read = (offset: number) => archives.part(sha256, offset);
+      if (await read(0)) files.set(sha256, { kind: 'image', sha256, bytes, read });
+    }
+  }
+  return [...files.values()];
+}

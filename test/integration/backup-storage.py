@@ -1,0 +1,50 @@
+"""The kit's checks of backup storage, and PostgreSQL's decisions about its repository."""
+
+import tempfile
+import unittest
+from pathlib import Path
+
+from backup_rules import is_held, stanzas_of
+from kit_backups import Backups
+from kit_host import Refused
+from kit_restore import first_backup
+from kit_storage import is_local, mounts_above, run_watched
+
+
+class Storage(unittest.TestCase):
+    def test_a_program_that_hangs_is_ended(self):
+        with self.assertRaisesRegex(TimeoutError, "no progress"):
+            run_watched(["sh", "-c", "sleep 600 & wait"], 0.5)
+
+    def test_a_slow_program_continues_while_its_children_move_data(self):
+        script = "for n in $(seq 30); do head -c 1M /dev/zero > /dev/null; sleep 0.2; done; echo done"
+        self.assertEqual(run_watched(["sh", "-c", script], 4).stdout, "done\n")
+
+    def test_the_nearest_mount_comes_last(self):
+        table = "# x /mnt y\nh:/b /mnt/my\\040b nfs4 rw\n/dev/a / ext4 rw\n/dev/b /mnt/my ext4 rw\n/s none swap sw"
+        self.assertEqual([kind for _, kind in mounts_above(Path("/mnt/my b/db"), table)], ["ext4", "nfs4"])
+        self.assertTrue(is_local(Path("/proc")))
+
+
+class Restore(unittest.TestCase):
+    def test_a_service_without_data_asks_unless_the_spec_decides(self):
+        with tempfile.TemporaryDirectory() as folder:
+            backups = Backups(Path(folder), "cache", "new", ".rdb", 2)
+            (backups.folder / "other_a_20270103T000000.000000Z.rdb").touch()
+            self.assertIsNone(first_backup(backups, "ask"))
+            (backups.folder / "cache_b_20270101T000000.000000Z.rdb").touch()
+            (newest := backups.folder / "cache_a_20270102T000000.000000Z.rdb").touch()
+            self.assertRaisesRegex(Refused, "a backup from 2027-01-02", first_backup, backups, "ask")
+            self.assertEqual(first_backup(backups, "newest"), newest)
+            self.assertIsNone(first_backup(backups, "never"))
+        self.assertRaisesRegex(Refused, "can't look for backups", first_backup, backups, "newest")
+
+    def test_a_restored_database_waits_until_restore_is_removed_once(self):
+        stanzas = stanzas_of("db", ["db", "db_100", "db-2", "db2_900"])
+        self.assertEqual(stanzas, {0: "db", 100: "db_100"})
+        self.assertTrue(is_held(200, stanzas))
+        self.assertFalse(is_held(100, stanzas))
+        self.assertFalse(is_held(200, []))
+
+
+unittest.main()
