@@ -38,6 +38,7 @@ const slowParts = {
   'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory|locations-nat':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
   'data-(health|settings)': async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
+  'data-dumps': async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
   'safety-redis': async () =>

@@ -212,6 +212,7 @@ steps:
   #program judge.py host.py api.py database.py backups.py first_data.py membership.py switchover.py
   #program end_of_life.py
   #program backup_job.py backup_rules.py kit_storage.py
+  #program sql_script.py dump_formats.py dump_loader.py private_server.py restore_database.py dumps.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
@@ -402,6 +403,7 @@ actions:
     confirm: Writes that only the former primary has will be lost
     previews: true
   #include fragments/backup-actions.yaml
+  #include fragments/dump-actions.yaml
   - name: disable-login
     description: Disable the login of a removed database's users
     command: ["{{ command }}", disable-login]

@@ -1,4 +1,5 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MaintenanceRunView, ServiceView } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
@@ -55,6 +56,14 @@ actions:
   - { name: leak, description: Fail, command: [sh, -c, 'cat "$0"; exit 3', "{{ files.config.path }}"] }
   - { name: password, description: Show it, command: [cat, "{{ files.config.path }}"], role: admin, revealsSecrets: true }
   - { name: hang, description: Print for ever, command: [sh, -c, 'touch "$0/began"; yes', "{{ params.work }}"], timeout: 8s }
+  - name: store
+    description: Store a file
+    command: [sh, -c, 'test "$1" = --yes -o ! -e "$0/stored" || exit 3; cat > "$0/new" && mv "$0/new" "$0/stored"', "{{ params.work }}"]
+    input: The file
+    confirm: It will be replaced
+    previews: true
+    previewExitCode: 3
+  - { name: fetch, description: Fetch it, command: [cat, "{{ params.work }}/stored"], output: The file, role: admin }
 `;
 
 test('operators control a service, and run its actions', async (t) => {
@@ -180,6 +189,31 @@ test('operators control a service, and run its actions', async (t) => {
     t.equal(await readFile(join(cwd, 'data'), 'utf8'), 'kept');
     t.match(await said('service', 'run', 'app', 'wipe', '--yes'), /^0: deleted/);
   });
+
+  await t.test(
+    'files of any size go to an action and come back, and it only asks when it must',
+    async (t) => {
+      const run = (...args: string[]) => said('service', 'run', 'app', ...args);
+      t.match(await run('fetch', '--output', 'copy'), /^7:.*No such file/s);
+      t.same(
+        (await readdir(cwd)).filter((name) => name.startsWith('copy')),
+        [],
+      );
+      const content = randomBytes(9_000_001);
+      await writeFile(join(cwd, 'large'), content);
+      t.match(await run('store'), /^2:.*missing --file PATH/);
+      t.match(await run('store', '--file', 'nowhere'), /^2:.*Can't read nowhere/);
+      t.match(await run('store', '--file', 'large'), /^0:/);
+      t.match(await run('store', '--file', 'upload'), 'Confirmation is needed');
+      t.match(await run('fetch', '--output', 'copy'), /^0:/);
+      t.ok(content.equals(await readFile(join(cwd, 'copy'))));
+      t.equal((await stat(join(cwd, 'copy'))).mode & 0o777, 0o600);
+      t.match(await run('fetch', '--output', 'copy'), /^2:.*it exists/);
+      await shoalOnTerminal(cwd, 'y\n', 'service', 'run', 'app', 'store', '--file', 'upload');
+      t.equal((await shoal(cwd, 'service', 'run', 'app', 'fetch', '--output', '-')).stdout, 'Zoë\n');
+      t.match(await said('audit', '--json'), /"action": "fetch",[^}]*"outputOffset": 9000001/);
+    },
+  );
 
   await t.test('an action that prints for ever is ended, and no other runs beside it', async (t) => {
     const hanging = said('service', 'run', 'app', 'hang', '--node', first);

@@ -166,6 +166,11 @@ export const cases: Readonly<Record<string, Case>> = {
     names: 'whole service',
     fails: /^action-unknown$/,
   },
+  'service.stream': {
+    aim: ({ node, service }) => ({ name: service, action: 'none', node, stream: 'none' }),
+    names: 'whole service',
+    fails: /^action-unknown$/,
+  },
   'service.files': {
     aim: ({ node, service }) => ({ name: service, node }),
     fails: /^application-agent-too-old$/,

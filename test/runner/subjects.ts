@@ -495,6 +495,15 @@ export const subjects: readonly Subject[] = [
     [blueprints('postgresql/ shared/python/')],
     [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),
+  subject(
+    [
+      blueprints('postgresql/'),
+      agent('converge/commands/'),
+      controller('upkeep/service-control/'),
+      cli('tasks/actions/ commands/upkeep/service-run.'),
+    ],
+    [lab('data/data-dumps.'), integration('apps-control.')],
+  ),
   subject([blueprints('redis/ shared/host/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
     [

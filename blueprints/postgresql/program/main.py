@@ -5,6 +5,7 @@ import sys
 from argparse import ArgumentParser
 
 import commands
+import dumps
 import force_quorum
 import host
 import logins
@@ -82,6 +83,7 @@ def parser() -> ArgumentParser:
     disable.add_argument("database", help="the removed database")
     rebuild = command("rebuild", "Replace this replica's data with a new copy", lambda _: commands.rebuild())
     rebuild.add_argument("--yes", action="store_true", required=True, help="confirm that this node's data is deleted")
+    dumps.add_commands(command)
     for one in (status, listing):
         one.add_argument("--json", action="store_true", help="print JSON")
     return top

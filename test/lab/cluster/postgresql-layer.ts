@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Step } from '@shoal/common';
 import { parse } from 'yaml';
-import type { Suite } from '../machine/base.js';
-import { ensureDatabaseLayer, ensurePreinstalledLayers } from '../machine/repository-layer.js';
+import { type Suite, withBase } from '../machine/base.js';
+import { ensureDatabaseLayer, ensureLayer, ensurePreinstalledLayers } from '../machine/repository-layer.js';
 
 /** Layers in which the packages of the blueprint `postgresql` are installed. */
 export async function ensurePostgresqlLayers(suite?: Suite): Promise<string> {
@@ -16,4 +16,11 @@ export async function ensurePostgresqlLayers(suite?: Suite): Promise<string> {
   );
   const units = ['etcd', 'patroni'];
   return await ensurePreinstalledLayers('postgresql', await ensureDatabaseLayer(suite), { packages, units });
+}
+
+/** The same for Debian 12, with the packages for an upgrade to Debian 13 in /opt/trixie. */
+export async function ensureUpgradableLayers(): Promise<string> {
+  const installed = await ensurePostgresqlLayers('bookworm');
+  const next = await ensureLayer('next-release', 'next-release-layer.sh', await withBase(installed), ['trixie']);
+  return `${next}:${installed}`;
 }

@@ -1,4 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
 import { LongTimer, noRedactor, type Redactor } from '@shoal/common';
 import { LineSplitter } from './line-splitter.js';
 import { proxyEnvironment } from './node-proxy.js';
@@ -18,6 +19,10 @@ export interface CommandOptions {
   readonly onLine?: (line: string) => void;
   /** Gets the standard output as it is. Lines are then only those of the error output. */
   readonly onOutput?: (chunk: Buffer) => void;
+  /** Its standard input. Default: none. */
+  readonly input?: Readable;
+  /** Like `onOutput`, but the command waits while this is full, and only ends when all its output is here. */
+  readonly output?: Writable;
   /** Called when the process has started; its id is also that of its process group. */
   readonly onSpawn?: (pid: number) => void;
   /** Terminates the command like the timeout does. */
@@ -58,11 +63,14 @@ export const runCommand: RunCommand = (command, options) =>
     const child = spawn(program, args, {
       cwd: options.directory ?? '/',
       env: commandEnvironment({ ...proxyEnvironment(command), ...options.environment }),
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [options.input ? 'pipe' : 'ignore', 'pipe', 'pipe'],
       detached: true,
-    });
+    }) as ChildProcessByStdio<Writable | null, Readable, Readable>;
+    // A command needn't read all its input.
+    if (child.stdin) options.input?.pipe(child.stdin).on('error', () => {});
+    if (options.output !== undefined) child.stdout.pipe(options.output, { end: false });
     if (options.onOutput !== undefined) child.stdout.on('data', options.onOutput);
-    const streams = options.onOutput === undefined ? [child.stdout, child.stderr] : [child.stderr];
+    const streams = (options.onOutput ?? options.output) ? [child.stderr] : [child.stdout, child.stderr];
     const splitters = streams.map((stream) => {
       const splitter = new LineSplitter({ splitBetween: options.redactor ?? (() => noRedactor) });
       stream.on('data', (chunk: Buffer) => {
@@ -92,7 +100,7 @@ export const runCommand: RunCommand = (command, options) =>
     });
     child.on('exit', (code, signal) => {
       const end = () => finish({ code, signal, missing: false });
-      const linger = setTimeout(end, lingerMs);
+      const linger = options.output ? undefined : setTimeout(end, lingerMs);
       child.on('close', () => {
         clearTimeout(linger);
         end();

@@ -5,6 +5,7 @@ import {
   type ActionResult,
   actionArguments,
   actionTimeoutMs,
+  hasStream,
   type Redactor,
   ShoalError,
 } from '@shoal/common';
@@ -12,6 +13,7 @@ import { failureOf } from '../../host/command.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ServiceInForce } from '../model/state.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
+import { ActionStream, type StreamEnds } from './action-stream.js';
 
 export interface ServiceActionsOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock'>;
@@ -28,12 +30,13 @@ const longestLine = 1000;
 export class ServiceActions {
   readonly #options: ServiceActionsOptions;
   readonly #busy = new Set<string>();
+  readonly #streams = new Map<string, ActionStream>();
 
   constructor(options: ServiceActionsOptions) {
     this.#options = options;
   }
 
-  /** One at a time for each service. An error is part of the result. */
+  /** One at a time for each service, and beside it one of each action with a stream. An error is part of the result. */
   async run(request: ActionRequest__Output): Promise<ActionResult> {
     const { id, service, action: task, taskRun, taskArguments, taskOutput } = request;
     if (taskOutput) {
@@ -46,24 +49,29 @@ export class ServiceActions {
         () => ({ id }),
         (thrown: unknown) => ({ id, error: ShoalError.from(thrown).message }),
       );
-    if (this.#busy.has(service)) return { id, isBusy: true };
-    this.#busy.add(service);
-    try {
-      return { id, ...(await this.#run(request)) };
-    } catch (thrown) {
-      return { id, error: ShoalError.from(thrown).message };
-    } finally {
-      this.#busy.delete(service);
+    const { stream, part } = request;
+    const key = `${service}/${task}/${stream}`;
+    if (part) {
+      const gone = { error: 'it was terminated, because its caller was away or the agent has restarted' };
+      return { id, ...((await this.#streams.get(key)?.exchange(part)) ?? gone) };
     }
+    // An export can take hours, and must not hold up a failover.
+    const lock = stream === undefined ? service : `${service}/${task}`;
+    if (this.#busy.has(lock)) return { id, isBusy: true };
+    this.#busy.add(lock);
+    const run = (ends?: StreamEnds) =>
+      this.#run(request, ends)
+        .catch((thrown: unknown) => ({ error: ShoalError.from(thrown).message }))
+        .finally(() => this.#busy.delete(lock));
+    if (stream === undefined) return { id, ...(await run()) };
+    const started = new ActionStream(run);
+    this.#streams.set(key, started);
+    void started.expired.then(() => this.#streams.delete(key));
+    return { id };
   }
 
-  async #run({
-    service,
-    action: name,
-    values,
-    file,
-    confirmed,
-  }: ActionRequest__Output): Promise<ActionResult> {
+  async #run(request: ActionRequest__Output, ends: StreamEnds | undefined): Promise<ActionResult> {
+    const { service, action: name, values, file, confirmed } = request;
     const { host, services, redactor, stopping } = this.#options;
     const inForce = services().find((one) => one.name === service);
     const action = inForce?.actions?.find((one) => one.name === name);
@@ -71,20 +79,28 @@ export class ServiceActions {
       return {
         error: `the node ${inForce === undefined ? `doesn't run ${service}` : `runs ${service} without this action`}`,
       };
-    const upload = join(inForce.process.directory, 'upload');
+    if (hasStream(action) !== (ends !== undefined))
+      return { error: 'the node has another version of this action' };
+    const upload = join(inForce.process.directory, ends ? `upload-${name}` : 'upload');
     const words = actionArguments(action, { values, file: file && upload, isConfirmed: confirmed });
     const timeoutMs = actionTimeoutMs(action);
     const begun = host.clock.elapsed();
     try {
       if (file !== undefined) await writeFile(upload, file, { mode: 0o600 });
-      const result = await host.run([...action.command, ...words], { timeoutMs, signal: stopping });
-      // Commands exit with 1 to say that a preview changed nothing.
-      const isPreview = action.previews && !confirmed && result.code === 1;
+      const result = await host.run([...action.command, ...words], {
+        timeoutMs,
+        signal: ends ? AbortSignal.any([stopping, ends.signal]) : stopping,
+        ...(ends && action.input !== undefined && { input: ends.input }),
+        ...(ends && action.output !== undefined && { output: ends.output }),
+      });
+      // By default, commands exit with 1 to say that a preview changed nothing.
+      const isPreview =
+        action.previews === true && !confirmed && result.code === (action.previewExitCode ?? 1);
       const failure = isPreview ? undefined : failureOf(basename(action.command[0] ?? ''), result, timeoutMs);
       const shown = (line: string) =>
         (action.revealsSecrets ? line : redactor().text(line)).slice(0, longestLine);
       const durationMs = Math.round(host.clock.elapsed() - begun);
-      return { output: result.lines.map(shown).join('\n'), durationMs, error: failure ?? '' };
+      return { output: result.lines.map(shown).join('\n'), durationMs, error: failure ?? '', isPreview };
     } finally {
       await rm(upload, { force: true });
     }

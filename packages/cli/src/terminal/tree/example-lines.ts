@@ -40,6 +40,7 @@ shoal service run db # List the actions of db
 shoal service run db switchover to=db2 # Make db2 the primary
 shoal service run db backup full # Give a yes-or-no parameter by its name alone
 shoal service run ldap import --file all.ldif # Upload a file for the action
+shoal service run db export database=shop --output shop.dump # Save the action's output
 shoal service purge shop --dry-run # Only list what it left
 
 shoal git follow git@git.example.com:ops/cluster.git --folder deploy --env production

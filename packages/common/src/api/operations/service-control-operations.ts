@@ -1,3 +1,4 @@
+import type { Base64, Integer } from '../../base/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
 import type {
   ActionRunView,
@@ -32,8 +33,44 @@ export interface ServiceControlOperations {
       file?: string;
       /** Accept what the action's `confirm` says. @default false */
       confirmed?: boolean;
+      /**
+       * Required for an action with `input` or `output`. The response then comes at its start, and `service.stream`
+       * continues it. @default false
+       */
+      stream?: boolean;
     };
     output: ActionRunView;
+  };
+  /**
+   * Call it until `result` comes. Each call waits up to 10 s for progress, and can be repeated. An action that gets no
+   * call for a minute is terminated. It fails like `service.run`.
+   */
+  'service.stream': {
+    input: {
+      name: Name;
+      action: Name;
+      node: Name;
+      /** From `service.run`. @maxLength 100 */
+      stream: string;
+      /** The next part of the action's input, at most 1 MiB, as base64. @maxLength 1398104 */
+      input?: Base64;
+      /** Where `input` belongs. Input for another offset than the expected one is ignored. @minimum 0 @default 0 */
+      inputOffset?: Integer;
+      /** The input ends after this part. @default false */
+      inputEnds?: boolean;
+      /** How many bytes of output the caller has. @minimum 0 @default 0 */
+      outputOffset?: Integer;
+      /** Terminate the action. @default false */
+      cancel?: boolean;
+    };
+    output: {
+      /** How many bytes of input the action has got. Absent with `result`. */
+      inputOffset?: Integer;
+      /** What follows `outputOffset`, as base64. */
+      output?: Base64;
+      /** The action has ended, and the caller has all its output. */
+      result?: ActionRunView;
+    };
   };
   'service.files': {
     input: {

@@ -11,6 +11,8 @@ export interface ActionRunView {
   readonly durationMs: Integer;
   /** It wasn't confirmed, so it only showed what it would do. */
   readonly isPreview: boolean;
+  /** It has only started. Pass this to `service.stream`, and to nobody else. */
+  readonly stream?: string;
 }
 
 /** A file as it is rendered for a service. */

@@ -82,11 +82,14 @@ async function checkVariables(blueprint: Blueprint, report: Report): Promise<voi
 type Report = (path: DocumentPath, message: string, part?: 'key' | 'value') => void;
 
 function checkActions({ actions = [], health }: Blueprint, report: Report): void {
-  for (const [index, { node, previews, confirm, revealsSecrets, role }] of actions.entries()) {
+  for (const [index, action] of actions.entries()) {
+    const { node, previews, previewExitCode, confirm, revealsSecrets, output, role } = action;
     const needs = (key: string, what: string) => report(['actions', index, key], `"${key}" needs ${what}`);
     if (node === 'primary' && health?.primary === undefined)
       needs('node', '"health.primary" to find the primary');
     if (previews && confirm === undefined) needs('previews', '"confirm"');
+    if (previewExitCode !== undefined && !previews) needs('previewExitCode', '"previews"');
+    if (output !== undefined && role !== 'admin') needs('output', '"role: admin"');
     if (revealsSecrets && role !== 'admin') needs('revealsSecrets', '"role: admin"');
   }
 }

@@ -28,6 +28,10 @@ export interface ActionSummary {
   readonly confirm?: string;
   /** Without `--yes`, the command only shows what it would do. Default: false. */
   readonly previews?: boolean;
+  /** What its standard input is, of any size. Default: it has none. */
+  readonly input?: string;
+  /** What its standard output is, of any size. The caller gets it unchanged. Default: lines of text. */
+  readonly output?: string;
 }
 
 /** An action in a blueprint. */
@@ -36,6 +40,11 @@ export interface ActionDefinition extends ActionSummary {
   readonly command: readonly string[];
   /** Secrets in its output aren't hidden. It needs the role `admin`. Default: false. */
   readonly revealsSecrets?: boolean;
+  /**
+   * Without `--yes`, only this exit code asks for the confirmation, and 0 means that the action has run without one.
+   * It needs `previews`. Default: 0 and 1 both ask.
+   */
+  readonly previewExitCode?: number;
   /** Default `10m`. */
   readonly timeout?: string;
 }
@@ -49,11 +58,16 @@ export interface ActionCall {
 }
 
 /** The longest time for an action's command, ms. */
-export const longestActionMs: number = 3_600_000;
+export const longestActionMs: number = 24 * 3_600_000;
 
 /** How long an action's command can take, ms. */
 export function actionTimeoutMs({ timeout = '10m' }: Pick<ActionDefinition, 'timeout'>): number {
   return Math.min(parseDuration(timeout), longestActionMs);
+}
+
+/** Whether its standard input or output is a stream between the caller and the command. */
+export function hasStream({ input, output }: ActionSummary): boolean {
+  return (input ?? output) !== undefined;
 }
 
 /**

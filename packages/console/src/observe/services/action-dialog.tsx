@@ -25,6 +25,19 @@ export function ActionDialog({ service, action, onClose }: ActionProps): JSX.Ele
   const [node, setNode] = useState('');
   const [result, setResult] = useState<ActionRunView>();
   const title = `${action.name} of ${service.name}`;
+  if ((action.input ?? action.output) !== undefined) {
+    const required = (action.parameters ?? []).flatMap(({ name, required }) =>
+      required ? ` ${name}=VALUE` : [],
+    );
+    const file = action.input === undefined ? '--output' : '--file';
+    return (
+      <Dialog title={title} onClose={onClose}>
+        <p>{action.description}. The file can be large, so run this in a terminal:</p>
+        <pre class="output">{`shoal service run ${service.name} ${action.name}${required.join('')} ${file} PATH`}</pre>
+        <DoneButton onClick={onClose} />
+      </Dialog>
+    );
+  }
   if (result?.isPreview === false) {
     return (
       <Dialog title={title} onClose={onClose}>

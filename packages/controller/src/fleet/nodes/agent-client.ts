@@ -48,6 +48,11 @@ export class AgentClient {
     return this.#pending.send(name, body, ...timeout);
   }
 
+  /** @throws ShoalError `failed_precondition` if the agent is too old */
+  require(capability: Capability): void {
+    if (!this.#capabilities.has(capability)) throw this.#tooOld();
+  }
+
   /** Returns whether the node reaches a new host. With an older agent, that is unknown. */
   async probe(address: string): Promise<ProbeView> {
     if (!this.#supports('probe')) return notProbed;
@@ -115,8 +120,7 @@ export class AgentClient {
 
   /** Runs an action of a service, and returns how it ended. */
   action(request: RequestBody<'action'>, timeoutMs: number): Promise<ReceivedResponse<'action'>> {
-    const streams = request.taskArguments?.length || request.taskOutput;
-    if (streams && !this.#capabilities.has('streamsTasks')) throw this.#tooOld();
+    if (request.taskArguments?.length || request.taskOutput) this.require('streamsTasks');
     return this.request('action', request, timeoutMs);
   }
 

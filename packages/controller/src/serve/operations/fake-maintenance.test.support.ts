@@ -53,6 +53,7 @@ export const fakeMaintenance: Pick<
   serviceControl: {
     control: async () => run,
     run: async () => ({ node: 'web1', output: 'done', durationMs: 1000, isPreview: false }),
+    stream: async () => ({ result: { node: 'web1', output: '', durationMs: 1, isPreview: false } }),
     files: async () => ({ node: 'web1', files: [] }),
   },
   servicePurge: { list: async () => ({ nodes: [] }), purge: async () => ({ deleted: [] }) },

@@ -126,6 +126,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'service.report': { name: 'web', report: 'lag' },
   'service.control': { name: 'web', command: 'restart' },
   'service.run': { name: 'web', action: 'backup' },
+  'service.stream': { name: 'web', action: 'export', node: 'web1', stream: 'a' },
   'service.files': { name: 'web' },
   'service.leftovers': { name: 'web' },
   'service.purge': { name: 'web', node: 'web1', leftovers: ['/srv/web'] },

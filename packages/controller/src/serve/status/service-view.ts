@@ -49,7 +49,13 @@ export function serviceView(name: string, service: ServiceSpec, known: KnownServ
   );
   const reports = (blueprint?.reports ?? []).map(({ name, description }) => ({ name, description }));
   const actions = (blueprint?.actions ?? []).map(
-    ({ command: _command, timeout: _timeout, revealsSecrets: _reveals, ...summary }) => summary,
+    ({
+      command: _command,
+      timeout: _timeout,
+      revealsSecrets: _reveals,
+      previewExitCode: _code,
+      ...summary
+    }) => summary,
   );
   const members: Record<string, number> = {};
   for (const { state } of nodes) members[state] = (members[state] ?? 0) + 1;

@@ -6,7 +6,7 @@ import { ServiceControl, type ServiceControlDeps } from './service-control.js';
 import { ServicePurge, type ServicePurgeDeps } from './service-purge.js';
 
 export interface OperationDeps {
-  readonly serviceControl: Pick<ServiceControl, 'control' | 'run' | 'files'>;
+  readonly serviceControl: Pick<ServiceControl, 'control' | 'run' | 'stream' | 'files'>;
   readonly servicePurge: Pick<ServicePurge, 'list' | 'purge'>;
 }
 
@@ -31,6 +31,18 @@ const operations: Rows<ServiceControlOperations, OperationDeps> = {
       }),
     },
     run: (input, { parts, actor }) => parts.serviceControl.run(input, actor),
+  },
+  'service.stream': {
+    summary: "Send the next part of a running action's input, and receive the next of its output",
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:name/stream' },
+    // There are thousands of parts. The last one is recorded, and so are failures.
+    audit: {
+      input: ({ input: _input, stream: _stream, ...rest }) => rest,
+      writtenByPart: ({ result }) => result === undefined,
+    },
+    run: (input, { parts, actor }) => parts.serviceControl.stream(input, actor),
   },
   'service.files': {
     summary: 'Show the files that are rendered for a service on a node, without secrets',
@@ -68,6 +80,7 @@ export const serviceControl = feature({
     serviceControl: {
       control: (input, actor) => serviceControl.control(input, actor, reach),
       run: (input, actor) => serviceControl.run(input, actor, reach),
+      stream: (input, actor) => serviceControl.stream(input, actor, reach),
       files: (input) => serviceControl.files(input, reach),
     },
   }),

@@ -1,14 +1,17 @@
+import { randomUUID } from 'node:crypto';
 import {
   type ActionDefinition,
   type ActionRunView,
   actionArguments,
   actionTimeoutMs,
   hasRole,
+  hasStream,
   type MaintenanceRunView,
   meantOrKnown,
   type NodeView,
   type OperationInput,
   type OperationOutput,
+  type ReceivedResponse,
   runsOn,
   type ServiceCommand,
   ShoalError,
@@ -38,6 +41,9 @@ const titles = { restart: 'Restart', reload: 'Reload', stop: 'Stop', start: 'Sta
 const stageMs = 20 * 60_000;
 /** Time for the way to the node and back, and for ending an action's command, ms. */
 const marginMs = 10_000;
+
+/** An agent answers a part of a stream within 10 s, and the part may cross a slow link, ms. */
+const partMs = 25_000;
 
 /** An error must fit into the trailers of gRPC, with this many bytes of output as JSON. */
 const failureBytes = 4096;
@@ -88,24 +94,23 @@ export class ServiceControl {
     scope?: ResolvedScope,
   ): Promise<ActionRunView> {
     const { name: service, parameters: values = {}, confirmed = false } = input;
-    const { nodes, actions, voters } = await this.#find(service, [input.node ?? []].flat(), scope);
-    // A switchover on one node changes them all.
-    for (const node of nodes) scope?.checkChange(node.name, service);
-    const action = permitted(actions, input, actor);
+    const { action, withData } = await this.#findAction(input, actor, scope);
+    if (hasStream(action) !== (input.stream ?? false)) throw streamMismatch(service, action);
     actionArguments(action, {
       values,
       file: input.file === undefined ? undefined : 'file',
       isConfirmed: confirmed,
     });
-    const withData = nodes.filter(({ name }) => !voters.includes(name));
     const node = input.node ?? chooseNode(withData, service, action.node);
     const file = input.file === undefined ? {} : { file: Buffer.from(input.file, 'base64') };
+    const stream = input.stream ? { stream: randomUUID() } : {};
     const what = `Action ${action.name} of ${service} on ${node}`;
-    const { output, durationMs, error, isBusy } = await this.#deps.nodes
-      .ask(node)
+    const agent = this.#deps.nodes.ask(node);
+    if (hasStream(action) || action.previewExitCode !== undefined) agent.require('streamsActions');
+    const response = await agent
       .action(
-        { service, action: action.name, values, confirmed, ...file },
-        actionTimeoutMs(action) + marginMs,
+        { service, action: action.name, values, confirmed, ...file, ...stream },
+        input.stream ? partMs : actionTimeoutMs(action) + marginMs,
       )
       .catch((cause: unknown) => {
         const message = `${what} may or may not have run: ${ShoalError.from(cause).message}`;
@@ -114,16 +119,26 @@ export class ServiceControl {
           hint: 'Check the service before you repeat it.',
         });
       });
-    if (isBusy)
-      throw new ShoalError('action-in-progress', `${what} didn't start: another action is running there`);
-    // The audit log keeps an error's message. The output may have secrets or personal data.
-    if (error !== '')
-      throw new ShoalError(
-        'action-failed',
-        `${what} failed: ${error}`,
-        output === '' ? {} : { hint: lastLines(output) },
-      );
-    return { node, output, durationMs, isPreview: action.confirm !== undefined && !confirmed };
+    const result = resultOf(what, node, response);
+    if (input.stream || action.previewExitCode !== undefined) return { ...result, ...stream };
+    return { ...result, isPreview: action.confirm !== undefined && !confirmed };
+  }
+
+  /** Only the node remembers a stream, so it outlasts a restart of the controller. @throws ShoalError like `run` */
+  async stream(
+    request: OperationInput<'service.stream'>,
+    actor: Actor,
+    scope?: ResolvedScope,
+  ): Promise<OperationOutput<'service.stream'>> {
+    const { name: service, action, node, stream, input = '', ...offsets } = request;
+    await this.#findAction(request, actor, scope);
+    const agent = this.#deps.nodes.ask(node);
+    agent.require('streamsActions');
+    const part = { ...offsets, input: Buffer.from(input, 'base64') };
+    const response = await agent.action({ service, action, stream, part }, partMs);
+    const { progress } = response;
+    if (!progress) return { result: resultOf(`Action ${action} of ${service} on ${node}`, node, response) };
+    return { inputOffset: progress.inputOffset, output: progress.output.toString('base64') };
   }
 
   /** @throws ShoalError `not_found`, `permission_denied`, `failed_precondition` */
@@ -139,6 +154,19 @@ export class ServiceControl {
         name,
       );
     return { node, files: await this.#deps.nodes.ask(node).serviceFiles(name) };
+  }
+
+  /** An action that the caller may run, and the service's nodes except its voters. */
+  async #findAction(
+    input: ActionName & { readonly node?: string },
+    actor: Actor,
+    scope: ResolvedScope | undefined,
+  ): Promise<{ readonly action: ActionDefinition; readonly withData: readonly NodeView[] }> {
+    const { nodes, actions, voters } = await this.#find(input.name, [input.node ?? []].flat(), scope);
+    // A switchover on one node changes them all.
+    for (const node of nodes) scope?.checkChange(node.name, input.name);
+    const withData = nodes.filter(({ name }) => !voters.includes(name));
+    return { action: permitted(actions, input, actor), withData };
   }
 
   /** A service as it was changed last. It must run on the `named` nodes. */
@@ -174,17 +202,41 @@ export class ServiceControl {
   }
 }
 
+type ActionName = Pick<OperationInput<'service.run'>, 'name' | 'action'>;
+
+function resultOf(what: string, node: string, response: ReceivedResponse<'action'>): ActionRunView {
+  const { output, durationMs, error, isBusy, isPreview } = response;
+  if (isBusy)
+    throw new ShoalError('action-in-progress', `${what} didn't start: another action is running there`);
+  // The audit log keeps an error's message. The output may have secrets or personal data.
+  if (error !== '')
+    throw new ShoalError(
+      'action-failed',
+      `${what} failed: ${error}`,
+      output === '' ? {} : { hint: lastLines(output) },
+    );
+  return { node, output, durationMs, isPreview };
+}
+
+function streamMismatch(service: string, action: ActionDefinition): ShoalError {
+  if (!hasStream(action))
+    return new ShoalError(
+      'action-parameter-invalid',
+      `Action ${action.name} has no input or output to stream`,
+    );
+  const flag = action.input === undefined ? '--output' : '--file';
+  return new ShoalError('action-parameter-invalid', `Action ${action.name} streams a file`, {
+    hint: `Run, with the command of Shoal 0.4.0 or later: shoal service run ${service} ${action.name} ${flag} PATH`,
+  });
+}
+
 function lastLines(output: string): string {
   const lines = output.split('\n');
   while (Buffer.byteLength(JSON.stringify(lines)) > failureBytes) lines.shift();
   return lines.join('\n');
 }
 
-function permitted(
-  actions: readonly ActionDefinition[],
-  input: OperationInput<'service.run'>,
-  actor: Actor,
-): ActionDefinition {
+function permitted(actions: readonly ActionDefinition[], input: ActionName, actor: Actor): ActionDefinition {
   const action = actions.find(({ name }) => name === input.action);
   if (action === undefined) {
     const known = meantOrKnown(

@@ -109,6 +109,8 @@ import type { StateCopyResult as _shoal_v1_StateCopyResult, StateCopyResult__Out
 import type { StepDifference as _shoal_v1_StepDifference, StepDifference__Output as _shoal_v1_StepDifference__Output } from './shoal/v1/StepDifference.js';
 import type { StepEvent as _shoal_v1_StepEvent, StepEvent__Output as _shoal_v1_StepEvent__Output } from './shoal/v1/StepEvent.js';
 import type { StepFailure as _shoal_v1_StepFailure, StepFailure__Output as _shoal_v1_StepFailure__Output } from './shoal/v1/StepFailure.js';
+import type { StreamPart as _shoal_v1_StreamPart, StreamPart__Output as _shoal_v1_StreamPart__Output } from './shoal/v1/StreamPart.js';
+import type { StreamProgress as _shoal_v1_StreamProgress, StreamProgress__Output as _shoal_v1_StreamProgress__Output } from './shoal/v1/StreamProgress.js';
 import type { SuppliedCertificate as _shoal_v1_SuppliedCertificate, SuppliedCertificate__Output as _shoal_v1_SuppliedCertificate__Output } from './shoal/v1/SuppliedCertificate.js';
 import type { SuppliedKeySet as _shoal_v1_SuppliedKeySet, SuppliedKeySet__Output as _shoal_v1_SuppliedKeySet__Output } from './shoal/v1/SuppliedKeySet.js';
 import type { SupplyReport as _shoal_v1_SupplyReport, SupplyReport__Output as _shoal_v1_SupplyReport__Output } from './shoal/v1/SupplyReport.js';
@@ -255,6 +257,8 @@ export interface ProtoGrpcType {
       StepDifference: MessageTypeDefinition<_shoal_v1_StepDifference, _shoal_v1_StepDifference__Output>
       StepEvent: MessageTypeDefinition<_shoal_v1_StepEvent, _shoal_v1_StepEvent__Output>
       StepFailure: MessageTypeDefinition<_shoal_v1_StepFailure, _shoal_v1_StepFailure__Output>
+      StreamPart: MessageTypeDefinition<_shoal_v1_StreamPart, _shoal_v1_StreamPart__Output>
+      StreamProgress: MessageTypeDefinition<_shoal_v1_StreamProgress, _shoal_v1_StreamProgress__Output>
       SuppliedCertificate: MessageTypeDefinition<_shoal_v1_SuppliedCertificate, _shoal_v1_SuppliedCertificate__Output>
       SuppliedKeySet: MessageTypeDefinition<_shoal_v1_SuppliedKeySet, _shoal_v1_SuppliedKeySet__Output>
       SupplyReport: MessageTypeDefinition<_shoal_v1_SupplyReport, _shoal_v1_SupplyReport__Output>

@@ -2072,6 +2072,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       output: { type: 'string', description: 'Its last 200 lines.' },
       durationMs: { type: 'integer' },
       isPreview: { type: 'boolean', description: "It wasn't confirmed, so it only showed what it would do." },
+      stream: {
+        type: 'string',
+        description: 'It has only started. Pass this to `service.stream`, and to nobody else.',
+      },
     },
     required: ['node', 'output', 'durationMs', 'isPreview'],
     additionalProperties: false,
@@ -5117,6 +5121,8 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       node: { type: 'string', enum: ['any', 'primary', 'named'] },
       confirm: { type: 'string' },
       previews: { type: 'boolean' },
+      input: { type: 'string' },
+      output: { type: 'string' },
     },
     required: ['name', 'description'],
     additionalProperties: false,
@@ -6736,11 +6742,71 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: "Accept what the action's `confirm` says.",
           default: false,
         },
+        stream: {
+          type: 'boolean',
+          description:
+            'Required for an action with `input` or `output`. The response then comes at its start, and `service.stream` continues it.',
+          default: false,
+        },
       },
       required: ['name', 'action'],
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/ActionRun' },
+  },
+  'service.stream': {
+    description:
+      'Call it until `result` comes. Each call waits up to 10 s for progress, and can be repeated. An action that gets no call for a minute is terminated. It fails like `service.run`.',
+    input: {
+      type: 'object',
+      properties: {
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        action: { type: 'string', minLength: 1, maxLength: 200 },
+        node: { type: 'string', minLength: 1, maxLength: 200 },
+        stream: { type: 'string', description: 'From `service.run`.', maxLength: 100 },
+        input: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: "The next part of the action's input, at most 1 MiB, as base64.",
+          maxLength: 1398104,
+        },
+        inputOffset: {
+          type: 'integer',
+          description: 'Where `input` belongs. Input for another offset than the expected one is ignored.',
+          minimum: 0,
+          default: 0,
+        },
+        inputEnds: { type: 'boolean', description: 'The input ends after this part.', default: false },
+        outputOffset: {
+          type: 'integer',
+          description: 'How many bytes of output the caller has.',
+          minimum: 0,
+          default: 0,
+        },
+        cancel: { type: 'boolean', description: 'Terminate the action.', default: false },
+      },
+      required: ['name', 'action', 'node', 'stream'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        inputOffset: {
+          type: 'integer',
+          description: 'How many bytes of input the action has got. Absent with `result`.',
+        },
+        output: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'What follows `outputOffset`, as base64.',
+        },
+        result: {
+          $ref: '#/components/schemas/ActionRun',
+          description: 'The action has ended, and the caller has all its output.',
+        },
+      },
+      additionalProperties: false,
+    },
   },
   'service.files': {
     input: {

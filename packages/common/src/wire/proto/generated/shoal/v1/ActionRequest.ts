@@ -1,6 +1,7 @@
 // Original file: shoal/v1/link.proto
 
 import type { TaskOutputQuery as _shoal_v1_TaskOutputQuery, TaskOutputQuery__Output as _shoal_v1_TaskOutputQuery__Output } from '../../shoal/v1/TaskOutputQuery.js';
+import type { StreamPart as _shoal_v1_StreamPart, StreamPart__Output as _shoal_v1_StreamPart__Output } from '../../shoal/v1/StreamPart.js';
 
 /**
  * Run one of a service's actions, as the manifest in force defines it.
@@ -24,8 +25,17 @@ export interface ActionRequest {
    * If set, `action` names a task, and nothing runs. The result has lines of its output.
    */
   'taskOutput'?: (_shoal_v1_TaskOutputQuery | null);
+  /**
+   * If set, the action is only started, with its standard input and output under this unguessable name.
+   */
+  'stream'?: (string);
+  /**
+   * With `stream`: nothing starts. The next part of a running action's input and output.
+   */
+  'part'?: (_shoal_v1_StreamPart | null);
   '_file'?: "file";
   '_taskRun'?: "taskRun";
+  '_stream'?: "stream";
 }
 
 /**
@@ -50,6 +60,15 @@ export interface ActionRequest__Output {
    * If set, `action` names a task, and nothing runs. The result has lines of its output.
    */
   'taskOutput': (_shoal_v1_TaskOutputQuery__Output | null);
+  /**
+   * If set, the action is only started, with its standard input and output under this unguessable name.
+   */
+  'stream'?: (string);
+  /**
+   * With `stream`: nothing starts. The next part of a running action's input and output.
+   */
+  'part': (_shoal_v1_StreamPart__Output | null);
   '_file'?: "file";
   '_taskRun'?: "taskRun";
+  '_stream'?: "stream";
 }

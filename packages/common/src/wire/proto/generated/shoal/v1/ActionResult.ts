@@ -1,5 +1,6 @@
 // Original file: shoal/v1/link.proto
 
+import type { StreamProgress as _shoal_v1_StreamProgress, StreamProgress__Output as _shoal_v1_StreamProgress__Output } from '../../shoal/v1/StreamProgress.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ActionResult {
@@ -18,6 +19,14 @@ export interface ActionResult {
    * For `task_output`: where to continue. Absent: the node doesn't have the output.
    */
   'nextOffset'?: (number | string | Long);
+  /**
+   * For `part`, until the action has ended and the caller has all its output. The other fields are then empty.
+   */
+  'progress'?: (_shoal_v1_StreamProgress | null);
+  /**
+   * The command has exited with the action's `previewExitCode`.
+   */
+  'isPreview'?: (boolean);
   '_nextOffset'?: "nextOffset";
 }
 
@@ -37,5 +46,13 @@ export interface ActionResult__Output {
    * For `task_output`: where to continue. Absent: the node doesn't have the output.
    */
   'nextOffset'?: (number);
+  /**
+   * For `part`, until the action has ended and the caller has all its output. The other fields are then empty.
+   */
+  'progress': (_shoal_v1_StreamProgress__Output | null);
+  /**
+   * The command has exited with the action's `previewExitCode`.
+   */
+  'isPreview': (boolean);
   '_nextOffset'?: "nextOffset";
 }

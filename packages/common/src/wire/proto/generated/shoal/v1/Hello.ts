@@ -129,6 +129,10 @@ export interface Hello {
    * The agent understands `publicPorts` in manifests.
    */
   'closesPorts'?: (boolean);
+  /**
+   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions.
+   */
+  'streamsActions'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -152,6 +156,7 @@ export interface Hello {
   '_appliesParts'?: "appliesParts";
   '_proxiesCalls'?: "proxiesCalls";
   '_closesPorts'?: "closesPorts";
+  '_streamsActions'?: "streamsActions";
   '_claim'?: "claim";
 }
 
@@ -281,6 +286,10 @@ export interface Hello__Output {
    * The agent understands `publicPorts` in manifests.
    */
   'closesPorts'?: (boolean);
+  /**
+   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions.
+   */
+  'streamsActions'?: (boolean);
   '_probes'?: "probes";
   '_adopts'?: "adopts";
   '_makesReports'?: "makesReports";
@@ -304,5 +313,6 @@ export interface Hello__Output {
   '_appliesParts'?: "appliesParts";
   '_proxiesCalls'?: "proxiesCalls";
   '_closesPorts'?: "closesPorts";
+  '_streamsActions'?: "streamsActions";
   '_claim'?: "claim";
 }

@@ -1,0 +1,123 @@
+"""Loads plain SQL into a database, in one transaction, logged in as its owner. SET ROLE could be undone."""
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from typing import IO, Any
+
+import psycopg2
+from psycopg2 import errorcodes, extensions
+
+from judge import Refused
+from sql_script import IS_COPY, IS_DROP, Script, for_owner
+
+MISSING = (
+    errorcodes.UNDEFINED_TABLE,
+    errorcodes.UNDEFINED_OBJECT,
+    errorcodes.UNDEFINED_FUNCTION,
+    errorcodes.INVALID_SCHEMA_NAME,
+)
+OPTIONS = "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c client_connection_check_interval=1s"
+REACHES_HOST = """
+select bool_or(rolsuper or rolname in ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')
+               or (rolcreaterole and current_setting('server_version_num')::int < 160000))
+  from pg_roles where pg_has_role(session_user, oid, 'member')
+"""
+# Objects that aren't built in, and don't belong to an extension.
+CONTENTS = """
+select count(*) from (select tableoid, oid from pg_class where relkind in ('r', 'p', 'v', 'm', 'f') and relpersistence <> 't'
+                      union all select tableoid, oid from pg_proc
+                      union all select tableoid, oid from pg_largeobject_metadata) as one
+ where oid >= 16384 and not exists (select from pg_depend where (classid, objid) = (one.tableoid, one.oid) and deptype = 'e')
+"""
+
+
+class Rows:
+    """What follows a COPY, as a file for psycopg2."""
+
+    def __init__(self, script: Script) -> None:
+        self.first = script.begin_rows()
+        self.failure: Refused | None = None
+        self._script = script
+
+    def read(self, size: int) -> bytes:
+        first, self.first = self.first, b""
+        try:
+            return first or self._script.read(size)
+        except Refused as failure:
+            # psycopg2 replaces it with an error of its own.
+            self.failure = failure
+            raise
+
+
+class Loader:
+    def __init__(self, cursor: Any) -> None:
+        self._cursor = cursor
+
+    def value(self, query: str) -> Any:
+        self._cursor.execute(query)
+        return self._cursor.fetchone()[0]
+
+    def clear(self) -> None:
+        self._cursor.execute("drop owned by session_user")
+
+    def load(self, source: IO[bytes]) -> None:
+        script = Script(source)
+        for statement in for_owner(script):
+            try:
+                self._execute(statement, script)
+            except psycopg2.Error as error:
+                is_extension = statement.upper().startswith(b"CREATE EXTENSION")
+                hint = ". List it under the database's extensions in the spec" if is_extension else ""
+                raise Refused(f"Line {script.line_number} failed: {reason(error)}{hint}") from error
+            if self._cursor.connection.info.transaction_status != extensions.TRANSACTION_STATUS_INTRANS:
+                raise Refused(f"Line {script.line_number} has ended the import's transaction")
+
+    def commit(self) -> None:
+        # This fails if the agent has died, in which case the end of the input proves nothing.
+        print("Committing ...", flush=True)
+        self._cursor.execute("analyze; commit")
+
+    def _execute(self, statement: bytes, script: Script) -> None:
+        if IS_COPY.match(statement):
+            rows = Rows(script)
+            try:
+                # A dump also has an empty COPY for tables of extensions, to which the owner can't write.
+                if rows.first:
+                    self._cursor.copy_expert(statement, rows, 2**16)
+            except psycopg2.Error as error:
+                raise rows.failure or error from None
+        elif IS_DROP.match(statement):
+            try:
+                self._cursor.execute(b"savepoint cleaning; " + statement + b" release cleaning")
+            except psycopg2.Error as error:
+                if error.pgcode not in MISSING:
+                    raise
+                self._cursor.execute("rollback to cleaning; release cleaning")
+        else:
+            self._cursor.execute(statement)
+
+
+def reason(error: Any) -> str:
+    return str(error.diag.message_primary or str(error).strip().splitlines()[0])
+
+
+@contextmanager
+def as_owner(database: str, password: str, socket_folder: str, port: int) -> Iterator[Loader]:
+    """Without `commit`, nothing is changed. The owner has the database's name."""
+    # With it, psycopg2 can't COPY, and statements have a time limit.
+    waiter = extensions.get_wait_callback()
+    extensions.set_wait_callback(None)
+    try:
+        login = {"dbname": database, "user": database, "password": password}
+        with closing(psycopg2.connect(host=socket_folder, port=port, options=OPTIONS, **login)) as connection:
+            connection.autocommit = True
+            cursor = connection.cursor()
+            cursor.execute("begin")
+            loader = Loader(cursor)
+            if loader.value(REACHES_HOST):
+                raise Refused(f"The user {database} was given rights with which a dump could reach the host. Revoke them")
+            yield loader
+    except psycopg2.Error as error:
+        raise Refused(reason(error)) from error
+    finally:
+        extensions.set_wait_callback(waiter)

@@ -1,0 +1,61 @@
+import { existsSync } from 'node:fs';
+import { open, rename, rm } from 'node:fs/promises';
+import { messageOf, ShoalError } from '@shoal/common';
+import type { LocalEnds } from './stream-action.js';
+
+const partBytes = 512 * 1024;
+
+function fileError(verb: string, path: string, cause: unknown): ShoalError {
+  return new ShoalError('action-parameter-invalid', `Can't ${verb} ${path}: ${messageOf(cause)}`, { cause });
+}
+
+/** Runs `use` with the parts of a file. `-` is the standard input. */
+export async function withInput<T>(path: string, use: (input: LocalEnds['input']) => Promise<T>): Promise<T> {
+  const fail = (cause: unknown) => Promise.reject(fileError('read', path, cause));
+  const source =
+    path === '-'
+      ? process.stdin
+      : (await open(path).catch(fail)).createReadStream({ highWaterMark: partBytes });
+  const parts = inParts(source);
+  return use({ next: () => parts.next().catch(fail) }).finally(() => source.destroy());
+}
+
+/** A pipe delivers small chunks, and each part costs a round trip. */
+async function* inParts(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let [chunks, bytes]: [Buffer[], number] = [[], 0];
+  for await (const chunk of source) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes < partBytes) continue;
+    yield Buffer.concat(chunks);
+    [chunks, bytes] = [[], 0];
+  }
+  if (bytes > 0) yield Buffer.concat(chunks);
+}
+
+/** Runs `use` with a new file that only its owner can read, and that gets its name once it is complete. */
+export async function withOutput<T extends { readonly isPreview: boolean }>(
+  path: string,
+  use: (write: LocalEnds['write']) => Promise<T>,
+): Promise<T> {
+  const fail = (cause: unknown) => Promise.reject(fileError('write', path, cause));
+  if (path === '-') return use((bytes) => toStandardOutput(bytes).catch(fail));
+  if (existsSync(path)) throw fileError('write', path, 'it exists. Choose another name, or delete it');
+  const partial = `${path}.${process.pid}.partial`;
+  const file = await open(partial, 'wx', 0o600).catch(fail);
+  try {
+    const result = await use((bytes) => file.writeFile(bytes).catch(fail));
+    await file.sync().catch(fail);
+    if (!result.isPreview) await rename(partial, path).catch(fail);
+    return result;
+  } finally {
+    await file.close();
+    await rm(partial, { force: true });
+  }
+}
+
+function toStandardOutput(bytes: Buffer): Promise<void> {
+  return new Promise((resolve, reject) => {
+    process.stdout.write(bytes, (error) => (error ? reject(error) : resolve()));
+  });
+}
