@@ -31,7 +31,7 @@ parameters:
     default: 0
     description: >-
       Major version of PostgreSQL to install. With 0, a new service gets its first host's default version, and keeps
-      it. Existing data isn't upgraded
+      it. To upgrade existing data, run the action upgrade
   databases:
     type: object
     maxProperties: 100
@@ -213,6 +213,7 @@ steps:
   #program end_of_life.py
   #program backup_job.py backup_rules.py kit_storage.py
   #program sql_script.py dump_formats.py dump_loader.py private_server.py restore_database.py dumps.py
+  #program upgrade_rules.py upgrade_data.py upgrade_checks.py upgrade_job.py upgrade.py
   #program lineage.py diverged.py generations.py force_quorum.py
   #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
@@ -312,7 +313,7 @@ steps:
       - |
         version=$(cat "$0/data/PG_VERSION" 2> /dev/null) || exit 0
         case $1 in 0 | "$version") exit 0 ;; esac
-        echo "majorVersion is $1, but the data is from PostgreSQL $version. The blueprint doesn't upgrade data. Set majorVersion: $version"
+        echo "majorVersion is $1, but the data is from PostgreSQL $version. Only the action upgrade changes that. Set majorVersion: $version"
         exit 1
       - "{{ home }}"
       - "{{ params.majorVersion }}"
@@ -404,6 +405,7 @@ actions:
     previews: true
   #include fragments/backup-actions.yaml
   #include fragments/dump-actions.yaml
+  #include fragments/upgrade-actions.yaml
   - name: disable-login
     description: Disable the login of a removed database's users
     command: ["{{ command }}", disable-login]

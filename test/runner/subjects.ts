@@ -502,7 +502,7 @@ export const subjects: readonly Subject[] = [
       controller('upkeep/service-control/'),
       cli('tasks/actions/ commands/upkeep/service-run.'),
     ],
-    [lab('data/data-dumps.'), integration('apps-control.')],
+    [lab('data/data-dumps. data/data-major-upgrade.'), integration('apps-control.')],
   ),
   subject([blueprints('redis/ shared/host/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(

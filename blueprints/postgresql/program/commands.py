@@ -14,6 +14,7 @@ import membership
 import postmaster
 import reverts
 import switchover
+import upgrade_job
 import wal_retention
 from api import Etcd, patroni
 from database import Server
@@ -45,7 +46,8 @@ def status(as_json: bool) -> int:
         recorded, note = Succession(False, "", []), f"there is no failover, because etcd has no majority ({error})"
     successors = [] if primary is None else recorded.successors(primary)
     if primary is None:
-        note = note or switchover.stuck_problem(recorded, [name for name, sample in samples.items() if sample and name not in hung])
+        working = [name for name, sample in samples.items() if sample and name not in hung]
+        note = note or upgrade_job.lock_problem(etcd) or switchover.stuck_problem(recorded, working)
     elif len(nodes) > 1 and not successors:
         note = note or f"no replica is synchronous, so none would replace {primary.name} automatically"
     else:

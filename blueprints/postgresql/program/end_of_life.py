@@ -16,4 +16,4 @@ def warning(version: int, now: float) -> str | None:
     end = last_release(version)
     if date.fromtimestamp(now) < end - NOTICE:
         return None
-    return f"PostgreSQL {version} gets no security fixes after {end} (upgrade to a newer major version)"
+    return f"PostgreSQL {version} gets no security fixes after {end} (run the action upgrade)"

@@ -29,6 +29,9 @@ def may_lead(name: str, records: Mapping[str, str]) -> bool:
     """Whether a node may write the leader key. `records`: the values of Patroni's keys, by their names."""
     if "leader" in records:
         return records["leader"] == name
+    # The primary is upgrading its data: see upgrade_job.py.
+    if "shoal-upgrade" in records:
+        return False
     sync, failover = (json.loads(records.get(key) or "{}") for key in ("sync", "failover"))
     successors = [sync.get("leader"), *(sync.get("sync_standby") or "").split(","), failover.get("member")]
     return not sync.get("leader") or name in successors

@@ -17,6 +17,7 @@ import host
 import membership
 import postmaster
 import switchover
+import upgrade_data
 from api import ask_monitor
 from judge import Refused, primary_of
 
@@ -91,6 +92,7 @@ def follow() -> None:
         if primary is None:
             return
         fork = loads(etcd.get("shoal-fork") or "")
+        upgrade_data.follow(servers[primary.name], highest(), fork)
         if host.has_data() and not diverged.is_contained(servers[primary.name], fork):
             diverged.set_aside()
         decided = membership.decisions(etcd)

@@ -16,6 +16,7 @@ import reverts
 import serve
 import start
 import switchover
+import upgrade
 from judge import Refused
 
 
@@ -84,6 +85,7 @@ def parser() -> ArgumentParser:
     rebuild = command("rebuild", "Replace this replica's data with a new copy", lambda _: commands.rebuild())
     rebuild.add_argument("--yes", action="store_true", required=True, help="confirm that this node's data is deleted")
     dumps.add_commands(command)
+    upgrade.add_commands(command)
     for one in (status, listing):
         one.add_argument("--json", action="store_true", help="print JSON")
     return top

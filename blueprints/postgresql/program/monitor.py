@@ -16,6 +16,7 @@ import postmaster
 import provision
 import reverts
 import switchover
+import upgrade_job
 import wal_retention
 from api import Etcd, patroni, versions
 from backup_job import BackupJob
@@ -61,7 +62,8 @@ class Monitor:
         self.problems: dict[str, str] = {}
         self.warnings: list[str] = []
         self.figures: dict[str, float] = {}
-        self._backups = BackupJob(self.is_primary, self.figures)
+        self._upgrade = upgrade_job.UpgradeJob(self.is_primary)
+        self._backups = BackupJob(lambda: self.is_primary() and not self._upgrade.is_closed, self.figures)
         self._local, self._admin, self._inspector = Server(), Server(), Server()
         self._remote: dict[tuple[str, str], Server] = {}
         self._primary = ""
@@ -96,6 +98,7 @@ class Monitor:
             ("replication", 1, self._compare),
             ("drain", 1, self._drain),
             ("synchronous replicas", 5, self._keep_one_synchronous),
+            ("upgrade", 1, self._upgrade.run),
             ("databases", 0.5, self._provide),
             ("backup", 5, self._backups.back_up),
             ("the WAL archive", 5, self._backups.inspect),
@@ -324,6 +327,7 @@ class Monitor:
                     own.is_primary and self._passwords.restore_superuser(self._inspector),
                     own.is_primary and logins.warning(self._inspector),
                     own.is_primary and host.placement().notice(host.NAME),
+                    own.is_primary and upgrade_job.warning(),
                     own.is_primary and end_of_life.warning(host.version(), time.time()),
                 ]
                 passing += [

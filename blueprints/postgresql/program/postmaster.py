@@ -35,12 +35,12 @@ def is_hanging() -> bool:
     return False
 
 
-def kill_patroni() -> None:
+def kill_patroni(number: int = signal.SIGKILL) -> None:
     """systemd then kills the server, and starts both again."""
     pid = int((host.HOME / "patroni.pid").read_text())
     if f"/{host.COMMAND}.service" not in Path(f"/proc/{pid}/cgroup").read_text():
         raise Refused(f"process {pid} isn't Patroni")
-    os.kill(pid, signal.SIGKILL)
+    os.kill(pid, number)
 
 
 def unit_processes() -> set[int]:

@@ -12,6 +12,7 @@ import generations
 import host
 import reverts
 import revocation
+import upgrade_checks
 from monitor import Monitor
 
 
@@ -53,6 +54,8 @@ def answer(monitor: Monitor, path: str) -> tuple[bool, str] | None:
         return True, json.dumps(reverts.remembered())
     if path == "/generation":
         return True, json.dumps(generations.announcement(generations.highest()))
+    if path == upgrade_checks.facts_path():
+        return True, json.dumps(vars(upgrade_checks.own_facts()))
     if path.startswith("/provided/"):
         is_done = host.IS_VOTER or monitor.provided == path.removeprefix("/provided/")
         return is_done, "done" if is_done else f"the databases aren't set up: {monitor.problems.get('databases', 'in progress')}"

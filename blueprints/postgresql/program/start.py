@@ -13,6 +13,7 @@ import host
 import membership
 import reverts
 import revocation
+import upgrade_job
 from api import Etcd
 from judge import seconds_of
 from sizing import USUAL_WAL, memory_settings
@@ -107,6 +108,7 @@ def patroni() -> None:
     # A reload for a new certificate must not end the wait for etcd. Patroni sets its own handler.
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     (host.HOME / "patroni.pid").unlink(missing_ok=True)
+    upgrade_job.resume()
     own = membership.become_voter(generations.follow)
     reverts.wait_until_replaced(own)
     if host.IS_VOTER:

@@ -117,7 +117,8 @@
     these users' passwords were changed by hand: Applications that use the spec's passwords can't log in. Put the new passwords into their secrets and apply the spec. The next failover or switchover sets them back.
     default_transaction_read_only is on: Writes fail on the server, or in the named database. Unless you intend that, reset this setting in PostgreSQL.
     the users of databases that the spec doesn't list can still log in: List each database under `databases`, or disable its user with the action `disable-login`.
-    PostgreSQL … gets no security fixes after: This major version ends within half a year, or has ended. Upgrade the service to a newer one.
+    PostgreSQL … gets no security fixes after: This major version ends within half a year, or has ended. [Upgrade the service](docs/guides/postgresql-upgrade.md).
+    the data of PostgreSQL … is kept on each node: A major upgrade or its rollback has left a copy. When your applications work, delete it with the action `upgrade-confirm`.
     the nodes run different versions: A replica's software differs from the primary's. Update the hosts with the older versions.
 
 - title: redis

@@ -39,7 +39,6 @@ export class DatabaseCluster {
 
   /** All hosts share /mnt/backups. Only db1 lacks the database's packages. `newer`: hosts with Debian 13. */
   static async start(newer: readonly string[] = []): Promise<DatabaseCluster> {
-    const backups = sharedBackups();
     const nodes = ['db1', 'db2', 'db3', 'db4', 'lb'];
     const suite = newer.length > 0 ? 'bookworm' : undefined;
     const installed = await ensurePostgresqlLayers(suite);
@@ -48,26 +47,31 @@ export class DatabaseCluster {
       db1: await ensureDatabaseLayer(suite),
     };
     for (const name of newer) layers[name] = await ensurePostgresqlLayers('trixie');
-    const cluster = await createCluster({ nodes, layers, shared: { '/mnt/backups': backups } });
+    const database = await DatabaseCluster.startOn(layers);
+    const { lab } = database.cluster;
     // Files in the shared repository belong to a user's number.
-    const uid = (await cluster.lab.host('db2').exec('id -u postgres')).stdout.trim();
-    await cluster.lab.host('db1').exec(`useradd -r -u ${uid} -d /var/lib/postgresql -s /bin/bash postgres`);
-    return await DatabaseCluster.#prepare(cluster);
+    const uid = (await lab.host('db2').exec('id -u postgres')).stdout.trim();
+    await lab.host('db1').exec(`useradd -r -u ${uid} -d /var/lib/postgresql -s /bin/bash postgres`);
+    return database;
   }
 
-  /** Only db1 to db3, which have their packages, and no /mnt/backups. `hasVolumes`: their data is on a volume. */
+  /** Only db1 to db3, which have their packages. `hasVolumes`: their data is on a volume. */
   static async startThree({ hasVolumes = false }: { hasVolumes?: boolean } = {}): Promise<DatabaseCluster> {
     const servers = ['db1', 'db2', 'db3'];
-    const nodes = [...servers, 'lb'];
     const installed = await ensurePostgresqlLayers();
-    const layers = Object.fromEntries(nodes.map((name) => [name, installed]));
-    const volumes = Object.fromEntries(
-      hasVolumes ? servers.map((name) => [name, '/var/lib/postgresql']) : [],
+    return await DatabaseCluster.startOn(
+      Object.fromEntries([...servers, 'lb'].map((name) => [name, installed])),
+      Object.fromEntries(hasVolumes ? servers.map((name) => [name, '/var/lib/postgresql']) : []),
     );
-    return await DatabaseCluster.#prepare(await createCluster({ nodes, layers, volumes }));
   }
 
-  static async #prepare(cluster: Cluster): Promise<DatabaseCluster> {
+  /** With these hosts, of which one is named lb. */
+  static async startOn(
+    layers: Readonly<Record<string, string>>,
+    volumes: Readonly<Record<string, string>> = {},
+  ): Promise<DatabaseCluster> {
+    const shared = { '/mnt/backups': sharedBackups() };
+    const cluster = await createCluster({ nodes: Object.keys(layers), layers, shared, volumes });
     await cluster.shoal(['secret', 'set', 'app'], { input: password });
     await cluster.shoal(['certificate', 'add', 'db', '--cluster', '--host', 'postgresql.internal']);
     const client = cluster.lab.host('lb');

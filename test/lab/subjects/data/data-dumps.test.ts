@@ -132,8 +132,9 @@ t.test('an export needs an administrator, and is audited', async (t) => {
   t.match(await run('export database=host=other --output none'), /^7: .*The databases: bare, shop/s);
   t.match(await run('import database=shop replace --yes --file shop.dump'), /^0:/);
   t.equal(await sql('shop', summary), expected);
-  t.match(await shell('shoal credentials create ops --role operator --out /root/ops'), /^0:/);
-  t.match(await run('export database=shop --output ops.dump --credentials /root/ops'), 'requires the role admin');
+  const asOperator = `curl -sS -H "Authorization: Bearer $(shoal api-token create ops --role operator --ttl 1d)" \\
+    --json '{ "action": "export", "parameters": { "database": "shop" }, "stream": true }' 127.0.0.1:9897/api/v1/services/db/run`;
+  t.match(await shell(asOperator), 'requires the role admin');
   t.match(await shell('shoal audit --json'), /"action": "export",\s+"parameters": {\s+"database": "shop"/);
 });
 
