@@ -101,10 +101,11 @@ test('an action is previewed before it runs, and a stop of all nodes warns', opt
     confirm: 'Writes will be lost',
     previews: true,
   };
+  const dump = { name: 'export', description: 'Save a dump', parameters: [{ name: 'database', description: 'The database', required: true }], output: 'The file' };
   const outputs = ['3 <b>writes</b> are only on auth-1', 'auth-2 is the primary'];
   const answers: Answers = {
     ...cluster,
-    'service.get': (input) => ({ ...(cluster['service.get']?.(input) as ServiceView), actions: [failover] }),
+    'service.get': (input) => ({ ...(cluster['service.get']?.(input) as ServiceView), actions: [failover, dump] }),
     'service.run': () => ({
       node: 'auth-2',
       output: outputs.shift() ?? '',
@@ -129,6 +130,10 @@ test('an action is previewed before it runs, and a stop of all nodes warns', opt
   await checkLooks(t, page, 'service-action-preview');
   t.match(await send('Run'), { node: 'auth-2', confirmed: 'true' });
   await dialog.getByText('Done on auth-2 in 2.1 s.').waitFor();
+  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'export…' }).click();
+  await dialog.getByText('shoal service run auth export database=VALUE --output PATH').waitFor();
+  await checkLooks(t, page, 'service-action-stream');
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'Restart or stop…' }).click();
   await dialog.getByLabel('Command').selectOption('stop');

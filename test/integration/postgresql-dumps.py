@@ -32,7 +32,7 @@ class Reading(unittest.TestCase):
             b"select 1 -- ; '\n /* ; /* ' */ ; */ + 2;",
             b"do $x$ begin\n\\! $$ ; end $X$ $x$;",
             b"create rule r as on insert to t do (select 1; select 2);",
-            b"CREATE FUNCTION f() RETURNS int\nBEGIN ATOMIC\n select case when true then 1 end; select 2;\nEND;",
+            b"CREATE FUNCTION f() RETURNS int\nBEGIN ATOMIC\n select case when a then 1 end; select;\nEND;",
             b"SET standard_conforming_strings = off;",
             b"select '\\';';",
         ]

@@ -86,7 +86,9 @@ def from_archive(archive: IO[bytes], pg_restore: Path) -> Iterator[IO[bytes]]:
     try:
         yield plain
         if process.wait() != 0:
-            raise Refused("pg_restore can't read the dump. If it is from a newer PostgreSQL, make a plain one")
+            raise Refused(
+                "pg_restore can't read the dump. If it is from a newer PostgreSQL, make a plain one"
+            )
         feeder.join()
         if failures:
             raise failures[0]

@@ -16,18 +16,21 @@ MISSING = (
     errorcodes.UNDEFINED_FUNCTION,
     errorcodes.INVALID_SCHEMA_NAME,
 )
-OPTIONS = "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c client_connection_check_interval=1s"
+OPTIONS = "-c statement_timeout=0 -c idle_in_transaction_session_timeout=0"
+OPTIONS += " -c client_connection_check_interval=1s"
 REACHES_HOST = """
-select bool_or(rolsuper or rolname in ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')
+select bool_or(rolsuper or rolname ~ '^pg_(execute_server_program|(read|write)_server_files)$'
                or (rolcreaterole and current_setting('server_version_num')::int < 160000))
   from pg_roles where pg_has_role(session_user, oid, 'member')
 """
 # Objects that aren't built in, and don't belong to an extension.
 CONTENTS = """
-select count(*) from (select tableoid, oid from pg_class where relkind in ('r', 'p', 'v', 'm', 'f') and relpersistence <> 't'
-                      union all select tableoid, oid from pg_proc
-                      union all select tableoid, oid from pg_largeobject_metadata) as one
- where oid >= 16384 and not exists (select from pg_depend where (classid, objid) = (one.tableoid, one.oid) and deptype = 'e')
+select count(*)
+  from (select tableoid, oid from pg_class where relkind::text ~ '[rpvmf]' and relpersistence <> 't'
+        union all select tableoid, oid from pg_proc
+        union all select 'pg_largeobject'::regclass, oid from pg_largeobject_metadata) as one
+ where oid >= 16384
+   and not exists (select from pg_depend where (classid, objid, deptype) = (one.tableoid, one.oid, 'e'))
 """
 
 
@@ -115,7 +118,9 @@ def as_owner(database: str, password: str, socket_folder: str, port: int) -> Ite
             cursor.execute("begin")
             loader = Loader(cursor)
             if loader.value(REACHES_HOST):
-                raise Refused(f"The user {database} was given rights with which a dump could reach the host. Revoke them")
+                raise Refused(
+                    f"The user {database} has rights with which a dump could reach the host. Revoke them"
+                )
             yield loader
     except psycopg2.Error as error:
         raise Refused(reason(error)) from error

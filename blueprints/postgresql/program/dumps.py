@@ -58,7 +58,11 @@ def import_dump(database: str, replaces: bool, is_confirmed: bool) -> int:
     pg_restore = max(host.PROGRAMS.glob("*/bin/pg_restore"), key=lambda path: float(path.parts[-3]))
     with dump_loader.as_owner(database, password, "/run/postgresql", host.settings["port"]) as loader:
         if not is_confirmed and (count := loader.value(dump_loader.CONTENTS)):
-            effect = "They will be dropped" if replaces else "The dump is added to them. To drop them, add: replace"
+            effect = (
+                "They will be dropped"
+                if replaces
+                else "The dump is added to them. To drop them, add: replace"
+            )
             print(f"The database {database} isn't empty. Tables and other objects: {count}. {effect}")
             return ASKS
         try:
@@ -76,12 +80,18 @@ def import_dump(database: str, replaces: bool, is_confirmed: bool) -> int:
 
 def export_dump(database: str, is_plain: bool) -> None:
     """On a replica, a long dump would be cancelled by the primary's changes."""
-    rows = primary().query("select datname from pg_database where not datistemplate and datname <> 'postgres' order by 1")
+    rows = primary().query(
+        "select datname from pg_database where not datistemplate and datname <> 'postgres' order by 1"
+    )
     names = [name for (name,) in rows]
     if database not in names:
         raise Refused(f"There is no database {database}. The databases: {', '.join(names) or 'none'}")
     if sys.stdout.isatty():
         raise Refused("Redirect the output to a file")
-    options = ["--host=/run/postgresql", f"--port={host.settings['port']}", "--format=" + ("plain" if is_plain else "custom")]
+    options = [
+        "--host=/run/postgresql",
+        f"--port={host.settings['port']}",
+        "--format=" + ("plain" if is_plain else "custom"),
+    ]
     # As an argument, the name could be a connection string.
     os.execve(host.programs() / "pg_dump", ["pg_dump", *options], {"PGDATABASE": database})

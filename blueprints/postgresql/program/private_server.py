@@ -26,14 +26,18 @@ def programs_for(data: Path) -> Path:
     version = version_of(data)
     folder = host.PROGRAMS / str(version) / "bin"
     if not (folder / "postgres").exists():
-        raise Refused(f"This data needs PostgreSQL {version}. Add postgresql-{version} to the parameter packages")
+        raise Refused(
+            f"This data needs PostgreSQL {version}. Add postgresql-{version} to the parameter packages"
+        )
     return folder
 
 
 def ask(data: Path, statement: str, database: str = "postgres", port: int = PORT) -> str:
     """The rows, with a zero byte after each value."""
     command = [str(programs_for(data) / "psql"), *client_options(port), "-XAtqz0", f"--command={statement}"]
-    options = "-c client_min_messages=error -c default_transaction_read_only=off -c search_path=pg_catalog,public"
+    options = (
+        "-c client_min_messages=error -c default_transaction_read_only=off -c search_path=pg_catalog,public"
+    )
     return str(host.run(*command, env={"PGDATABASE": database, "PGOPTIONS": options}))
 
 

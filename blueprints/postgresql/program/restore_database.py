@@ -29,11 +29,15 @@ SCRATCH = host.HOME / "restore"
 UNFINISHED = "shoal-restore"
 # A major upgrade has the default.
 PORT = private_server.PORT + 1
-EXTENSIONS = "select extname, nspname from pg_extension e join pg_namespace n on n.oid = extnamespace order by e.oid"
+EXTENSIONS = (
+    "select extname, nspname from pg_extension e join pg_namespace n on n.oid = extnamespace order by e.oid"
+)
 
 
 def parse_time(text: str) -> datetime:
-    found = re.fullmatch(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,6}))?(?:Z|([+-]\d\d)(?::?(\d\d))?)", text)
+    found = re.fullmatch(
+        r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,6}))?(?:Z|([+-]\d\d)(?::?(\d\d))?)", text
+    )
     if found:
         day, clock, fraction, hours, minutes = found.groups("")
         with suppress(ValueError):
@@ -47,7 +51,11 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
         raise Refused(f"{until} is in the future")
     if not re.fullmatch("(?!pg_|(public|none)$)[a-z][a-z0-9_]{0,62}", name):
         raise Refused("Expected a new name of up to 63 characters from a-z, 0-9 and '_' that isn't reserved")
-    if server.query("select from pg_database where datname = %s union all select from pg_roles where rolname = %s", name, name):
+    if server.query(
+        "select from pg_database where datname = %s union all select from pg_roles where rolname = %s",
+        name,
+        name,
+    ):
         raise Refused(f"A database or user {name} exists. Choose another name")
     target = f"{moment:%Y-%m-%d %H:%M:%S.%f}+00"
     stanza, backup = backup_before(target, moment.timestamp())
@@ -63,12 +71,18 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
             require_space(backup["info"]["size"])
             archive_until_now(server)
             print(f"Restoring the backup {backup['label']} ...", flush=True)
-            options = [f"--set={backup['label']}", "--type=time", f"--target={target}", "--target-action=promote"]
+            options = [
+                f"--set={backup['label']}",
+                "--type=time",
+                f"--target={target}",
+                "--target-action=promote",
+            ]
             options += [f"--pg1-path={SCRATCH}", f"--tablespace-map-all={SCRATCH}/tablespaces"]
             pgbackrest(f"--stanza={stanza}", *options, "restore")
             copy_from_scratch(server, database)
             names = sql.Identifier(UNFINISHED), sql.Identifier(name)
-            rename = "alter role {0} nologin password null; alter role {0} rename to {1}; alter database {0} rename to {1}"
+            rename = "alter role {0} nologin password null; alter role {0} rename to {1};"
+            rename += "alter database {0} rename to {1}"
             server.query(sql.SQL("set local synchronous_commit = on; " + rename).format(*names))
         finally:
             clean_up(server)
@@ -83,7 +97,11 @@ def backup_before(target: str, timestamp: float) -> tuple[str, dict[str, Any]]:
     """The stanza, and its newest backup that had ended by then."""
     backups.stored()
     stanza = stanza_at(host.SERVICE, pgbackrest("repo-ls", "backup").split(), target)
-    earlier = [one for one in json.loads(pgbackrest(f"--stanza={stanza}", "--output=json", "info"))[0]["backup"] if one["timestamp"]["stop"] < timestamp]
+    earlier = [
+        one
+        for one in json.loads(pgbackrest(f"--stanza={stanza}", "--output=json", "info"))[0]["backup"]
+        if one["timestamp"]["stop"] < timestamp
+    ]
     if not earlier:
         raise Refused(f"No backup is old enough for that time. See: shoal service run {host.SERVICE} backups")
     return stanza, earlier[-1]
@@ -93,7 +111,9 @@ def require_space(size: int) -> None:
     """For the second server, and for the new database."""
     needed, free = 2 * size + 2**29, shutil.disk_usage(host.HOME).free
     if free < needed:
-        raise Refused(f"The restore can need {needed >> 20} MiB in {host.HOME}, but {free >> 20} MiB are free")
+        raise Refused(
+            f"The restore can need {needed >> 20} MiB in {host.HOME}, but {free >> 20} MiB are free"
+        )
 
 
 def archive_until_now(server: Server) -> None:
@@ -112,12 +132,18 @@ def copy_from_scratch(server: Server, database: str) -> None:
     settings = ["archive_mode=off", "fsync=off", "autovacuum=off", "max_logical_replication_workers=0"]
     settings += ["shared_preload_libraries=", "max_prepared_transactions=100", "wal_level=logical"]
     with private_server.running(SCRATCH, *settings, port=PORT):
-        if database not in private_server.ask(SCRATCH, "select datname from pg_database", port=PORT).split("\0"):
+        if database not in private_server.ask(SCRATCH, "select datname from pg_database", port=PORT).split(
+            "\0"
+        ):
             raise Refused(f"There was no database {database} at that time")
         password = secrets.token_urlsafe(32)
         server.provide(UNFINISHED, password, None)
         create_extensions(private_server.ask(SCRATCH, EXTENSIONS, database, PORT).split("\0"))
-        command = [str(host.programs() / "pg_dump"), *private_server.client_options(PORT), "--no-subscriptions"]
+        command = [
+            str(host.programs() / "pg_dump"),
+            *private_server.client_options(PORT),
+            "--no-subscriptions",
+        ]
         with (
             subprocess.Popen(command, stdout=subprocess.PIPE, env={"PGDATABASE": database}) as dump,
             dump_loader.as_owner(UNFINISHED, password, "/run/postgresql", host.settings["port"]) as loader,

@@ -160,7 +160,9 @@ def for_owner(script: Script) -> Iterator[bytes]:
         if connect := CONNECT.match(statement):
             databases.add(connect[1])
             if len(databases) > 1:
-                raise Refused(f"Line {script.line_number} connects to a second database. Import one at a time")
+                raise Refused(
+                    f"Line {script.line_number} connects to a second database. Import one at a time"
+                )
         elif LEFT_OUT.match(statement):
             continue
         elif statement.startswith(b"\\"):

@@ -25,10 +25,16 @@ from upgrade_rules import NEEDED
 
 
 def add_commands(command: Callable[[str, str, object], ArgumentParser]) -> None:
-    start = command("upgrade", "Upgrade to a newer major version", lambda given: upgrade(given.version, given.yes))
+    start = command(
+        "upgrade", "Upgrade to a newer major version", lambda given: upgrade(given.version, given.yes)
+    )
     start.add_argument("version", type=int, choices=NEEDED, help="the new major version")
-    back = command("upgrade-rollback", "Return to the data from before the upgrade", lambda given: roll_back(given.yes))
-    end = command("upgrade-confirm", "Delete the data that was kept for a rollback", lambda given: confirm(given.yes))
+    back = command(
+        "upgrade-rollback", "Return to the data from before the upgrade", lambda given: roll_back(given.yes)
+    )
+    end = command(
+        "upgrade-confirm", "Delete the data that was kept for a rollback", lambda given: confirm(given.yes)
+    )
     for one in (start, back, end):
         one.add_argument("--yes", action="store_true", help="do it (default: only show what would happen)")
 
@@ -53,7 +59,9 @@ def upgrade(version: int, is_confirmed: bool) -> int:
         finish()
         return 0
     if version < former:
-        raise Refused(f"The service runs PostgreSQL {former}. To undo an upgrade: {action('upgrade-rollback')}")
+        raise Refused(
+            f"The service runs PostgreSQL {former}. To undo an upgrade: {action('upgrade-rollback')}"
+        )
     size = upgrade_checks.check(server, version)
     say(f"All checks have passed for PostgreSQL {former} to {version}, with {size >> 20} MiB of data.")
     if not host.settings["hasBackups"]:
@@ -83,7 +91,9 @@ def carry_out(phase: str, version: int) -> None:
     while upgrade_job.plan():
         time.sleep(0.5)
     if problem := host.state().get("upgradeProblem"):
-        raise Refused(f"{problem}\nThe service continues with PostgreSQL {host.version()}, and its data is unchanged.")
+        raise Refused(
+            f"{problem}\nThe service continues with PostgreSQL {host.version()}, and its data is unchanged."
+        )
     finish()
 
 
@@ -100,7 +110,9 @@ def finish() -> None:
             return str(error)
 
     if problem := switchover.retry(seconds, closed):
-        raise Refused(f"The data is that of PostgreSQL {version}, but clients can't connect: {problem}. See: {action('status')}")
+        raise Refused(
+            f"Clients can't connect to PostgreSQL {version} yet: {problem}. See: {action('status')}"
+        )
     say(f"PostgreSQL {version} serves clients.")
     deadline = time.monotonic() + seconds
     while host.settings["hasBackups"] and not backups.stored():
@@ -121,11 +133,13 @@ def roll_back(is_confirmed: bool) -> int:
     if int(Etcd().get(upgrade_job.CONFIRMED) or 0) >= kept["generation"]:
         raise Refused("The upgrade is confirmed, so the data from before it is being deleted")
     if host.NAME not in kept["complete"]:
-        raise Refused(f"The data that {host.NAME} keeps may lack writes. Add --node with one of: {', '.join(kept['complete'])}")
+        raise Refused(f"{host.NAME} may lack writes. Add --node with one of: {', '.join(kept['complete'])}")
     if host.read("current.json")["majorVersion"]:
         raise Refused("Remove majorVersion from the spec first")
     since = datetime.fromtimestamp(kept["generation"], timezone.utc)
-    say(f"The service returns to PostgreSQL {kept['version']}, and to its data of {since:%Y-%m-%d %H:%M:%S} UTC.")
+    say(
+        f"The service returns to PostgreSQL {kept['version']}, and its data of {since:%Y-%m-%d %H:%M:%S} UTC."
+    )
     if not is_confirmed:
         return ASKS
     carry_out("rollback", kept["version"])
@@ -134,13 +148,15 @@ def roll_back(is_confirmed: bool) -> int:
 
 
 def abandon(lock: dict[str, int | str], is_confirmed: bool) -> int:
-    """Continues without a node that was lost while it upgraded. Its own generation is older, if it returns."""
+    """Continues without a node that was lost while it upgraded. If it returns, its generation is older."""
     node = str(lock["node"])
     if node == host.NAME or generations.ask([node]):
         raise Refused(f"{node} is upgrading the data. Wait until that has ended")
     complete = switchover.succession(Etcd()).synchronous
     if host.NAME not in complete:
-        raise Refused(f"{host.NAME} may lack writes. Start {node}, or add --node with one of: {', '.join(complete) or 'none'}")
+        raise Refused(
+            f"{host.NAME} may lack writes. Start {node}, or add --node {' or '.join(complete) or node}"
+        )
     say(f"{node} was lost during the upgrade. {host.NAME} has all confirmed writes, and will be the primary.")
     if not is_confirmed:
         return ASKS

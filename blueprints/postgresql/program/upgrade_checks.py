@@ -42,7 +42,9 @@ def facts_of(address: str) -> NodeFacts | None:
 
 def used_extensions(primary: Server) -> set[str]:
     names = set()
-    for (database,) in primary.query("select datname from pg_database where datallowconn and datconnlimit >= -1"):
+    for (database,) in primary.query(
+        "select datname from pg_database where datallowconn and datconnlimit >= -1"
+    ):
         with closing(Server(database=database)) as server:
             names |= {name for (name,) in server.query("select extname from pg_extension")}
     return names
@@ -65,7 +67,9 @@ def check(primary: Server, version: int) -> int:
     if primary.query("select from pg_tablespace where spcname not in ('pg_default', 'pg_global')"):
         problems.append("The server has tablespaces, which Shoal can't upgrade")
     if slots := primary.query("select slot_name from pg_replication_slots where slot_type = 'logical'"):
-        problems.append(f"Logical replication slots would be lost. Drop them first: {', '.join(name for (name,) in slots)}")
+        problems.append(
+            f"Drop these logical slots first, which would be lost: {', '.join(name for (name,) in slots)}"
+        )
     if problems:
         raise Refused("\n".join([*problems, "Nothing was changed."]))
     upgrade_data.check(version)

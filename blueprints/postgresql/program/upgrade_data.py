@@ -21,7 +21,8 @@ STAGED, KEPT = host.HOME / "data.next", host.HOME / "data.kept"
 # The limits are part of the data, so whichever node is the primary can lift them.
 CLOSE = """
 create table if not exists public.shoal_closed as
-  select datname::text, datconnlimit from pg_database where not datistemplate and datname <> 'postgres' and datconnlimit >= -1;
+  select datname::text, datconnlimit from pg_database
+   where not datistemplate and datname <> 'postgres' and datconnlimit >= -1;
 do $$ declare one record; begin
   for one in select datname from shoal_closed join pg_database using (datname) loop
     execute format('alter database %I connection limit 0', one.datname);
@@ -53,7 +54,7 @@ def check(version: int) -> None:
 
 
 def convert(version: int) -> None:
-    """Makes STAGED from a copy of the stopped server's data. With --link, starting that would ruin the original."""
+    """Makes STAGED from the stopped server's data. With --link, starting that would ruin the original."""
     (host.DATA / "postmaster.pid").unlink(missing_ok=True)
     if first_data.control("Database cluster state") != "shut down":
         with private_server.running(host.DATA):
@@ -79,7 +80,9 @@ def pg_upgrade(version: int, *options: str) -> None:
         shutil.copy(host.DATA / name, STAGED)
     for lock in private_server.SOCKET_FOLDER.glob(".s.PGSQL.50432.lock"):
         lock.unlink()
-    private = "-c logging_collector=off -c archive_command= -c synchronous_standby_names= -c statement_timeout=0"
+    private = (
+        "-c logging_collector=off -c archive_command= -c synchronous_standby_names= -c statement_timeout=0"
+    )
     command = [str(programs / "pg_upgrade"), f"--socketdir={private_server.SOCKET_FOLDER}", *options]
     command += [f"--old-bindir={host.programs()}", f"--old-datadir={host.DATA}", f"--old-options={private}"]
     command += [f"--new-datadir={STAGED}", f"--new-options={private} -c archive_mode=off"]

@@ -65,7 +65,9 @@ def resume() -> None:
 
 
 def start_generation(generation: int, fork: dict[str, Any]) -> None:
-    generations.enter(generation=generation, fork=fork, membership="first", hosts=[], configured=None, upgrade=None)
+    generations.enter(
+        generation=generation, fork=fork, membership="first", hosts=[], configured=None, upgrade=None
+    )
 
 
 def convert(planned: dict[str, Any]) -> None:
@@ -79,7 +81,7 @@ def convert(planned: dict[str, Any]) -> None:
 
 
 def complete_nodes(planned: dict[str, Any]) -> list[str]:
-    """Those with all confirmed writes. Raises Refused unless this node is the last primary, and stays that."""
+    """Those with all confirmed writes. Raises Refused unless this node was the last primary."""
     etcd = Etcd()
     while True:
         generations.check()
@@ -152,5 +154,6 @@ def lock_problem(etcd: Etcd) -> str | None:
 
 def warning() -> str | None:
     if kept := host.state().get("kept"):
-        return f"the data of PostgreSQL {kept['version']} is kept on each node (delete it with the action upgrade-confirm)"
+        version = kept["version"]
+        return f"the data of PostgreSQL {version} is kept on each node (run the action upgrade-confirm)"
     return None

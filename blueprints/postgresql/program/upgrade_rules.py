@@ -37,16 +37,20 @@ def problems(node: NodeFacts, version: int, extensions: Collection[str], data_by
     found = []
     available = node.extensions.get(str(version))
     if available is None:
-        found.append(f"lacks PostgreSQL {version}. Upgrade its system, or add postgresql-{version} to `packages`")
+        found.append(
+            f"lacks PostgreSQL {version}. Upgrade its system, or add postgresql-{version} to `packages`"
+        )
     elif missing := sorted({*extensions} - {*available}):
-        found.append(f"lacks extensions for PostgreSQL {version}: {', '.join(missing)}. Add them to `packages`")
+        found.append(
+            f"lacks extensions for PostgreSQL {version}: {', '.join(missing)}. Add them to `packages`"
+        )
     for package, least in NEEDED[version].items():
         if numbers_of(node.packages[package]) < numbers_of(least):
             found.append(f"has {package} {node.packages[package]}, but needs {least} or later")
-    if node.free_bytes < needed_bytes(data_bytes):
-        found.append(f"has {node.free_bytes >> 20} MiB of free disk space, but needs {needed_bytes(data_bytes) >> 20} MiB")
+    if node.free_bytes < (needed := needed_bytes(data_bytes)):
+        found.append(f"has {node.free_bytes >> 20} MiB of free disk space, but needs {needed >> 20} MiB")
     if node.pinned:
-        found.append(f"is bound to majorVersion: {node.pinned}. Remove that from the spec until the upgrade is confirmed")
+        found.append(f"is bound to majorVersion: {node.pinned}. Remove that until the upgrade is confirmed")
     if node.has_kept_data:
         found.append("still keeps data from the last upgrade. Delete it with the action upgrade-confirm")
     return found
