@@ -37,7 +37,8 @@ const slowParts = {
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory|locations-nat':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
-  'data-(health|settings|dumps)': async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
+  'data-(health|settings|dumps)': async () =>
+    (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'data-major-upgrade': async () => (await lab('cluster/postgresql-layer.js')).ensureUpgradableLayers(),
   'safety-postgresql|outage-switchover': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),

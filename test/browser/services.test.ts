@@ -101,11 +101,19 @@ test('an action is previewed before it runs, and a stop of all nodes warns', opt
     confirm: 'Writes will be lost',
     previews: true,
   };
-  const dump = { name: 'export', description: 'Save a dump', parameters: [{ name: 'database', description: 'The database', required: true }], output: 'The file' };
+  const dump = {
+    name: 'export',
+    description: 'Save a dump',
+    parameters: [{ name: 'database', description: 'The database', required: true }],
+    output: 'The file',
+  };
   const outputs = ['3 <b>writes</b> are only on auth-1', 'auth-2 is the primary'];
   const answers: Answers = {
     ...cluster,
-    'service.get': (input) => ({ ...(cluster['service.get']?.(input) as ServiceView), actions: [failover, dump] }),
+    'service.get': (input) => ({
+      ...(cluster['service.get']?.(input) as ServiceView),
+      actions: [failover, dump],
+    }),
     'service.run': () => ({
       node: 'auth-2',
       output: outputs.shift() ?? '',

@@ -75,7 +75,12 @@ t.test("a database's passwords are secrets, and its extensions aren't", async (t
 });
 
 t.test("the blueprint's program decides correctly", { skip: needs('python3') }, async (t) => {
-  for (const file of ['postgresql-judge.py', 'postgresql-lineage.py', 'postgresql-dumps.py', 'postgresql-upgrade.py']) {
+  for (const file of [
+    'postgresql-judge.py',
+    'postgresql-lineage.py',
+    'postgresql-dumps.py',
+    'postgresql-upgrade.py',
+  ]) {
     const { status, stderr } = python([join(root, 'test/integration', file)], 'postgresql');
     t.equal(status, 0, stderr);
   }

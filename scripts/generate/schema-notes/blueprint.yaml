@@ -323,8 +323,11 @@ actions[].node:
   default: any
 actions[].confirm: A warning that the operator must confirm. The command then gets --yes.
 actions[].previews: { description: "Without --yes, the command only shows what it would do.", default: false }
+actions[].previewExitCode: With `previews`, only this exit code asks for the confirmation, and 0 means that the action has run without one. By default, 0 and 1 both ask.
+actions[].input: Describes a file of any size that the command gets as its standard input.
+actions[].output: Describes a file of any size that the command writes to its standard output. It needs the role admin.
 actions[].revealsSecrets: { description: Secrets in its output aren't hidden., default: false }
-actions[].timeout: { description: Time limit of the command; at most 1h., default: 10m }
+actions[].timeout: { description: Time limit of the command; at most 24h., default: 10m }
 tasks: How the tasks of a service run. A blueprint with a container doesn't need it.
 tasks.version: The parameters that make up the service's version.
 tasks.before: Id of the step that switches the service to a new version. Tasks are ready before it.

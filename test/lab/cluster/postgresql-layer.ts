@@ -21,6 +21,8 @@ export async function ensurePostgresqlLayers(suite?: Suite): Promise<string> {
 /** The same for Debian 12, with the packages for an upgrade to Debian 13 in /opt/trixie. */
 export async function ensureUpgradableLayers(): Promise<string> {
   const installed = await ensurePostgresqlLayers('bookworm');
-  const next = await ensureLayer('next-release', 'next-release-layer.sh', await withBase(installed), ['trixie']);
+  const next = await ensureLayer('next-release', 'next-release-layer.sh', await withBase(installed), [
+    'trixie',
+  ]);
   return `${next}:${installed}`;
 }

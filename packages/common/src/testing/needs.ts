@@ -180,7 +180,12 @@ export const knownNeeds: Readonly<Record<NeedName, Need>> = {
   perl: debian('perl-base', 'perl'),
   php: debian('php-cli', 'php'),
   postfix: debian('postfix', '/usr/lib/postfix/sbin/master'),
-  postgresql: debian('postgresql python3-psycopg2', '/usr/bin/pg_ctlcluster', 'psql', pythonModule('psycopg2')),
+  postgresql: debian(
+    'postgresql python3-psycopg2',
+    '/usr/bin/pg_ctlcluster',
+    'psql',
+    pythonModule('psycopg2'),
+  ),
   prometheus: debian('prometheus', '/usr/bin/prometheus', 'promtool'),
   ps: debian('procps', 'ps'),
   pyflakes: debian('python3-pyflakes', pythonModule('pyflakes')),

@@ -26,7 +26,7 @@ t.test(
   "a scope can add a service, but gets neither the bucket's key nor that of another service",
   async (t) => {
     const applied = await specChanges.apply({ spec: specOf(), file: 'cluster.yaml', reason: '' }, admin);
-  await cluster.settled(applied.revision);
+    await cluster.settled(applied.revision);
     await t.resolves(
       plan(
         specOf('', '  blog: { blueprint: app, nodes: [a], params: { package: blog, command: [blog] } }'),

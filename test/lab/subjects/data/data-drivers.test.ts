@@ -29,7 +29,8 @@ const shell = async (host: Host, command: string | string[]) => {
   return (stdout + stderr).trim();
 };
 const printJournals = async () => {
-  for (const host of [app, box]) console.error(await shell(host, 'journalctl -n 80 -u "shoal-*" | cut -c 1-300'));
+  for (const host of [app, box])
+    console.error(await shell(host, 'journalctl -n 80 -u "shoal-*" | cut -c 1-300'));
 };
 t.afterEach((t) => t.passing() || printJournals());
 t.teardown(() => cluster.destroy());
@@ -38,11 +39,19 @@ const until = <T>(what: string, find: () => Promise<T>, timeoutMs = 120_000) =>
 
 const reference = (heading: string): object => parse(procedure(heading, {}, driversGuide)('_URL: {'));
 const password = { secret: 'db-password' };
-const byHand = { url: ['postgres://shop:', password, '@', { address: 'db', via: 'proxy' }, '/shop?sslmode=require'] };
+const byHand = {
+  url: ['postgres://shop:', password, '@', { address: 'db', via: 'proxy' }, '/shop?sslmode=require'],
+};
 const application = (environment: object) => ({
   blueprint: 'app',
   nodes: ['app'],
-  params: { packages: ['default-jre-headless'], package: 'python3', command: ['python3', '-m', 'http.server', '8080'], port: 8080, environment },
+  params: {
+    packages: ['default-jre-headless'],
+    package: 'python3',
+    command: ['python3', '-m', 'http.server', '8080'],
+    port: 8080,
+    environment,
+  },
 });
 const services = {
   db: {
@@ -76,7 +85,9 @@ const primary = () =>
     const asked = databases.find(({ running }) => running) ?? app;
     const { stdout } = await asked.exec('postgresql-db status --json', { check: false });
     const nodes: NodeStatus[] = JSON.parse(stdout);
-    const [first, second] = ['primary', 'synchronous'].map((wanted) => nodes.find(({ role }) => role === wanted));
+    const [first, second] = ['primary', 'synchronous'].map((wanted) =>
+      nodes.find(({ role }) => role === wanted),
+    );
     return first && second && lab.host(first.node);
   });
 
@@ -95,7 +106,11 @@ async function allConnect(t: Test): Promise<void> {
 const requestPage = `fetch('http://${app.address}:8081/').then((answer) => answer.text()).then(console.log)`;
 
 const programs = () =>
-  Promise.all([app.mainPid('shoal-app-shop'), app.mainPid('shoal-app-news'), box.mainPid('shoal-container-web')]);
+  Promise.all([
+    app.mainPid('shoal-app-shop'),
+    app.mainPid('shoal-app-news'),
+    box.mainPid('shoal-container-web'),
+  ]);
 
 t.test('the references replace no proxy that a service already has', { bail: true }, async (t) => {
   await cluster.shoal(['secret', 'set', 'db-password'], { input: `it's "p@ss:w/örd" +?#&=100%` });

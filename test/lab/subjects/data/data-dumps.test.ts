@@ -55,12 +55,18 @@ const expected = 'Émile|one;\n\\.\n\\! two|\\x70686f746f|42|a;b|2';
 
 const patiently = { timeoutMs: 600_000 };
 const shell = async (script: string) => {
-  const { code, stdout, stderr } = await controller.exec(`cd /mnt/dumps; ${script}`, { check: false, ...patiently });
+  const { code, stdout, stderr } = await controller.exec(`cd /mnt/dumps; ${script}`, {
+    check: false,
+    ...patiently,
+  });
   return `${code}: ${stdout}${stderr}`;
 };
 const run = (words: string) => shell(`shoal service run db ${words}`);
 const asPostgres = (script: string, input = '') =>
-  db1.exec(['runuser', '-u', 'postgres', '--', 'sh', '-ec', `cd /mnt/dumps; ${script}`], { input, ...patiently });
+  db1.exec(['runuser', '-u', 'postgres', '--', 'sh', '-ec', `cd /mnt/dumps; ${script}`], {
+    input,
+    ...patiently,
+  });
 const sql = async (database: string, statement: string, port = 5432) =>
   (await asPostgres(`psql -XqAt -v ON_ERROR_STOP=1 -p ${port} ${database}`, statement)).stdout.trim();
 const until = <T>(what: string, find: () => Promise<T>) =>
@@ -86,7 +92,10 @@ t.test('an empty database takes a dump without a question, and it all belongs to
   t.equal(await sql('shop', summary), expected);
   t.equal(await sql('shop', "select tableowner from pg_tables where tablename = 'people'"), 'shop');
   t.match(await run('import database=shop --file plain.sql'), /isn't empty.*Confirmation is needed/s);
-  t.match(await run('import database=shop --file plain.sql --yes'), /^7: .*already exists.*Nothing was imported/s);
+  t.match(
+    await run('import database=shop --file plain.sql --yes'),
+    /^7: .*already exists.*Nothing was imported/s,
+  );
 });
 
 t.test('each format replaces the contents', async (t) => {
@@ -100,7 +109,11 @@ t.test('each format replaces the contents', async (t) => {
 t.test('a dump that fails changes nothing, and reaches no shell', async (t) => {
   await shell('for file in plain.sql plain.gz custom; do head -c -60 $file > cut-$file; done');
   for (const file of ['cut-plain.sql', 'cut-plain.gz', 'cut-custom', 'all.sql'])
-    t.match(await run(`import database=shop replace --yes --file ${file}`), /^7: .*Nothing was imported/s, file);
+    t.match(
+      await run(`import database=shop replace --yes --file ${file}`),
+      /^7: .*Nothing was imported/s,
+      file,
+    );
   t.match(await load('\\! touch /mnt/dumps/ran\n', 'replace --yes'), /^7: .*a command of psql/s);
   const program = "copy (select 1) to program 'touch /mnt/dumps/ran';";
   t.match(await load(program), /^7: .*pg_execute_server_program/s);
@@ -118,7 +131,8 @@ t.test('an interrupted import is rolled back at once', async (t) => {
   await controller.write('/mnt/dumps/slow.sql', 'select pg_sleep(600);');
   const command = 'shoal service run db import database=shop replace --yes --file slow.sql';
   const interrupted = shell(`echo $$ > pid; exec ${command}`);
-  const sleepers = () => sql('postgres', "select count(*) from pg_stat_activity where wait_event = 'PgSleep'");
+  const sleepers = () =>
+    sql('postgres', "select count(*) from pg_stat_activity where wait_event = 'PgSleep'");
   await until('the import', async () => (await sleepers()) === '1');
   await shell('kill -INT $(cat pid)');
   t.match(await interrupted, 'Cancelled');
@@ -170,7 +184,10 @@ t.test('memory does not grow with a dump, which outlasts a restart of the contro
   ] as const;
   const resident = async ([host, pattern]: (typeof watched)[number]) => {
     const lines = (await host.exec(['ps', '-eo', 'rss,args'])).stdout.split('\n');
-    return Math.max(0, ...lines.filter((line) => line.match(pattern)).map((line) => Number.parseInt(line, 10) / 1024));
+    return Math.max(
+      0,
+      ...lines.filter((line) => line.match(pattern)).map((line) => Number.parseInt(line, 10) / 1024),
+    );
   };
   const before = await Promise.all(watched.map(resident));
   const peaks = [...before];
@@ -185,11 +202,15 @@ t.test('memory does not grow with a dump, which outlasts a restart of the contro
     };
     const text = await lab.waitFor(isDone, { what: words, intervalMs: 1000, ...patiently });
     t.match(text, /^0:/);
-    t.comment(`${words}: ${megabytes} MB in ${(JSON.parse(text.slice(3)) as ActionRunView).durationMs / 1000} s`);
+    t.comment(
+      `${words}: ${megabytes} MB in ${(JSON.parse(text.slice(3)) as ActionRunView).durationMs / 1000} s`,
+    );
   }
   await measured('import database=bare --file large.sql');
   const exported = measured('export database=bare plain --output back.sql');
-  await until('the export', async () => (await shell('find . -name "back.sql.*" -size +1M')).includes('partial'));
+  await until('the export', async () =>
+    (await shell('find . -name "back.sql.*" -size +1M')).includes('partial'),
+  );
   await controller.exec('systemctl restart shoal-controller');
   await exported;
   const digest = (file: string) => shell(`awk 'length == 1000' ${file} | LC_ALL=C sort -S 200M | md5sum`);

@@ -34,8 +34,11 @@ async function settled(): ReturnType<DatabaseCluster['settled']> {
   return roles;
 }
 const sql = async (node: string, statement: string, name = 'app') =>
-  (await lab.host(node).exec(['runuser', '-u', 'postgres', '--', 'psql', '-XAtc', statement, name])).stdout.trim();
-const versions = () => Promise.all(nodes.map(async (node) => (await sql(node, 'show server_version')).slice(0, 2)));
+  (
+    await lab.host(node).exec(['runuser', '-u', 'postgres', '--', 'psql', '-XAtc', statement, name])
+  ).stdout.trim();
+const versions = () =>
+  Promise.all(nodes.map(async (node) => (await sql(node, 'show server_version')).slice(0, 2)));
 const files = async (node: string) => (await lab.host(node).exec(['ls', home])).stdout;
 async function lostDuring(what: string, work: () => Promise<unknown>): Promise<number> {
   const { longestGap, confirmed, lost } = await database.writeDuring(work);
@@ -44,7 +47,8 @@ async function lostDuring(what: string, work: () => Promise<unknown>): Promise<n
 }
 async function confirm(): Promise<void> {
   await run('upgrade-confirm --yes');
-  for (const node of nodes) await until('the deletion', async () => !(await files(node)).includes('data.kept'));
+  for (const node of nodes)
+    await until('the deletion', async () => !(await files(node)).includes('data.kept'));
 }
 /** Cuts the primary's power while it converts the data. */
 async function interruptUpgrade(primary: string): Promise<void> {
@@ -61,9 +65,26 @@ t.test('on Debian 12, the upgrade is refused', { bail: true }, async (t) => {
   const { primary } = await database.settled('db1');
   await until('the database', () => database.query('create table rows (id int primary key, text text)'));
   const filler = `create table filler as select n, repeat(md5(n::text), 30) from generate_series(1, ${megabytes * 1000}) n`;
-  await lab.host(primary).exec(['runuser', '-u', 'postgres', '--', 'psql', '-c', `set role app; create extension citext; ${filler}`, 'app'], patiently);
+  await lab
+    .host(primary)
+    .exec(
+      [
+        'runuser',
+        '-u',
+        'postgres',
+        '--',
+        'psql',
+        '-c',
+        `set role app; create extension citext; ${filler}`,
+        'app',
+      ],
+      patiently,
+    );
   await sql(primary, 'alter database app connection limit 77');
-  t.match(await run('upgrade to=17 --yes'), /^7: .*db3 lacks PostgreSQL 17.*has patroni 3.*Nothing was changed/s);
+  t.match(
+    await run('upgrade to=17 --yes'),
+    /^7: .*db3 lacks PostgreSQL 17.*has patroni 3.*Nothing was changed/s,
+  );
 });
 
 t.test('the hosts get Debian 13, and keep PostgreSQL 15', { bail: true }, async (t) => {
@@ -97,28 +118,36 @@ t.test('the checks find a small disk and unfit data, and then it asks', async (t
   t.match(await run('upgrade to=17 --yes'), /^7: .*aclitem.*public.unfit.rights/s);
   await sql(primary, 'drop table unfit');
   t.match(await run('upgrade to=17'), /All checks have passed.*Confirmation is needed/s);
-  before = { time: await sql(primary, 'select now()'), rows: await sql(primary, 'select count(*) from rows') };
+  before = {
+    time: await sql(primary, 'select now()'),
+    rows: await sql(primary, 'select count(*) from rows'),
+  };
 });
 
-t.test('the upgrade loses no write, and ends with a synchronous replica and a full backup', { bail: true }, async (t) => {
-  const lost = await lostDuring(`the upgrade of ${megabytes} MB`, async () => {
-    const upgrading = run('upgrade to=17 --yes');
-    // The first thing that a client can ask the new server.
-    const probe = "select current_setting('server_version') || current_setting('synchronous_standby_names')";
-    const ask = async () => (await database.query(probe)).find((text) => text.startsWith('17'));
-    const first = lab.waitFor(ask, { what: 'the new server', intervalMs: 500, ...patiently });
-    first.catch(() => {});
-    const output = await upgrading;
-    t.comment(output);
-    if (!t.match(output, /^0: .*Made the backup.*17 serves clients.*first full backup is \S+F\./s)) return;
-    t.match(await first, /db\d/);
-  });
-  t.equal(lost, 0);
-  const { primary } = await settled();
-  t.same(await versions(), ['17', '17', '17']);
-  t.equal(await sql(primary, "select datconnlimit from pg_database where datname = 'app'"), '77');
-  t.same(await database.query('select count(*) from filler'), [String(megabytes * 1000)]);
-});
+t.test(
+  'the upgrade loses no write, and ends with a synchronous replica and a full backup',
+  { bail: true },
+  async (t) => {
+    const lost = await lostDuring(`the upgrade of ${megabytes} MB`, async () => {
+      const upgrading = run('upgrade to=17 --yes');
+      // The first thing that a client can ask the new server.
+      const probe =
+        "select current_setting('server_version') || current_setting('synchronous_standby_names')";
+      const ask = async () => (await database.query(probe)).find((text) => text.startsWith('17'));
+      const first = lab.waitFor(ask, { what: 'the new server', intervalMs: 500, ...patiently });
+      first.catch(() => {});
+      const output = await upgrading;
+      t.comment(output);
+      if (!t.match(output, /^0: .*Made the backup.*17 serves clients.*first full backup is \S+F\./s)) return;
+      t.match(await first, /db\d/);
+    });
+    t.equal(lost, 0);
+    const { primary } = await settled();
+    t.same(await versions(), ['17', '17', '17']);
+    t.equal(await sql(primary, "select datconnlimit from pg_database where datname = 'app'"), '77');
+    t.same(await database.query('select count(*) from filler'), [String(megabytes * 1000)]);
+  },
+);
 
 t.test('a replica takes the service back to the old data', { bail: true }, async (t) => {
   const { primary, synchronous } = await settled();

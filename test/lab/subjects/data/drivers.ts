@@ -46,7 +46,8 @@ export function ensureDriverPrograms(): Promise<string> {
     code: procedure(heading, {}, driversGuide)(text),
   }));
   const hash = createHash('sha256').update(JSON.stringify(programs));
-  for (const file of ['package-lock.json', 'go.sum', 'server.cjs']) hash.update(readFileSync(join(pins, file)));
+  for (const file of ['package-lock.json', 'go.sum', 'server.cjs'])
+    hash.update(readFileSync(join(pins, file)));
   return cached(`driver-programs-${hash.digest('hex').slice(0, 12)}`, async (path) => {
     const work = `${path}.partial`;
     cpSync(pins, work, { recursive: true });

@@ -123,34 +123,42 @@ t.test('without a primary, a connection is closed and never reaches a replica', 
   t.equal(await ask(proxy.open()), 'closed');
 });
 
-t.test('connections end with a lost host, but not with a server that is idle, busy or demoted', { skip }, async (t) => {
-  const connected = async (name: string) => {
-    const member = await startMember(t, name, 200);
-    const accepted = new Promise<Socket>((resolve) =>
-      member.server.on('connection', (socket) => socket.once('data', () => resolve(socket))),
-    );
-    const client = await (await startProxy(t, [member])).open();
-    t.teardown(() => client.destroy());
-    await ask(client);
-    return { member, client, peer: await accepted };
-  };
-  const [lost, idle, busy, demoted] = await Promise.all([
-    connected('lost'),
-    connected('idle'),
-    connected('busy'),
-    connected('demoted'),
-  ]);
-  busy.peer.pause();
-  busy.client.write(Buffer.alloc(64 * 1024 * 1024));
-  idle.member.monitor.close();
-  demoted.member.check = 503;
-  const began = performance.now();
-  lost.member.monitor.close();
-  lost.member.server.close();
-  await once(lost.client, 'close');
-  t.comment(`closed after ${((performance.now() - began) / 1000).toFixed(1)} s`);
-  await until('more than 30 s', () => performance.now() - began > 35_000, { timeoutMs: 60_000 });
-  t.ok(busy.client.writableLength > 0, 'the busy server has left data unread');
-  busy.peer.resume();
-  t.match(await Promise.all([idle, busy, demoted].map(({ client }) => ask(client))), ['idle', 'busy', 'demoted']);
-});
+t.test(
+  'connections end with a lost host, but not with a server that is idle, busy or demoted',
+  { skip },
+  async (t) => {
+    const connected = async (name: string) => {
+      const member = await startMember(t, name, 200);
+      const accepted = new Promise<Socket>((resolve) =>
+        member.server.on('connection', (socket) => socket.once('data', () => resolve(socket))),
+      );
+      const client = await (await startProxy(t, [member])).open();
+      t.teardown(() => client.destroy());
+      await ask(client);
+      return { member, client, peer: await accepted };
+    };
+    const [lost, idle, busy, demoted] = await Promise.all([
+      connected('lost'),
+      connected('idle'),
+      connected('busy'),
+      connected('demoted'),
+    ]);
+    busy.peer.pause();
+    busy.client.write(Buffer.alloc(64 * 1024 * 1024));
+    idle.member.monitor.close();
+    demoted.member.check = 503;
+    const began = performance.now();
+    lost.member.monitor.close();
+    lost.member.server.close();
+    await once(lost.client, 'close');
+    t.comment(`closed after ${((performance.now() - began) / 1000).toFixed(1)} s`);
+    await until('more than 30 s', () => performance.now() - began > 35_000, { timeoutMs: 60_000 });
+    t.ok(busy.client.writableLength > 0, 'the busy server has left data unread');
+    busy.peer.resume();
+    t.match(await Promise.all([idle, busy, demoted].map(({ client }) => ask(client))), [
+      'idle',
+      'busy',
+      'demoted',
+    ]);
+  },
+);

@@ -47,7 +47,13 @@ async function startServer(t: Test) {
 
 /** What the program prints, also if it fails. It finds the database in the environment. */
 async function client({ host }: RunningProxy, [program = '', ...args]: string[], more = {}): Promise<string> {
-  const login = { PGHOST: host, PGPORT: '9893', PGUSER: 'shop', PGPASSWORD: 'sesame', PGDATABASE: 'postgres' };
+  const login = {
+    PGHOST: host,
+    PGPORT: '9893',
+    PGUSER: 'shop',
+    PGPASSWORD: 'sesame',
+    PGDATABASE: 'postgres',
+  };
   const env = { PATH: process.env['PATH'], ...login, PGSSLMODE: 'disable', ...more };
   const { stdout, stderr } = await promisify(execFile)(program, args, { env }).catch((failed) => failed);
   return (stdout + stderr).trim();
@@ -136,7 +142,9 @@ print(back.getvalue() == sent, len(opened))`);
   await t.test('a server that refuses TLS gets no plain text', async (t) => {
     const plain = await startMember(t, 'N', 200);
     let received = '';
-    plain.server.on('connection', (socket) => socket.on('data', (bytes) => (received += bytes.toString('hex'))));
+    plain.server.on('connection', (socket) =>
+      socket.on('data', (bytes) => (received += bytes.toString('hex'))),
+    );
     const strict = await startProxy(t, [plain], { serverName, ca: server.ca });
     t.match(await client(strict, askForTls), 'closed the connection');
     t.equal(received, '0000000804d2162f');

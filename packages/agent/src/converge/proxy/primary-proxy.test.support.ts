@@ -32,7 +32,12 @@ export interface Member {
 }
 
 /** Starts a server that answers everything with its name. */
-export async function startMember(t: Test, name: string, check: Member['check'], host: string = nextHost()): Promise<Member> {
+export async function startMember(
+  t: Test,
+  name: string,
+  check: Member['check'],
+  host: string = nextHost(),
+): Promise<Member> {
   const server = createServer((socket) => socket.on('data', () => socket.write(name)).on('error', () => {}));
   const monitor = createHttpServer((_, response) => {
     member.asked += 1;

@@ -79,7 +79,9 @@ function withProxies(
   ca = '',
 ): ManifestService {
   if (ca === '' && service.addresses?.some(({ proxy }) => proxy?.tls))
-    throw notReady("the controller hasn't sent the cluster's CA, which its proxy needs to verify the database");
+    throw notReady(
+      "the controller hasn't sent the cluster's CA, which its proxy needs to verify the database",
+    );
   const hostsOf = ({ service: name, nodes }: LocalProxy) =>
     admittedAddresses({ nodes: [nodes], services: [name] }, members.map(templateMember), enrolled);
   const whole = withProxySteps(service, hostsOf, ca);

@@ -22,7 +22,14 @@ import { votersOf } from '../manifest/voters.js';
 import { addressesAmong, isCall } from '../references/address-references.js';
 import { callOf } from '../references/calls.js';
 import { certificateReferences } from '../references/certificate-references.js';
-import { type DatabaseReference, databaseLogin, databaseMistakes, databasesAmong, type PlacedDatabase, withDatabaseUrls } from '../references/database-urls.js';
+import {
+  type DatabaseReference,
+  databaseLogin,
+  databaseMistakes,
+  databasesAmong,
+  type PlacedDatabase,
+  withDatabaseUrls,
+} from '../references/database-urls.js';
 import { withImpliedCalls } from '../references/implied-calls.js';
 import { joinedTextsAmong } from '../references/joined-texts.js';
 import { signingKeyReferences } from '../references/key-references.js';

@@ -3,8 +3,8 @@ import { parseYaml } from '../../base/config/yaml-document.js';
 import { builtinBlueprintsDir } from '../blueprint-loader/blueprint-directory.js';
 import { loadBlueprints } from '../blueprint-loader/load-blueprints.js';
 import { compileManifest } from '../compiler/compile-manifest.js';
-import type { Params } from '../spec/spec.js';
 import { parseSpec } from '../spec/parse-spec.js';
+import type { Params } from '../spec/spec.js';
 import { runBlueprintChecks } from '../spec-checks/blueprint-checks.js';
 import { checkSpec } from '../spec-checks/check-spec.js';
 import { withImpliedNeeds } from './address-references.js';
@@ -23,7 +23,12 @@ const db = {
     databases: { shop: { password: { secret: 'first' }, secondPassword: { secret: 'second' } } },
   },
 };
-const url = (more: object = {}) => ({ database: 'shop', service: 'db', password: { secret: 'first' }, ...more });
+const url = (more: object = {}) => ({
+  database: 'shop',
+  service: 'db',
+  password: { secret: 'first' },
+  ...more,
+});
 const app = (environment: object, command: unknown[] = ['shop']) => ({
   blueprint: 'app',
   nodes: ['n1'],
@@ -41,7 +46,14 @@ async function checked(services: object) {
   checkSpec(written, blueprints, { nodes, secrets, certificates }, document);
   await runBlueprintChecks(written, blueprints, nodes, document);
   const spec = withImpliedNeeds(written, blueprints);
-  const manifest = compileManifest({ spec, blueprints, clusterId: 'c', revision: 1, node, secrets: versions });
+  const manifest = compileManifest({
+    spec,
+    blueprints,
+    clusterId: 'c',
+    revision: 1,
+    node,
+    secrets: versions,
+  });
   return { spec, services: manifest.services };
 }
 
@@ -52,17 +64,20 @@ async function urlOf(reference: object): Promise<unknown> {
   return (environment as Params)['URL'];
 }
 
-t.test('the password chooses the user, and the URL has the format and options that are asked for', async (t) => {
-  t.equal(await urlOf(url()), 'postgresql://shop:first%26%40@{ address: db }/shop?sslmode=disable');
-  t.equal(
-    await urlOf(url({ password: { secret: 'second' }, options: { application_name: 'a b&c', limit: 5 } })),
-    'postgresql://shop-2:second%26%40@{ address: db }/shop?sslmode=disable&application_name=a%20b%26c&limit=5',
-  );
-  t.equal(
-    await urlOf(url({ format: 'jdbc' })),
-    'jdbc:postgresql://{ address: db }/shop?user=shop&password=first%26%40&sslmode=disable',
-  );
-});
+t.test(
+  'the password chooses the user, and the URL has the format and options that are asked for',
+  async (t) => {
+    t.equal(await urlOf(url()), 'postgresql://shop:first%26%40@{ address: db }/shop?sslmode=disable');
+    t.equal(
+      await urlOf(url({ password: { secret: 'second' }, options: { application_name: 'a b&c', limit: 5 } })),
+      'postgresql://shop-2:second%26%40@{ address: db }/shop?sslmode=disable&application_name=a%20b%26c&limit=5',
+    );
+    t.equal(
+      await urlOf(url({ format: 'jdbc' })),
+      'jdbc:postgresql://{ address: db }/shop?user=shop&password=first%26%40&sslmode=disable',
+    );
+  },
+);
 
 t.test('only its proxy encrypts, and a service that extends another one gets the same', async (t) => {
   const { spec, services } = await checked({

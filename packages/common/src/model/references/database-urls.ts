@@ -107,12 +107,18 @@ export function databaseMistakes(
   const { database, service, options = {} } = reference;
   const at = (keys: DocumentPath, message: string) => [{ path: [...path, ...keys], message }];
   if (!Object.hasOwn(spec.services, service))
-    return at(['service'], `unknown service "${service}"${meantOrKnown(service, Object.keys(spec.services))}`);
+    return at(
+      ['service'],
+      `unknown service "${service}"${meantOrKnown(service, Object.keys(spec.services))}`,
+    );
   const server = serverOf(service, spec, blueprints);
   if (server === undefined) return at(['service'], `service "${service}" isn't a PostgreSQL service`);
   const names = Object.keys(server.databases);
   if (!names.includes(database))
-    return at(['database'], `service "${service}" has no database "${database}"${meantOrKnown(database, names)}`);
+    return at(
+      ['database'],
+      `service "${service}" has no database "${database}"${meantOrKnown(database, names)}`,
+    );
   if (databaseLogin(reference, spec, blueprints) === undefined)
     return at(
       ['password'],
@@ -120,7 +126,9 @@ export function databaseMistakes(
     );
   return Object.keys(options)
     .filter((key) => reservedOption.test(key))
-    .flatMap((key) => at(['options', key], `Shoal sets the address, the login and TLS; remove the option "${key}"`));
+    .flatMap((key) =>
+      at(['options', key], `Shoal sets the address, the login and TLS; remove the option "${key}"`),
+    );
 }
 
 /** The parameters with a joined text in the place of each of these references. `userOf`: default the database's name. */

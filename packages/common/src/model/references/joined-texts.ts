@@ -5,7 +5,10 @@ import { replaceCertificates } from './certificate-references.js';
 
 /** Percent-encodes a text. Some parsers of URLs treat what `encodeURIComponent` leaves as special. */
 export function encodeForUrl(text: string): string {
-  return encodeURIComponent(text).replace(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 }
 
 const encoders: Readonly<Record<ManifestJoin['encoding'], (secret: string) => string>> = {

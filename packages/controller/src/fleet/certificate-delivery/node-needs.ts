@@ -77,7 +77,10 @@ export class NodeNeeds {
   /** Whether a local proxy on it verifies instances or a database with the cluster's CA. */
   verifiesCalls(node: string): boolean {
     return this.#manifests(node).some(({ services }) =>
-      services.some(({ calls, addresses }) => calls?.some(({ tls }) => tls?.ca === 'cluster') || addresses?.some(({ proxy }) => proxy?.tls)),
+      services.some(
+        ({ calls, addresses }) =>
+          calls?.some(({ tls }) => tls?.ca === 'cluster') || addresses?.some(({ proxy }) => proxy?.tls),
+      ),
     );
   }
 
