@@ -269,7 +269,7 @@ steps:
   - { id: backups, type: directory, path: "{{ backups }}", mode: "0700", when: params.backupDirectory == '' }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program kit_restore.py kit_storage.py
+  #program kit_disk.py kit_disk_watch.py kit_restore.py kit_storage.py
   #program kit_logins.py kit_password.py reader.py
   #program agreements.py cleaner.py commands.py compare.py conflicts.py contacts.py directory.py
   #program first_data.py foreign.py importing.py judge.py kit_backups.py kit_command.py kit_host.py

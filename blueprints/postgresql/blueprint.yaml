@@ -215,7 +215,7 @@ steps:
   #program sql_script.py dump_formats.py dump_loader.py private_server.py restore_database.py dumps.py
   #program upgrade_rules.py upgrade_data.py upgrade_checks.py upgrade_job.py upgrade.py
   #program lineage.py diverged.py generations.py force_quorum.py
-  #program disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
+  #program kit_disk.py stalls.py watchdog.py tcp_table.py lost_clients.py
   #program sizing.py wal_retention.py scram.py passwords.py lower_limit.py
   #program postmaster.py reverts.py etcd_process.py monitor.py serve.py start.py commands.py main.py
   - { id: command, type: file, path: "{{ command }}", template: command.sh.liquid, mode: "0755" }

@@ -175,7 +175,7 @@ steps:
     }
   - { id: config, type: directory, path: "{{ config }}" }
   - { id: program, type: directory, path: "{{ program }}" }
-  #program kit_restore.py kit_storage.py
+  #program kit_disk.py kit_disk_watch.py kit_restore.py kit_storage.py
   #program kit_backups.py kit_command.py kit_host.py kit_http.py kit_monitor.py kit_peers.py kit_probe.py redis_tunnel.py
   #program kit_logins.py kit_password.py peer_password.py
   #program backups.py group.py judge.py local.py main.py monitor.py node.py sentinel.py start.py

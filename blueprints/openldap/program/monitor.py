@@ -21,9 +21,10 @@ import server
 from contacts import GONE_AFTER, Contacts
 from directory import Directory, LastingConnection, text_of
 from judge import Arrivals, State, Vector, View
+from kit_disk_watch import DiskWatch
 from kit_host import Refused, disk_problem, read, seconds_of
 from kit_logins import Logins
-from kit_monitor import Measurement, Watch, repeat, series, serve
+from kit_monitor import Measurement, repeat, series, serve
 from kit_peers import CERTIFICATE
 from kit_probe import Probe
 
@@ -293,7 +294,7 @@ class Monitor:
 
 def run() -> None:
     monitor = Monitor()
-    watch = Watch(monitor.measure)
+    watch = DiskWatch(monitor.measure, node.HOME)
     answers = {"state": monitor.state, "password": lambda _: node.identity()["password"], "delete": compare.delete, "leaving": server.note_leaving}
     answers |= {"peer-password": node.replicator_password.answer, "replicator-password": lambda _: node.replicator_password.used()}
     repeat(node.replicator_password.follow, 1)

@@ -22,8 +22,9 @@ from api import Etcd, patroni, versions
 from backup_job import BackupJob
 from database import Server
 from judge import Lag, Lasting, Refused, Sample, primary_of, seconds_of, version_warning
+from kit_disk import PROBE_SECONDS
 from lost_clients import LostClients
-from watchdog import PROBE_SECONDS, Watchdog
+from watchdog import Watchdog
 
 WARN_AFTER_SECONDS = 30
 # How often Patroni is asked whether a primary is still the leader. A demotion shows earlier, in PostgreSQL itself.

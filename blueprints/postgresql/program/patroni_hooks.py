@@ -6,9 +6,9 @@ from functools import wraps
 from importlib import import_module
 from typing import Any, NoReturn
 
-import disk
 import fence
 import host
+from kit_disk import probe_disk
 
 
 def avoid_hairpin() -> None:
@@ -80,7 +80,7 @@ def lead_with_working_disk() -> None:
     acquire_lock = ha.acquire_lock
 
     def checked(self: Any) -> Any:
-        return disk.probe() and acquire_lock(self)
+        return probe_disk(host.HOME) and acquire_lock(self)
 
     ha.acquire_lock = checked
 

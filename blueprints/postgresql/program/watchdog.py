@@ -9,16 +9,15 @@ import json
 import secrets
 from typing import Any
 
-import disk
 import host
 import membership
 import postmaster
 import switchover
 from api import Etcd, ask_monitor
 from judge import Refused, Sample, seconds_of
+from kit_disk import PROBE_SECONDS, probe_disk
 from stalls import COOLDOWN_SECONDS, Stall, hung_seconds, replacement_obstacle, stall_limit
 
-PROBE_SECONDS = 2
 # A disk that hasn't answered for longer isn't known to work.
 DOUBT_SECONDS = 3 * PROBE_SECONDS
 LIMIT_SECONDS = stall_limit(seconds_of(host.settings["failoverAfter"]))
@@ -41,7 +40,7 @@ class Watchdog:
         self._obstacle: str | None = None
 
     def probe(self) -> None:
-        self._is_writable = disk.probe()
+        self._is_writable = probe_disk(host.HOME)
         # At once, so that the new name never stands for the old hang.
         self._disk.seconds = 0
         self._probe_id, self._obstacle = secrets.token_hex(8), None

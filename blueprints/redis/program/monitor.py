@@ -11,9 +11,10 @@ import peer_password
 import sentinel
 import start
 import switchover
+from kit_disk_watch import DiskWatch
 from kit_host import Refused, disk_problem, read, seconds_of
 from kit_logins import Logins
-from kit_monitor import Measurement, Watch, repeat, serve
+from kit_monitor import Measurement, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
 from kit_restore import HANGING, is_held
@@ -181,4 +182,4 @@ class Monitor:
             "primary": lambda _: None if time.monotonic() < node.primary_until else "not the primary",
             "provided": lambda digest: None if digest == self._logins.digest else "the password isn't set yet",
         }
-        serve(LISTEN_ADDRESS, SETTINGS["healthPort"], "redis", Watch(self._measure), checks)
+        serve(LISTEN_ADDRESS, SETTINGS["healthPort"], "redis", DiskWatch(self._measure, HOME), checks)

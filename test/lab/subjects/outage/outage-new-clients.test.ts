@@ -7,7 +7,7 @@ import { run } from '../../machine/command.js';
 import type { Host } from '../../machine/host.js';
 import { ensureDirectoryLayers } from '../directory/directory-lab.js';
 
-// Redis, its tunnel, OpenLDAP and Keycloak: frozen, or serving only the connections that they already have.
+// Redis, its tunnel, OpenLDAP and Keycloak: frozen, on a disk that hangs, or serving only their present connections.
 
 t.setTimeout(1_200_000);
 const { installed } = await ensureDirectoryLayers();
@@ -15,6 +15,7 @@ const layers = { n1: installed, n2: installed, n3: installed, app: await ensureP
 const cluster = await createCluster({
   nodes: Object.keys(layers),
   layers,
+  volumes: { n1: '/mnt/volume', n2: '/mnt/volume', n3: '/mnt/volume' },
   binds: { '/mnt/mirror': (await keycloakFiles()).mirror },
 });
 const { lab } = cluster;
@@ -107,9 +108,13 @@ def write():
     assert connection.readline() == b"+OK\\r\\n" and connection.readline().startswith(b":")
     return connection
 `;
+const isListed = async ({ address }: Host) =>
+  (await app.read('/etc/shoal-openldap-client/ldap-client/servers.json')).includes(address);
 const newClientWrites = () => until('a write', () => app.exec(['python3', '-c', `${client}write()`]));
 
 t.test('it is set up', { bail: true }, async (t) => {
+  const mount = 'mkdir /mnt/volume/$n /var/lib/shoal-$n; mount --bind /mnt/volume/$n /var/lib/shoal-$n';
+  for (const host of servers) await host.exec(`set -e; for n in redis openldap; do ${mount}; done`);
   await cluster.shoal(['secret', 'set', 'password'], { input: password });
   await cluster.apply(spec, 'a test', { timeoutMs: 600_000 });
   await t.resolves(newClientWrites());
@@ -147,19 +152,43 @@ for (const { name, start } of faults) {
 
   t.test(`an OpenLDAP that ${name} is reported, and leaves the clients' list`, async (t) => {
     const host = lab.host('n2');
-    const isListed = async () =>
-      (await app.read('/etc/shoal-openldap-client/ldap-client/servers.json')).includes(host.address);
-    await until('the server', isListed);
+    await until('the server', () => isListed(host));
     const end = await start(host, 'openldap-ldap', 636);
     await timed(
       'it left',
-      until('it to leave', async () => !(await isListed())),
+      until('it to leave', async () => !(await isListed(host))),
     );
     await reported(start === freeze ? 'slapd: ' : 'slapd accepts no new connections');
     await end();
-    await t.resolves(until('its return', isListed));
+    await t.resolves(until('its return', () => isListed(host)));
   });
 }
+
+t.test('a primary of Redis whose disk hangs is reported and replaced', async (t) => {
+  const primary = await settledPrimary();
+  t.teardown(() => primary.volume?.resume());
+  await primary.volume?.hang();
+  await timed('a new client wrote', newClientWrites());
+  await timed('it was reported', reported('the disk of /var/lib/shoal-redis/cache hangs'));
+  t.notOk(await isPrimary(primary));
+  primary.volume?.resume();
+  t.not((await settledPrimary()).name, primary.name);
+});
+
+t.test("an OpenLDAP whose disk hangs is reported, and leaves the clients' list", async (t) => {
+  const host = lab.host('n2');
+  t.teardown(() => host.volume?.resume());
+  await until('the server', () => isListed(host));
+  await host.volume?.hang();
+  await timed(
+    'it left',
+    until('it to leave', async () => !(await isListed(host))),
+  );
+  await reported('the disk of /var/lib/shoal-openldap/ldap hangs');
+  t.ok(await isListed(lab.host('n1')));
+  host.volume?.resume();
+  await t.resolves(until('its return', () => isListed(host)));
+});
 
 t.test('a frozen tunnel is reported and restarted', async (t) => {
   await settledPrimary();
