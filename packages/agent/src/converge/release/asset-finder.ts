@@ -25,6 +25,8 @@ interface Finding {
 
 /** Load balancers wait two seconds, which must be enough for two instances. */
 const answerMs = 700;
+/** That time is counted in steps of this many milliseconds. */
+const stepMs = 100;
 /** Once the asset is found in the pool, how long the other versions have to answer, in milliseconds. */
 const stragglerMs = 50;
 /** How long a finding is used, in milliseconds. Its instance may fail meanwhile. */
@@ -89,6 +91,17 @@ async function askGroup(asset: AssetRequest, { instances }: VersionGroup): Promi
   return instances.length > 1 && ['failed', 'slow'].includes(first.outcome) ? askAt(start + 1) : first;
 }
 
+/** Leaves out most of the time in which the agent itself stands still, or all instances would seem slow. */
+function answerDeadline(): AbortSignal {
+  const deadline = new AbortController();
+  const wait = (leftMs: number): void => {
+    if (leftMs > 0) setTimeout(wait, stepMs, leftMs - stepMs).unref();
+    else deadline.abort();
+  };
+  wait(answerMs);
+  return deadline.signal;
+}
+
 function ask(asset: AssetRequest, address: Address, method: 'HEAD' | 'GET'): Promise<Outcome> {
   const { serverName, host, scheme, path } = asset;
   return new Promise((resolve) => {
@@ -97,7 +110,7 @@ function ask(asset: AssetRequest, address: Address, method: 'HEAD' | 'GET'): Pro
       method,
       path,
       agent: false,
-      signal: AbortSignal.timeout(answerMs),
+      signal: answerDeadline(),
       // The load balancer verifies the instance when it sends the client's request.
       rejectUnauthorized: false,
       servername: serverName,
