@@ -47,7 +47,7 @@ def create(password: str) -> None:
         print("creating a new database", flush=True)
         options = ["--data-checksums", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=peer"]
         # ICU needs no locale to be generated on each host.
-        if (locale := host.read("current.json")["locale"]) != "C.UTF-8":
+        if (locale := current["locale"]) != "C.UTF-8":
             options += ["--locale-provider=icu", f"--icu-locale={locale}"]
         host.run(host.programs() / "initdb", *options, STAGED)
     finish(STAGED, password)

@@ -1,7 +1,6 @@
 """Restores one database to a point in time, under a new name, by way of a second server."""
 
 import fcntl
-import json
 import re
 import secrets
 import shutil
@@ -78,7 +77,7 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
                 "--target-action=promote",
             ]
             options += [f"--pg1-path={SCRATCH}", f"--tablespace-map-all={SCRATCH}/tablespaces"]
-            pgbackrest(f"--stanza={stanza}", *options, "restore")
+            backups.run(backups.OWN, f"--stanza={stanza}", *options, "restore")
             copy_from_scratch(server, database)
             names = sql.Identifier(UNFINISHED), sql.Identifier(name)
             rename = "alter role {0} nologin password null; alter role {0} rename to {1};"
@@ -89,19 +88,11 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
     print(f"The database {name} has the data of {database} at {until}. To log in, add it to `databases`.")
 
 
-def pgbackrest(*arguments: str) -> str:
-    return host.run("pgbackrest", f"--config={host.CONFIG}/pgbackrest.conf", *arguments)
-
-
 def backup_before(target: str, timestamp: float) -> tuple[str, dict[str, Any]]:
     """The stanza, and its newest backup that had ended by then."""
     backups.stored()
-    stanza = stanza_at(host.SERVICE, pgbackrest("repo-ls", "backup").split(), target)
-    earlier = [
-        one
-        for one in json.loads(pgbackrest(f"--stanza={stanza}", "--output=json", "info"))[0]["backup"]
-        if one["timestamp"]["stop"] < timestamp
-    ]
+    stanza = stanza_at(host.SERVICE, backups.stanzas(backups.OWN, host.SERVICE).values(), target)
+    earlier = [one for one in backups.listed(backups.OWN, stanza) if one["timestamp"]["stop"] < timestamp]
     if not earlier:
         raise Refused(f"No backup is old enough for that time. See: shoal service run {host.SERVICE} backups")
     return stanza, earlier[-1]
