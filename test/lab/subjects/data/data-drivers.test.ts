@@ -13,7 +13,6 @@ import { drivers, driversGuide, ensureDriverPrograms, ensureDriversLayers } from
 // The guide's programs with the guide's references, the recipe's application and a container. The database only accepts
 // TLS, and none of its clients' hosts has a certificate of its own.
 
-t.setTimeout(1_200_000);
 const layer = await ensurePostgresqlLayers();
 const layers = {
   ...{ db1: layer, db2: layer, db3: layer },

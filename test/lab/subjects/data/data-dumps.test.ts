@@ -6,7 +6,6 @@ import { sharedBackups } from '../../machine/shared-backups.js';
 
 // Dumps come from a server that Debian's own tools have set up. SHOAL_LAB_DUMP_MB sets the size of the large one.
 
-t.setTimeout(900_000);
 const megabytes = Number(process.env['SHOAL_LAB_DUMP_MB'] ?? 300);
 const layer = await ensurePostgresqlLayers();
 const cluster = await createCluster({

@@ -4,7 +4,6 @@ import { DatabaseCluster, databaseSpec, describeWrites, login } from '../../clus
 
 // PostgreSQL on three hosts whose data is on a volume: disks that hang, and a client whose host is lost.
 
-t.setTimeout(1_200_000);
 const database = await DatabaseCluster.startThree({ hasVolumes: true });
 const { cluster } = database;
 const { lab } = cluster;

@@ -4,7 +4,6 @@ import { ensureUpgradableLayers } from '../../cluster/postgresql-layer.js';
 
 // PostgreSQL 15 to 17 under writes, as docs/guides/postgresql-upgrade.md says. SHOAL_LAB_DATA_MB sets the data's size.
 
-t.setTimeout(1_800_000);
 const megabytes = Number(process.env['SHOAL_LAB_DATA_MB'] ?? 50);
 const layer = await ensureUpgradableLayers();
 const nodes = ['db1', 'db2', 'db3'];

@@ -5,7 +5,6 @@ import { DatabaseCluster, databaseSpec, describeWrites } from '../../cluster/dat
 
 // What changes of PostgreSQL's settings cost, beginning with the blueprint of 0.3.0. Later, `fresh` is a new service.
 
-t.setTimeout(1_500_000);
 const database = await DatabaseCluster.startThree();
 const { cluster } = database;
 const { lab } = cluster;

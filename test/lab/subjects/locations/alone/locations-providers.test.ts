@@ -25,7 +25,6 @@ import {
 
 // docs/guides/two-providers.md, with one site behind NAT and 30 ms between any two. Then each site is lost, and cut off.
 
-t.setTimeout(3_000_000);
 const page = 'guides/two-providers.md';
 const sites = {
   east: { hosts: ['east-1', 'east-2'], nat: '172.31.0', delayMs: 7.5 },
