@@ -13,8 +13,9 @@
   owner: postgres
   mode: "0600"
   when: params.restore.repository
+# pgBackRest makes no backup unless archive_command contains its name.
 - id: archive-wal
   type: file
-  path: "{{ config }}/archive-wal"
+  path: "{{ config }}/pgbackrest-archive-wal"
   template: archive-wal.sh.liquid
   mode: "0755"

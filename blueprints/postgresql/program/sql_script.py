@@ -149,7 +149,7 @@ LEFT_OUT = pattern_of(
 CONNECT = pattern_of(rb"\\c(?:onnect)? (?:-reuse-previous=on )?(.*)")
 IS_COPY = pattern_of(rb"COPY\b.*\sFROM STDIN\b")
 # A dump with --clean begins with these, and expects them to fail in an empty database.
-IS_DROP = pattern_of(rb"DROP\b|ALTER TABLE .*\sDROP (CONSTRAINT|DEFAULT)\b")
+IS_DROP = pattern_of(rb"DROP\b|ALTER TABLE .*\sDROP (CONSTRAINT|DEFAULT)\b|SELECT pg_catalog\.lo_unlink\(")
 NEW_SCHEMA = pattern_of(rb"^CREATE SCHEMA (?=\S+;$)")
 
 

@@ -67,8 +67,7 @@ class Watchdog:
         text = f"the disk of {host.HOME} hangs"
         if (obstacle := self._obstacle) is None:
             return text
-        command = f"shoal service run {host.SERVICE} failover to=NODE"
-        return f"{text}, and the primary isn't replaced: {obstacle}. Repair the disk, or run: {command}"
+        return f"{text}, and the primary isn't replaced: {obstacle}. Repair it, or run the action failover"
 
     def report(self) -> dict[str, Any]:
         """For other nodes. `hang` names the current hang. `position` is that of a replica that could lead."""

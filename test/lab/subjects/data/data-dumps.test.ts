@@ -106,7 +106,7 @@ t.test('each format replaces the contents', async (t) => {
 });
 
 t.test('a dump that fails changes nothing, and reaches no shell', async (t) => {
-  await shell('for file in plain.sql plain.gz custom; do head -c -60 $file > cut-$file; done');
+  await shell('for file in plain.sql plain.gz custom; do head -c -200 $file > cut-$file; done');
   for (const file of ['cut-plain.sql', 'cut-plain.gz', 'cut-custom', 'all.sql'])
     t.match(
       await run(`import database=shop replace --yes --file ${file}`),
@@ -148,7 +148,7 @@ t.test('an export needs an administrator, and is audited', async (t) => {
   const asOperator = `curl -sS -H "Authorization: Bearer $(shoal api-token create ops --role operator --ttl 1d)" \\
     --json '{ "action": "export", "parameters": { "database": "shop" }, "stream": true }' 127.0.0.1:9897/api/v1/services/db/run`;
   t.match(await shell(asOperator), 'requires the role admin');
-  t.match(await shell('shoal audit --json'), /"action": "export",\s+"parameters": {\s+"database": "shop"/);
+  t.match(await shell('shoal audit --json'), '"action":"export","parameters":{"database":"shop"}');
 });
 
 t.test('one database is restored to a moment ago, under a new name', async (t) => {
