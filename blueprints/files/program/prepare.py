@@ -53,8 +53,9 @@ def backup_to_restore(joining: list[Folder]) -> Path | None:
     has_files = any(next(folder.path.glob("[!.]*"), None) for folder in joining)
     if not joining or joined() or has_files or any(peer.runs for peer in others()):
         return None
+    store, mode = backups.store(), current()["restore"]
     with backups.acting_as(backups.writer()):
-        return first_backup(backups.store(), current()["restore"], must_exist=False)
+        return first_backup(store, mode, must_exist=False)
 
 
 def prepare() -> None:

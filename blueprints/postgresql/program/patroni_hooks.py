@@ -103,10 +103,10 @@ def require_fence() -> None:
 def halt(reason: object) -> NoReturn:
     """The unit keeps running, so that this node's etcd still votes."""
     problem = (
-        f"this version of Patroni could lose writes with this blueprint, so it isn't started ({reason}). "
+        "this version of Patroni could lose writes with this blueprint, so it isn't started. "
         f"Upgrade Shoal, or install Patroni {fence.TESTED_VERSION} or older, then restart the service"
     )
-    print(problem, flush=True)
+    print(f"{problem} ({reason})", flush=True)
     host.remember(patroniProblem=problem)
     os.execvp("sleep", ["sleep", "infinity"])
 

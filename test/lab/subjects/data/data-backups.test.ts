@@ -52,6 +52,7 @@ let hungAt = 0;
 
 await t.test(
   "a backup on the node's own disk isn't a good one, and one on a network folder is",
+  { bail: true },
   async (t) => {
     const receiver = `require('http').createServer((q, s) => q.on('data', (d) => require('fs').appendFileSync('/root/alerts', d + '\\n')).on('end', () => s.end())).listen(8000, '127.0.0.1')`;
     await controller.exec([

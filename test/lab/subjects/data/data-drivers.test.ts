@@ -71,10 +71,10 @@ function apply(changes: object): Promise<unknown> {
   return cluster.apply(JSON.stringify(spec), 'a test', { timeoutMs: 400_000 });
 }
 
-/** Runs a command as a user without rights, with the variables of `shop`. */
+/** Runs a command with the user and the variables of `shop`. */
 const asShop = (...command: string[]) =>
   shell(app, [
-    ...'systemd-run -qP --wait -p User=nobody --working-directory /opt/drivers'.split(' '),
+    ...'systemd-run -qP --wait -p User=app-shop --working-directory /opt/drivers'.split(' '),
     ...['-p', 'EnvironmentFile=/etc/shoal-app/shop/environment', 'env', ...command],
   ]);
 

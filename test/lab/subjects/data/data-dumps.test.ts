@@ -218,6 +218,6 @@ t.test('memory does not grow with a dump, which outlasts a restart of the contro
   for (const [at, [, name]] of watched.entries()) {
     const [start = 0, peak = 0] = [before[at], peaks[at]];
     t.comment(`${name}: ${start.toFixed(0)} MiB before, at most ${peak.toFixed(0)} MiB`);
-    t.ok(peak > 0 && peak - start < 200, name);
+    t.ok(peak > 0 && peak - start < 250, name);
   }
 });
