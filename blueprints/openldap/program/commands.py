@@ -120,9 +120,24 @@ def back_up() -> None:
 
 
 def give_up() -> None:
-    node.drop_root()
-    node.memory.remember(backupProblem=HANGING)
+    """In a process of its own, because changing the user would wait for the thread that hangs."""
+    if os.fork() == 0:
+        node.drop_root()
+        node.memory.remember(backupProblem=HANGING)
+    else:
+        os.wait()
     os._exit(1)
+
+
+def note_backups() -> None:
+    """For the monitor, which can't read them. A new host may find those of its predecessor."""
+    store = backups()
+    newest = max((at.timestamp() for at, _, _ in store.all()), default=None)
+    is_on_host = is_local(store.folder)
+    node.drop_root()
+    node.memory.remember(backupAt=newest, backupIsLocal=is_on_host)
+    if node.memory.all().get("backupProblem") == HANGING:
+        node.memory.remember(backupProblem=None)
 
 
 def back_up_if_due() -> None:
@@ -136,9 +151,8 @@ def back_up_if_due() -> None:
                 is_empty = local.is_empty()
             if not is_empty:
                 back_up()
-        elif node.memory.all().get("backupProblem") == HANGING:
-            node.drop_root()
-            node.memory.remember(backupProblem=None)
+                return
+        note_backups()
 
 
 def rebuild() -> None:

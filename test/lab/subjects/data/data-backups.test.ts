@@ -73,8 +73,8 @@ await t.test(
     nfs.hang();
     hungAt = Date.now();
     for (let file = 0; file < 12; file++) await sql(hung, `create table t${file} (); select pg_switch_wal()`);
-    for (const service of ['db', 'cache', 'ldap', 'share'])
-      await cluster.shoal(['service', 'run', service, 'backup']);
+    for (const service of ['db', 'cache', 'ldap']) await cluster.shoal(['service', 'run', service, 'backup']);
+    await old.exec('files-share backup');
     await statesAre({ ldap: 'local', share: 'local' });
     t.match((await cluster.shoal(['status'])).stdout, 'The backups of db are only on its own hosts');
     t.comment((await cluster.shoal(['backup', 'status'])).stdout);
@@ -103,9 +103,14 @@ await t.test('a replaced host stops and asks, also if its repository is missing'
     stdout + stderr,
     /db has no data, and can't look for backups: postgres can't write to \/mnt\/unmounted/,
   );
-  const journal = async () => (await fresh.exec('journalctl -u shoal-agent -o cat')).stdout;
-  for (const service of ['db', 'cache', 'ldap', 'share'])
-    t.match(await journal(), `${service} has no data, but has a backup from`);
+  // The first refusal ends a node's attempt, so each service is tried alone.
+  const services = ['db', 'cache', 'ldap', 'share'];
+  for (const service of services) {
+    const others = services.filter((name) => name !== service);
+    const alone = spec().replace(new RegExp(`^  (${others.join('|')}): .*\n`, 'gm'), '');
+    const { stdout, stderr } = await cluster.apply(alone, service, { check: false });
+    t.match(stdout + stderr, `${service} has no data, but has a backup from`);
+  }
 });
 
 await t.test(
@@ -124,7 +129,7 @@ await t.test(
     t.equal(await stored(), before);
 
     await cluster.apply(spec(), 'confirm');
-    await statesAre({ db: 'local', cache: 'local' });
+    await statesAre({ db: 'local', cache: 'local', ldap: 'local', share: 'local' });
     await waitFor('a new backup', async () =>
       /full/.test((await fresh.exec('postgresql-db backups')).stdout),
     );
@@ -135,13 +140,14 @@ await t.test(
 
 await t.test('storage that hangs raises alerts, and the limit for waiting WAL holds', async (t) => {
   const texts = [
-    /db2.*(WAL was discarded|WAL has waited|WAL can't be written)/,
+    /db2.*(the backup repository doesn't answer|WAL has waited)/,
     /The last backup of db2 is/,
     /cache2.*the storage for backups doesn't answer/,
     /ldap2.*the storage for backups doesn't answer/,
   ];
   for (const text of texts) await waitFor(String(text), async () => text.test(await alerts()), 420_000);
   t.comment(`all alerts had arrived ${Math.round((Date.now() - hungAt) / 1000)} s after the storage hung`);
+  t.match((await cluster.shoal(['status'], { check: false })).stdout, 'WAL was discarded');
   const waiting = Number(
     await sql(hung, "select count(*) from pg_ls_archive_statusdir() where name like '%.ready'"),
   );

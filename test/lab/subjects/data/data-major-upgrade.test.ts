@@ -18,7 +18,7 @@ t.afterEach(async (t) => {
 const home = '/var/lib/postgresql/shoal-db';
 const patiently = { timeoutMs: 600_000 };
 const until = <T>(what: string, find: () => Promise<T>, intervalMs = 1000) =>
-  lab.waitFor(find, { what, timeoutMs: 180_000, intervalMs });
+  lab.waitFor(find, { what, timeoutMs: 120_000, intervalMs });
 async function run(words: string): Promise<string> {
   const command = ['service', 'run', 'db', ...words.split(' ')];
   const { code, stdout, stderr } = await cluster.shoal(command, { check: false, ...patiently });

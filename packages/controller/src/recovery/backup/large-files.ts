@@ -14,6 +14,8 @@ export interface LargeFile {
   readonly kind: 'upload' | 'image';
   readonly sha256: string;
   readonly bytes: number;
+  /** Of an image. Its archive has none. */
+  readonly names?: readonly string[];
 }
 
 /** A file that is in use, and how to read on from an offset. */
@@ -28,7 +30,7 @@ export interface FileStore {
   readonly clusterId: string;
 }
 
-/** What a restore has fetched. `images`: the folder with their archives, if there are any. */
+/** What a restore has fetched. `images`: the folder with their archives and `names.txt`, if there are any. */
 export interface RestoredFiles {
   readonly uploads: number;
   readonly images?: string;
@@ -122,6 +124,8 @@ export async function restoreFiles(
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     await writeFileAtomic(path, content(file));
   }
+  const named = files.flatMap(({ sha256, names = [] }) => names.map((name) => `${sha256}.tar ${name}\n`));
+  if (named.length > 0) await writeFileAtomic(join(images, 'names.txt'), named.join(''));
   const uploads = files.filter(({ kind }) => kind === 'upload').length;
-  return { uploads, ...(uploads < files.length && { images }) };
+  return { uploads, ...(named.length > 0 && { images }) };
 }

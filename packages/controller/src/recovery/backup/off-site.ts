@@ -1,4 +1,4 @@
-import { offSitePlace, uploadUses } from '@shoal/common';
+import { offSitePlace, type StoredImage, uploadUses } from '@shoal/common';
 import { byController } from '../../base/callers/actor.js';
 import { HeldSecret } from '../../base/config/secret-file.js';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
@@ -23,7 +23,10 @@ export interface OffSiteDeps {
   readonly uploadReplicas: {
     read(sha256: string, offset: number): Promise<{ data: string; bytes: number } | null>;
   };
-  readonly archives: { part(sha256: string, start: number): Promise<Buffer | undefined> };
+  readonly archives: {
+    all(): Promise<readonly Pick<StoredImage, 'name' | 'sha256' | 'bytes'>[]>;
+    part(sha256: string, start: number): Promise<Buffer | undefined>;
+  };
 }
 
 /** Returns a function that finds the present target; undefined if the spec has none. */
@@ -53,6 +56,7 @@ export function followOffSite(deps: OffSiteDeps): () => Promise<OffSiteTarget | 
 
 async function usedFiles({ revisionsInUse, uploadReplicas, archives }: OffSiteDeps): Promise<UsedFile[]> {
   const files = new Map<string, UsedFile>();
+  const pinned = new Set<string>();
   for (const content of await revisionsInUse()) {
     for (const sha256 of uploadUses(content).flatMap((use) => use.sha256 ?? [])) {
       const read = async (offset: number) =>
@@ -61,10 +65,14 @@ async function usedFiles({ revisionsInUse, uploadReplicas, archives }: OffSiteDe
       if (found) files.set(sha256, { kind: 'upload', sha256, bytes: found.bytes, read });
     }
     const pins = Object.values(content.images ?? {}).flatMap((byName) => Object.values(byName));
-    for (const { sha256, bytes } of pins.flatMap((pin) => pin.archives ?? [])) {
-      const read = (offset: number) => archives.part(sha256, offset);
-      if (await read(0)) files.set(sha256, { kind: 'image', sha256, bytes, read });
-    }
+    for (const { sha256 } of pins.flatMap((pin) => pin.archives ?? [])) pinned.add(sha256);
+  }
+  // In the order in which they were added, because a name means its last image.
+  for (const { name, sha256, bytes } of await archives.all()) {
+    const read = (offset: number) => archives.part(sha256, offset);
+    if (!pinned.has(sha256) || !(await read(0))) continue;
+    const names = [...(files.get(sha256)?.names ?? []), name];
+    files.set(sha256, { kind: 'image', sha256, bytes, names, read });
   }
   return [...files.values()];
 }
