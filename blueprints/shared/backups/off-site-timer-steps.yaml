@@ -13,6 +13,7 @@
     Nice=10
     LogLevelMax=notice
     SyslogLevel=notice
+#note The agent knows this name, and stops the timer when the service no longer has it.
 - id: off-site-timer
   type: file
   path: /etc/systemd/system/shoal-off-site-{{ service.name }}.timer

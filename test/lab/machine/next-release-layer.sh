@@ -4,7 +4,8 @@
 cp /etc/resolv.conf "$root/etc/resolv.conf"
 echo "deb http://deb.debian.org/debian $1 main" > "$root/etc/apt/sources.list.d/debian.list"
 chroot "$root" apt-get -q update
-chroot "$root" apt-get -q -y --download-only full-upgrade
+# Shoal's packages come in a later layer. Without a newer libatomic1, the upgrade would remove them.
+chroot "$root" apt-get -q -y --download-only full-upgrade libatomic1+
 mkdir "$root/opt/$1"
 mv "$root"/var/cache/apt/archives/*.deb "$root/opt/$1"
 (cd "$root/opt/$1" && dpkg-scanpackages -m . > Packages)

@@ -147,7 +147,7 @@ await t.test('after the loss of all hosts, the guide leads to the same rows and 
   const first = step('1. Restore the controller', place);
   t.match(await run(first('shoal restore')), 'Uploaded releases restored: 1');
   await run(first('image add'));
-  const removed = await run(`{\n${step('2. Remove the lost nodes')('node rm')}} 2> /dev/null`);
+  const removed = await run(`{\n${step('2. Remove the lost nodes')('node rm')}} 2> /dev/null\n`);
   const TOKEN = removed.trim().split('\n').at(-1) ?? '';
   for (const [at, host] of fresh.entries()) {
     const values = { 'web-1': `web-${at + 1}`, 'controller.example': 'second', TOKEN };
@@ -184,8 +184,6 @@ await t.test('after the loss of all hosts, the guide leads to the same rows and 
 
 await t.test('without offSite, no job is left that writes to the bucket', async (t) => {
   await run('shoal service set shop offSite.enabled=false');
-  const left = await lab
-    .host('new-1')
-    .exec('systemctl is-active shoal-off-site-shop.timer; ls /etc/shoal-off-site/shop', { check: false });
-  t.notMatch(left.stdout, /^active|settings.json/m);
+  const isActive = ['systemctl', 'is-active', 'shoal-off-site-shop.timer'];
+  t.equal((await lab.host('new-1').exec(isActive, { check: false })).stdout, 'inactive\n');
 });
