@@ -42,9 +42,7 @@ function restoredText({ replaced, configuration, running, files }: RestoreResult
       : [`The configuration is unchanged. The one from the backup is ${configuration}`]),
     ...(files?.uploads ? [`Uploaded releases restored: ${files.uploads}`] : []),
     ...(files?.images
-      ? [
-          `Add each image in ${files.images}/names.txt again, with: shoal image add FILE --name NAME`,
-        ]
+      ? [`Add each image in ${files.images}/names.txt again, with: shoal image add FILE --name NAME`]
       : []),
     'Users, passwords and tokens are as in the backup. If you changed or removed any since, do it again.',
     'If you revoked admin-credentials.json since, run again: shoal controller rotate-credentials',
