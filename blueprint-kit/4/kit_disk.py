@@ -9,7 +9,7 @@ PROBE_SECONDS = 2
 
 
 def probe_disk(folder: Path) -> bool:
-    """Whether the folder's disk takes a write. If the disk hangs, so does this call, and no signal ends it."""
+    """Whether the folder's disk takes a write. If that hangs, so does this call, and no signal ends it."""
     try:
         descriptor = os.open(folder / "probe", os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW, 0o600)
         try:

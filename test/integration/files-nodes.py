@@ -23,7 +23,13 @@ class Holder(Node):
 
     def define(self, **more):
         folders = {"f": {"path": str(self.path), "shared": True} | more}
-        times = {"maxLag": "60s", "keepDeleted": "1d", "backupEvery": "1d", "backupsKept": 1, "restore": "ask"}
+        times = {
+            "maxLag": "60s",
+            "keepDeleted": "1d",
+            "backupEvery": "1d",
+            "backupsKept": 1,
+            "restore": "ask",
+        }
         self.write("current.json", {"digest": "1", "folders": folders} | times)
 
     def start(self):

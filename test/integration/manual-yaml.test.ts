@@ -115,9 +115,10 @@ async function blockMistakes(block: Block, page: Page): Promise<string[]> {
   let text = above[start]?.code ?? (file === 'cluster.yaml' ? 'cluster: shoal\nservices: {}' : '');
   for (const one of above.slice(start + 1)) {
     const place = placeOf(one);
-    // The sections of a page about settings build on each other. Those about a spec are often alternatives.
-    if (place?.file === file && (one.section === block.section || file.startsWith('/etc/shoal/')))
-      text = withFragment(text, place.path, one.code);
+    // Numbered steps build on each other, and so do the sections about settings. Others are often alternatives.
+    const isKept =
+      one.section === block.section || /^\d+\. /.test(one.section) || file.startsWith('/etc/shoal/');
+    if (place?.file === file && isKept) text = withFragment(text, place.path, one.code);
   }
   return await fileMistakes(file, text, page, above[start] === block);
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { getOrAdd } from '@shoal/common';
 import t from 'tap';
 import { catalog } from './catalog.js';
 import { dependents, importGraph } from './imports.js';
@@ -13,9 +14,11 @@ const project = { files: catalog(sources, []), graph: importGraph(sources, read)
 const usersOf = dependents(project.graph);
 const isLabTest = (path: string): boolean => /^test\/lab\/.*\.test\.ts$/.test(path);
 
+const selections = new Map<string, ReturnType<typeof selectFiles>>();
+
 /** The names of the lab's files that a change selects. */
 function labFor(changed: string): string[] {
-  const { nearest, further } = selectFiles([changed], project);
+  const { nearest, further } = getOrAdd(selections, changed, () => selectFiles([changed], project));
   return [...nearest, ...further]
     .filter(({ kind }) => kind === 'lab')
     .map(({ path }) => basename(path, '.test.ts'));
@@ -24,6 +27,8 @@ function labFor(changed: string): string[] {
 t.test('a change selects the labs of its subject, and no others', async (t) => {
   t.strictSame(labFor('blueprints/redis/blueprint.yaml'), [
     'apps-actions',
+    'data-backups',
+    'data-off-site',
     'directory-cluster',
     'directory-redis',
     'locations-nat',

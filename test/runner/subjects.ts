@@ -280,7 +280,10 @@ export const subjects: readonly Subject[] = [
     [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
     [lab('systems/systems-firewall')],
   ),
-  subject([blueprints('openldap/ shared/python/ shared/host/')], [lab('systems/systems-apparmor.')]),
+  subject(
+    [blueprints('openldap/ shared/python/ shared/host/ shared/backups/')],
+    [lab('systems/systems-apparmor.')],
+  ),
   subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
@@ -307,7 +310,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints(
-        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/ shared/host/',
+        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/ shared/host/ shared/backups/',
       ),
       controller('changes/uploads/'),
       docs('guides/http-proxy.md'),
@@ -444,7 +447,7 @@ export const subjects: readonly Subject[] = [
       agent(
         'recover-files. replace-lost-files. host/mirrored-file. converge/attempt/rediscover. converge/model/',
       ),
-      blueprints('postgresql/ shared/python/'),
+      blueprints('postgresql/ shared/python/ shared/backups/'),
     ],
     [lab('outage/'), integration('outage-')],
   ),
@@ -484,27 +487,30 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('shared/backups/ postgresql/ redis/ openldap/ files/'),
+      blueprints('shared/backups/ shared/host/ shared/python/ postgresql/ redis/ openldap/ files/'),
       controller('recovery/backup/'),
       common('model/compiler/off-site.'),
-      docs('guides/off-site.md guides/recover-cluster.md'),
+      docs('guides/off-site.md guides/recover-cluster.md guides/replace-host.md'),
     ],
     [lab('data/data-backups. data/data-off-site.'), integration('backup-storage.')],
   ),
   subject(
-    [blueprints('postgresql/ shared/python/')],
+    [blueprints('postgresql/ shared/python/ shared/backups/')],
     [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),
   subject(
     [
-      blueprints('postgresql/'),
+      blueprints('postgresql/ shared/backups/'),
       agent('converge/commands/'),
       controller('upkeep/service-control/'),
       cli('tasks/actions/ commands/upkeep/service-run.'),
     ],
     [lab('data/data-dumps. data/data-major-upgrade.'), integration('apps-control.')],
   ),
-  subject([blueprints('redis/ shared/host/'), ['blueprint-kit/']], [integration('together-redis.')]),
+  subject(
+    [blueprints('redis/ shared/host/ shared/backups/'), ['blueprint-kit/']],
+    [integration('together-redis.')],
+  ),
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
@@ -519,19 +525,19 @@ export const subjects: readonly Subject[] = [
   ),
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject(
-    [blueprints('postgresql/ shared/python/'), controller('fleet/nodes/primaries-last.')],
+    [blueprints('postgresql/ shared/python/ shared/backups/'), controller('fleet/nodes/primaries-last.')],
     [lab('data/data-health. data/data-settings.')],
   ),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject(
-    [blueprints('redis openldap keycloak/ shared/systemd/ shared/host/'), ['blueprint-kit/']],
+    [blueprints('redis openldap keycloak/ shared/systemd/ shared/host/ shared/backups/'), ['blueprint-kit/']],
     [lab('outage/outage-new-clients.')],
   ),
   subject(
     [
       agent('converge/certificates/ trust/'),
       controller('edge/certificates/ fleet/certificate-delivery/'),
-      blueprints('redis/ openldap/ files/ shared/host/'),
+      blueprints('redis/ openldap/ files/ shared/host/ shared/backups/'),
     ],
     [lab('outage/outage-removed- outage/outage-expired.'), integration('outage-certificates.')],
   ),
@@ -562,7 +568,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('postgresql/ shared/python/')],
+    [blueprints('postgresql/ shared/python/ shared/backups/')],
     [
       lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
       integration('postgresql. python. together-fence.'),
@@ -570,7 +576,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('redis shared/python/ shared/host/'),
+      blueprints('redis shared/python/ shared/host/ shared/backups/'),
       ['blueprint-kit/', 'test/integration/peer-password.py'],
     ],
     [
@@ -580,7 +586,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('openldap shared/python/ shared/host/'), ['blueprint-kit/']],
+    [blueprints('openldap shared/python/ shared/host/ shared/backups/'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
       lab('apps/apps-actions. identity/alone/forms-'),
@@ -588,7 +594,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('files/ shared/python/ shared/host/'), ['blueprint-kit/']],
+    [blueprints('files/ shared/python/ shared/host/ shared/backups/'), ['blueprint-kit/']],
     [
       lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),
@@ -597,7 +603,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       blueprints(
-        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/ shared/host/',
+        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/ shared/host/ shared/backups/',
       ),
       controller('changes/uploads/ changes/edits/ changes/releases/'),
       cli('tasks/uploads/'),
@@ -608,7 +614,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('postgresql/ shared/python/'),
+      blueprints('postgresql/ shared/python/ shared/backups/'),
       controller('changes/databases/'),
       docs('guides/postgresql-databases.md'),
     ],
@@ -616,7 +622,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
       ['packages/agent/src/converge/attempt/', 'packages/agent/src/host/find-data.'],
       ['packages/controller/src/observe/watch/', 'packages/controller/src/fleet/rollout/undo.'],
     ],
@@ -625,7 +631,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       ['test/interop/frameworks/'],
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
       docs('guides/python.md guides/second-application.md start/tutorial.md'),
     ],
@@ -646,7 +652,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/'),
+      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
@@ -657,7 +663,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('container/ shared/applications/ shared/systemd/'),
+      blueprints('container/ shared/applications/ shared/systemd/ shared/backups/'),
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),

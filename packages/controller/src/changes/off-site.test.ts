@@ -11,8 +11,8 @@ const specOf = (params = '', more = '') => `cluster: shoal
 rollout: { watch: 0s }
 offSite: { url: "https://127.0.0.1:1/bucket", accessKeyId: id, secretKey: { secret: bucket } }
 services:
-  shop: { blueprint: app, nodes: [a], params: { package: shop, command: [shop] } }
-  wiki: { blueprint: app, nodes: [a], params: { package: wiki, command: [wiki], ${params} } }
+  shop: { blueprint: app@1.2.0, nodes: [a], params: { package: shop, command: [shop] } }
+  wiki: { blueprint: app@1.2.0, nodes: [a], params: { package: wiki, command: [wiki], ${params} } }
 ${more}`;
 const plan = (spec: string, by = admin) => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, by);
 
@@ -29,7 +29,10 @@ t.test(
     await cluster.settled(applied.revision);
     await t.resolves(
       plan(
-        specOf('', '  blog: { blueprint: app, nodes: [a], params: { package: blog, command: [blog] } }'),
+        specOf(
+          '',
+          '  blog: { blueprint: app@1.2.0, nodes: [a], params: { package: blog, command: [blog] } }',
+        ),
         wim,
       ),
     );

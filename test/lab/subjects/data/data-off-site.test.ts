@@ -140,25 +140,27 @@ await t.test('after the loss of all hosts, the guide leads to the same rows and 
   await controller.exec(`cp ${packagesMount}/*.deb /root/`);
   await controller.write('/root/shoal-backup.key', backupKey, 0o600);
   await controller.write('/root/bucket-key', bucket.secretKey, 0o600);
-  const step = (heading: string, values = {}) => procedure(heading, values, 'guides/recover-cluster.md');
+  const page = 'guides/recover-cluster.md';
   const began = Date.now();
   commands.length = 0;
 
-  const first = step('1. Restore the controller', place);
+  const first = procedure('1. Restore the controller', place, page);
+  await run(first('apt install'));
   t.match(await run(first('shoal restore')), 'Uploaded releases restored: 1');
   await run(first('image add'));
-  const removed = await run(`{\n${step('2. Remove the lost nodes')('node rm')}} 2> /dev/null\n`);
+  const remove = procedure('2. Remove the lost nodes', {}, page)('node rm');
+  const removed = await run(`{\n${remove}} 2> /dev/null\n`);
   const TOKEN = removed.trim().split('\n').at(-1) ?? '';
   for (const [at, host] of fresh.entries()) {
     const values = { 'web-1': `web-${at + 1}`, 'controller.example': 'second', TOKEN };
-    await host.exec(step('3. Add the new hosts', values)('agent.yaml'));
+    await host.exec(procedure('3. Add the new hosts', values, page)('agent.yaml'));
   }
   await waitFor('all nodes to refuse', async () => {
     const nodes = await ask<NodeView[]>('node', 'ls');
     return nodes.filter(({ status }) => status === 'failed').length === 3;
   });
   t.match(await nodesText({ ask }), /has no data.*but has a backup from/);
-  const fourth = step('4. Restore the data');
+  const fourth = procedure('4. Restore the data', place, page);
   await run(fourth('revision show'));
   await addToSpec(fourth('offSite:'));
   await run(fourth('shoal apply'));
@@ -177,7 +179,7 @@ await t.test('after the loss of all hosts, the guide leads to the same rows and 
   await web1.exec('systemctl start shoal-off-site-shop.service');
   t.same(await objectsIn(store), before, 'the bucket is unchanged before the confirmation');
   const confirmedAt = Date.now();
-  await run(step('5. Resume backups')('shoal backup'));
+  await run(procedure('5. Resume backups', {}, page)('shoal backup'));
   await allAre('ok', confirmedAt);
   t.match(await backupStates({ ask }), { controller: 'ok' });
 });

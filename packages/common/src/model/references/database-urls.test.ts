@@ -126,5 +126,5 @@ t.test('variables with the same names are no reference', async (t) => {
 t.test('its password counts as a secret in a command line, and as no plain text elsewhere', async (t) => {
   const warnings = async (shop: object) => secretWarnings((await checked({ shop })).spec, blueprints);
   t.same(await warnings(app({ DATABASE_URL: url() })), []);
-  t.match(await warnings(app({}, ['shop', url()])), [/command\.1\.password/]);
+  await t.rejects(warnings(app({}, ['shop', url()])), /command\[1\]: ps would show this secret/);
 });
