@@ -21,7 +21,8 @@ class Storage(unittest.TestCase):
         self.assertEqual(run_watched(["sh", "-c", script], 4).stdout, "done\n")
 
     def test_the_nearest_mount_comes_last(self):
-        table = "# x /mnt y\nh:/b /mnt/my\\040b nfs4 rw\n/dev/a / ext4 rw\n/dev/b /mnt/my ext4 rw\n/s none swap sw"
+        table = "# x /mnt y\nh:/b /mnt/my\\040b nfs4 rw\n/dev/a / ext4 rw\n"
+        table += "/dev/b /mnt/my ext4 rw\n/s none swap sw"
         self.assertEqual([kind for _, kind in mounts_above(Path("/mnt/my b/db"), table)], ["ext4", "nfs4"])
         self.assertTrue(is_local(Path("/proc")))
 

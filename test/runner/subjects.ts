@@ -500,7 +500,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('postgresql/ shared/backups/'),
+      blueprints('postgresql/ shared/backups/ shared/python/'),
       agent('converge/commands/'),
       controller('upkeep/service-control/'),
       cli('tasks/actions/ commands/upkeep/service-run.'),

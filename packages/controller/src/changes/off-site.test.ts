@@ -3,7 +3,20 @@ import type { Actor } from '../base/callers/actor.js';
 import { admin } from '../controller.test.support.js';
 import { countedCluster } from './counts.test.support.js';
 
-const cluster = await countedCluster(t, { a: 'here' });
+const app = `name: app
+version: 1.0.0
+description: a service with files
+parameters:
+  key: { type: string, secret: true, default: '', description: any secret }
+  offSite:
+    type: object
+    properties: { secretKey: { type: string, secret: true }, key: { type: string, secret: true } }
+    default: {}
+    description: its backups
+steps: [{ type: service, id: service }]
+process: { unit: "{{ service.name }}.service" }
+`;
+const cluster = await countedCluster(t, { a: 'here' }, { app });
 const { planner, scopes, secrets, specChanges } = cluster.controller.parts;
 const wim: Actor = { name: 'wim', role: 'operator', scope: { services: ['wiki', 'blog'] }, door: 'grpc' };
 
@@ -11,8 +24,8 @@ const specOf = (params = '', more = '') => `cluster: shoal
 rollout: { watch: 0s }
 offSite: { url: "https://127.0.0.1:1/bucket", accessKeyId: id, secretKey: { secret: bucket } }
 services:
-  shop: { blueprint: app@1.2.0, nodes: [a], params: { package: shop, command: [shop] } }
-  wiki: { blueprint: app@1.2.0, nodes: [a], params: { package: wiki, command: [wiki], ${params} } }
+  shop: { blueprint: app, nodes: [a] }
+  wiki: { blueprint: app, nodes: [a], params: { ${params} } }
 ${more}`;
 const plan = (spec: string, by = admin) => planner.plan({ spec, file: 'cluster.yaml', onNodes: false }, by);
 
@@ -27,20 +40,9 @@ t.test(
   async (t) => {
     const applied = await specChanges.apply({ spec: specOf(), file: 'cluster.yaml', reason: '' }, admin);
     await cluster.settled(applied.revision);
-    await t.resolves(
-      plan(
-        specOf(
-          '',
-          '  blog: { blueprint: app@1.2.0, nodes: [a], params: { package: blog, command: [blog] } }',
-        ),
-        wim,
-      ),
-    );
+    await t.resolves(plan(specOf('', '  blog: { blueprint: app, nodes: [a] }'), wim));
     for (const name of ['bucket', 'shop.backup-key']) {
-      await t.rejects(
-        plan(specOf(`environment: { KEY: { secret: ${name} } }`), wim),
-        new RegExp(`secret "?${name}`),
-      );
+      await t.rejects(plan(specOf(`key: { secret: ${name} }`), wim), new RegExp(`secret "?${name}`));
       await t.rejects(scopes.checkSecret(name, wim), /a use of secret/);
     }
     await t.rejects(plan(specOf().replace('/bucket', '/mine'), wim), /the cluster's off-site backups/);
