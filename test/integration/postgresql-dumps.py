@@ -71,6 +71,7 @@ class Reading(unittest.TestCase):
             (gzip.compress(b"select 1;")[:-4], "incomplete or damaged"),
             ("select 1;".encode("utf-16"), "UTF-16"),
             (b"", "empty"),
+            (b"-- a comment\rselect 1;\r", "no statements"),
         ]:
             with self.subTest(dump), self.assertRaisesRegex(Refused, message):
                 sent(dump)

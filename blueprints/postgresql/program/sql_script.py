@@ -51,6 +51,9 @@ class Script:
             yield statement
         if self._expects_trailer:
             raise Refused(CUT_OFF)
+        # With CR alone, the first comment would be the whole file.
+        if self.line_number == 0:
+            raise Refused("The dump has no statements, or its lines don't end with LF or CRLF")
 
     def begin_rows(self) -> bytes:
         """Returns the first of the rows that follow a COPY; nothing if there are none."""
