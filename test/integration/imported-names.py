@@ -7,6 +7,8 @@ from pathlib import Path
 
 files = list(Path(os.environ["PYTHONPATH"].split(":")[0]).glob("*.py"))
 skipped = {file.stem for file in files} | {"psycopg2", "redis"}
+# Ubuntu's Python has these. conda-forge builds for a C library that is too old for them.
+only_in_distributions = {("os", "memfd_create")}
 for file in files:
     nodes = list(ast.walk(ast.parse(file.read_bytes())))
     modules = {one.name for node in nodes if isinstance(node, ast.Import) for one in node.names}
@@ -15,7 +17,7 @@ for file in files:
     }
     dotted = (node for node in nodes if isinstance(node, ast.Attribute))
     used |= {(module, node.attr) for node in dotted if (module := ast.unparse(node.value)) in modules}
-    for module, name in sorted(used):
+    for module, name in sorted(used - only_in_distributions):
         if module.partition(".")[0] not in skipped:
             found = importlib.__import__(module, fromlist=[name])
             if not hasattr(found, name):
