@@ -211,7 +211,7 @@ test('operators control a service, and run its actions', async (t) => {
       t.match(await run('fetch', '--output', 'copy'), /^2:.*it exists/);
       await shoalOnTerminal(cwd, 'y\n', 'service', 'run', 'app', 'store', '--file', 'upload');
       t.equal((await shoal(cwd, 'service', 'run', 'app', 'fetch', '--output', '-')).stdout, 'Zoë\n');
-      t.match(await said('audit', '--json'), /"action": "fetch",[^}]*"outputOffset": 9000001/);
+      t.match(await said('audit', '--json'), /"action":"fetch",[^}]*"outputOffset":9000001/);
     },
   );
 

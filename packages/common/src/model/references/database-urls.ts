@@ -42,7 +42,7 @@ export const databaseReferenceSchema = {
     password: {
       type: 'object',
       description: "The database's password or secondPassword. The URL gets the matching user.",
-      properties: { secret: { type: 'string' } },
+      properties: { secret: { type: 'string', description: 'The name of the secret.' } },
       required: ['secret'],
       additionalProperties: false,
     },
