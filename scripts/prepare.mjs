@@ -1,5 +1,6 @@
 // npm runs this before it packs Shoal (`npm pack`, `npm install git+...`): puts the program, the console and the blueprints into dist/.
 // It runs after `npm install` in a clone, too: nothing is packed then.
+import '../bin/check-node.js';
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,13 +5,15 @@ import signal
 import subprocess
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from datetime import datetime
 from pathlib import Path
 
 STALL_SECONDS = 300
 # Less than this is only the keep-alive traffic of a program that waits.
 PROGRESS_BYTES = 256 * 1024
+# The controller has the same list in folder-destination.ts.
 NETWORK_TYPES = ("nfs", "cifs", "smb3", "ceph", "9p", "virtiofs", "lustre", "gfs2", "ocfs2", "fuse.")
 
 
@@ -27,6 +29,12 @@ def is_local(folder: Path) -> bool:
     """A second disk is lost with its host too, so only network file systems count as elsewhere."""
     mounts = mounts_above(folder.resolve(), Path("/proc/self/mounts").read_text())
     return not (mounts and mounts[-1][1].startswith(NETWORK_TYPES))
+
+
+def backup_figures(folder: Path, backups: Iterable[tuple[datetime, str, Path]]) -> dict[str, float]:
+    """The metrics of the backups in a folder. The time is 0 if there are none."""
+    newest = max((at.timestamp() for at, _, _ in backups), default=0)
+    return {"last_backup_timestamp_seconds": newest, "backup_is_local": is_local(folder)}
 
 
 def require_mounted(folder: Path) -> None:

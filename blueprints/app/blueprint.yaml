@@ -87,6 +87,43 @@ parameters:
     default: []
     examples: [[dist/assets]]
     description: Directories in the release that contain scripts and styles with hashed names. The previous release's files are copied into them, for pages that are still open
+  scratchPaths:
+    type: array
+    items: &releasePath
+      type: string
+      pattern: '^\.?[\w@][\w.@+-]*(/\.?[\w@][\w.@+-]*)*$'
+      expected: a directory in the release, such as tmp/cache, without a slash at the start or the end
+    maxItems: 20
+    default: []
+    examples: [[tmp, log]]
+    description: Directories in the release that the program may write to, for caches and temporary files. Each release and each node has its own
+  dataPaths:
+    type: array
+    items: *releasePath
+    maxItems: 20
+    default: []
+    examples: [[storage]]
+    description: Directories in the release that the program may write to, and whose files stay across releases, such as users' uploads
+  sharedBy:
+    type: string
+    pattern: &serviceName "^([a-z][a-z0-9-]*)?$"
+    expected: the name of a service
+    default: ""
+    examples: [uploads]
+    description: Name of a service with the blueprint `files`, which then keeps `dataPaths` the same on all nodes. If empty, each node has its own files
+  dataOf:
+    type: string
+    pattern: *serviceName
+    expected: the name of a service
+    default: ""
+    description: Name of another application with the same user, whose `dataPaths` this one uses. `extends` sets it
+  phpRoot:
+    type: string
+    pattern: '^(\.|[\w@][\w.@+-]*(/[\w@][\w.@+-]*)*)?$'
+    expected: a directory in the release such as public, or . for the whole release
+    default: ""
+    examples: [public]
+    description: Directory in the release that contains index.php. Shoal then serves it with Apache and php-fpm, and the service needs no `command`
   command:
     type: array
     basic: true
@@ -164,7 +201,7 @@ parameters:
       pattern: '^(/(?!\.\.?(/|$))[\w.@+-]+)+$'
       expected: an absolute path of letters, digits and '_.@+-'
     default: []
-    description: Existing directories that the program may write to, besides /var/lib/shoal-app/SERVICE and its private /tmp
+    description: Existing directories outside the release that the program may write to, besides /var/lib/shoal-app/SERVICE and its private /tmp
   memory:
     type: string
     pattern: "^([1-9][0-9]{0,8}[MG]iB)?$"
@@ -211,20 +248,31 @@ variables:
   account: "{% if params.user == '' %}app-{{ service.name }}{% else %}{{ params.user }}{% endif %}"
   config: /etc/shoal-app/{{ service.name }}
   home: /var/lib/shoal-app/{{ service.name }}
+  dataOwner: "{{ params.dataOf | default: service.name }}"
+  data: /var/lib/shoal-data/{{ dataOwner }}
+  # What no other service backs up.
+  ownData: "{% if params.dataPaths.size > 0 and params.sharedBy == '' and params.dataOf == '' %}{{ data }}{% endif %}"
   releases: /opt/shoal-app/{{ service.name }}
   checksum: "{{ params.upload | split: ':' | last | default: params.sha256 | downcase }}"
   # The name of a release that is a single file.
   file: "{{ params.upload | split: '@' | first | default: service.name }}"
-  # Another `prepare` makes another release, so that the running one stays as it is.
+  places: |-
+    {%- if params.scratchPaths.size > 0 or params.dataPaths.size > 0 -%}
+    {{ params.scratchPaths | json }}{{ params.dataPaths | json }}{{ data }}
+    {%- endif -%}
+  # Another preparation makes another release, so that the running one stays as it is.
   release: |-
     {{ releases }}/{{ checksum | slice: 0, 16 }}
-    {%- if params.prepare.size > 0 %}{{ params.prepare | json | append: account | sha256 | slice: 0, 8 }}{% endif -%}
+    {%- if params.prepare.size > 0 or places != "" -%}
+    {{ params.prepare | json | append: account | append: places | sha256 | slice: 0, 8 }}
+    {%- endif -%}
   format: |-
     #include fragments/format.liquid
   program: |-
     {%- assign first = params.command | first | default: "" -%}
     {%- assign start = first | slice: 0, 2 -%}
     {%- if params.tasksOnly and format != "binary" -%}/bin/true
+    {%- elsif params.phpRoot != "" -%}{{ config }}/php
     {%- elsif first == "" -%}{{ release }}/files/{{ file }}
     {%- elsif start == "./" -%}{{ release }}/files/{{ first | slice: 2, 4096 }}
     {%- else -%}{{ first }}{%- endif -%}
@@ -253,6 +301,10 @@ steps:
     version: "{{ params.packageVersion }}"
     startUnits: &startUnits "{{ params.packageServices }}"
     when: params.package != ''
+  # Before `packages`: those that need PHP would otherwise bring Apache's module for it.
+  - { id: php-fpm, type: package, name: php-fpm, startUnits: false, when: &isPhp params.phpRoot != '' }
+  - { id: php-apache, type: package, name: apache2-bin, when: *isPhp }
+  - { id: php-types, type: package, name: media-types, when: *isPhp }
   - { id: packages, type: package, name: "{{ params.packages }}", startUnits: *startUnits }
 
   - id: old-releases
@@ -276,6 +328,7 @@ steps:
     path: "{{ release }}/files/{{ file }}"
     mode: "0755"
     when: format == 'binary'
+  # For agents before 0.4.0.
   - { id: unzip, type: package, name: unzip, when: format == 'zip' }
   - id: download
     type: download
@@ -289,6 +342,7 @@ steps:
     type: archive
     source: "{{ release }}/download.{{ format }}"
     path: "{{ release }}/files"
+    normalize: true
     notify: restart
     when: format != '' and format != 'binary' and params.stripDirectory == false
   - id: unpack-stripped
@@ -296,11 +350,30 @@ steps:
     source: "{{ release }}/download.{{ format }}"
     path: "{{ release }}/files"
     strip: 1
+    normalize: true
     notify: restart
     when: params.stripDirectory
 
   - { id: config, type: directory, path: "{{ config }}" }
-  #include shared/backups/off-site-steps.yaml user="account" paths="params.writablePaths | push: home" volumes="none" holdsBackups="false"
+  - id: writable-paths
+    type: exec
+    check: &havePaths
+      - sh
+      - -c
+      - |
+        for path in $0; do
+          [ -e "$path" ] || { echo "writablePaths: $path doesn't exist on this node. Create it, or use dataPaths or scratchPaths for a directory in the release"; exit 1; }
+        done
+      - "{{ params.writablePaths | join: ' ' }}"
+    command: *havePaths
+    undo: ["true"]
+    when: params.writablePaths.size > 0
+  - id: shared-data
+    type: wait
+    command: ["/usr/local/sbin/files-{{ params.sharedBy }}", is-filled, "{{ dataOwner }}"]
+    timeout: "{{ params.prepareTimeout }}"
+    when: params.sharedBy != ''
+  #include shared/backups/off-site-steps.yaml user="account" paths="ownData | split: ' ' | concat: params.writablePaths | push: home" volumes="none" holdsBackups="false"
   #include fragments/prepare-steps.yaml
   - { id: stop-script, type: file, path: "{{ config }}/stop.sh", template: stop.sh.liquid }
   - id: environment
@@ -316,6 +389,18 @@ steps:
     owner: "{{ account }}"
     mode: "0400"
     notify: restart
+  - id: php-guard
+    type: file
+    path: "{{ config }}/guard.php"
+    template: guard.php.liquid
+    when: *isPhp
+  - id: php-start
+    type: file
+    path: "{{ config }}/php"
+    template: php.sh.liquid
+    mode: "0755"
+    notify: restart
+    when: *isPhp
   - { id: unit, type: file, path: "{{ unitFile }}", template: unit.liquid, notify: restart }
   #include fragments/surge-steps.yaml
   - { id: enable, type: unit, unit: "{{ unit }}", enabled: true }
@@ -332,6 +417,7 @@ steps:
         case $0 in /*) file=$0 ;; *) file=$(command -v "$0") || refuse "$0 isn't installed. Set \"package\", or write ./$0 for a downloaded file" ;; esac
         [ -e "$file" ] || [ ! -L "$file" ] || refuse "$file is a link to $(readlink -m "$file"), which this host doesn't have. Install it with \"packages\", or build with \"prepare\""
         [ -f "$file" ] || refuse "$file doesn't exist. The download has: $(ls "$2" 2> /dev/null | head -n 20 | tr '\n' ' ')"
+        [ -z "$3" ] || [ -d "$2/$3" ] || refuse "phpRoot: the release has no directory $3. It has: $(ls "$2" | head -n 20 | tr '\n' ' ')"
         runuser -u "$1" -- test -x "$file" || refuse "$file isn't executable for the user $1"
         case $(bytes "$file" 0 4) in
         2321*)
@@ -343,6 +429,7 @@ steps:
       - "{{ program }}"
       - "{{ account }}"
       - "{{ release }}/files"
+      - "{{ params.phpRoot }}"
 
 process:
   unit: "{{ unit }}"
@@ -355,6 +442,7 @@ tasks:
   settings: |
     #include fragments/own-files.liquid
     #include fragments/sandbox.liquid prefix=""
+    #include fragments/scratch-paths.liquid
 
 ports:
   - { name: http, port: "{{ params.port }}" }

@@ -11,9 +11,11 @@ parameters:
   certificate:
     type: string
     certificateFor: hostname
+    default: ""
     examples: [{ certificate: files }]
     description: >-
-      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service
+      TLS certificate of the nodes, issued by the cluster's CA for the name in hostname. Give it to no other service. If
+      empty, Shoal creates one
   hostname:
     type: string
     pattern: "^[a-z0-9][a-z0-9.-]{0,252}$"
@@ -22,7 +24,6 @@ parameters:
     description: Host name in the service's certificate, by which its nodes recognize each other
   folders:
     type: object
-    minProperties: 1
     maxProperties: 50
     propertyNames:
       pattern: "^[a-z][a-z0-9-]{0,62}$"
@@ -39,7 +40,7 @@ parameters:
           type: string
           pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,31}$"
           expected: a user's name
-          description: "User who owns the folder. The user must exist on each node. Default: root"
+          description: "User who owns the folder. It must exist on each node, or be the user of an application. Default: root"
         group:
           type: string
           pattern: "^[A-Za-z_][A-Za-z0-9_.-]{0,31}$"
@@ -96,6 +97,7 @@ parameters:
             needs. Default: false
       required: [path]
       additionalProperties: false
+    default: {}
     examples:
       [
         {
@@ -103,7 +105,14 @@ parameters:
           uploads: { path: /srv/uploads, shared: true },
         },
       ]
-    description: Folders to keep the same on all nodes, by name. Removing an entry keeps the folder's files
+    description: >-
+      Folders to keep the same on all nodes, by name. Removing an entry keeps the folder's files. Shoal adds one for each
+      application that names this service in sharedBy
+  createUsers:
+    type: array
+    items: { type: string, pattern: "^[a-z_][a-z0-9_-]{0,31}$", expected: a user's name of up to 32 characters }
+    default: []
+    description: System users to create if they don't exist. Shoal adds those of the applications that own a folder
   keepDeleted:
     type: string
     pattern: "^[1-9][0-9]{0,3}[mhd]$"

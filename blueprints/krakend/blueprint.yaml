@@ -484,6 +484,8 @@ steps:
     type: package
     name: krakend
     version: "{{ params.version }}"
+    minVersion: "2"
+    belowVersion: "3"
     hint: Add KrakenD's repository https://repo.krakend.io/apt to the host, or add its .deb file with "shoal package add"
     when: supervisor == 'systemd'
   - id: directory

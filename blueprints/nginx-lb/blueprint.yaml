@@ -387,11 +387,13 @@ logs:
   - source: access
     file: "{{ logDirectory }}/access.log"
     bounded: true
+    reopenedBy: "{{ pidFile }}"
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
   - source: error
     file: "{{ logDirectory }}/error.log"
     bounded: true
+    reopenedBy: "{{ pidFile }}"
     parser: nginx-error
 
 reports:

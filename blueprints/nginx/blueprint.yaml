@@ -202,7 +202,12 @@ steps:
     upload: "{{ params.upload }}"
     path: "{{ archive }}"
     when: *uploaded
-  - { id: unpack, type: archive, source: "{{ archive }}", path: "{{ release }}/files", when: *uploaded }
+  - id: unpack
+    type: archive
+    source: "{{ archive }}"
+    path: "{{ release }}/files"
+    normalize: true
+    when: *uploaded
   - id: previous-release
     type: exec
     check:
@@ -280,11 +285,13 @@ logs:
   - source: access
     file: "{{ accessLog }}"
     bounded: true
+    reopenedBy: "{{ pidFile }}"
     parser: json
     traffic: { status: status, seconds: duration, refused: refused }
   - source: error
     file: "{{ errorLog }}"
     bounded: true
+    reopenedBy: "{{ pidFile }}"
     parser: nginx-error
 
 reports:

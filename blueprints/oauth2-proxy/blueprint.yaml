@@ -53,6 +53,10 @@ parameters:
     default: []
     examples: [[example.com]]
     description: Email domains whose users may log in. "*" admits every account of the provider. Required with issuer
+  allowUnverifiedEmail:
+    type: boolean
+    default: false
+    description: Admit users whose address the provider marks as unverified, as Authentik does for everyone. emailDomains is then only safe if users can't change their address
   scopes:
     type: array
     uniqueItems: true

@@ -13,7 +13,7 @@ import {
   type Spec,
   secretWarnings,
   sharedUserWarnings,
-  withLogins,
+  withImplied,
 } from '@shoal/common';
 import t from 'tap';
 import { parse } from 'yaml';
@@ -83,7 +83,7 @@ async function specMistakes(printed: string, page: Page, isWhole: boolean): Prom
   return [
     ...(spec.cluster === 'shoal' ? [] : ['a new cluster is named "shoal"']),
     ...faults('cluster', parse(text, { merge: true })),
-    ...(await secretWarnings(withLogins(spec, blueprints), blueprints)),
+    ...(await secretWarnings(withImplied(spec, blueprints), blueprints)),
     ...ruleBypasses(balancersOf({ spec, blueprints }, cluster.nodes)).map(({ text }) => text),
     ...sharedUserWarnings(spec, blueprints, cluster.nodes),
   ];

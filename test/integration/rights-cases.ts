@@ -186,6 +186,11 @@ export const cases: Readonly<Record<string, Case>> = {
     names: 'whole service',
     fails: /^task-unknown$/,
   },
+  'task.stream': {
+    aim: ({ service }) => ({ service, id: 'none', stream: 'none' }),
+    names: 'whole service',
+    fails: /^task-run-unknown$/,
+  },
   'task.resolve': {
     aim: ({ service }) => ({ service, id: 'none', result: 'failed' }),
     names: 'whole service',

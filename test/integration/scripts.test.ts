@@ -156,3 +156,18 @@ t.test(
     });
   },
 );
+
+t.test('on another system, the scripts and the command say at once what to do', async (t) => {
+  const errorOn = (platform: string, script: string) => {
+    const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', { value: '${platform}' })`;
+    const { status, stderr } = spawnSync(process.execPath, [
+      '--import',
+      pretend,
+      join(import.meta.dirname, '../../..', script),
+    ]);
+    return `${status} ${stderr}`;
+  };
+  for (const script of ['scripts/start.mjs', 'scripts/setup.mjs', 'scripts/prepare.mjs', 'bin/shoal.js'])
+    t.match(errorOn('win32', script), /^1 .*Use WSL/, script);
+  t.match(errorOn('darwin', 'scripts/start.mjs'), /^1 The demo needs Linux/);
+});

@@ -1,3 +1,4 @@
+import { includedFragments } from './fragments.js';
 import { guidesOnHosts } from './guides-on-hosts.js';
 
 /**
@@ -19,10 +20,15 @@ const controller = below('packages/controller/src/');
 const agent = below('packages/agent/src/');
 const common = below('packages/common/src/');
 const cli = below('packages/cli/src/');
-const blueprints = below('blueprints/');
 const docs = below('docs/');
 const lab = below('test/lab/subjects/');
 const integration = below('test/integration/');
+
+/** The sources of these blueprints, and the shared fragments that they include. */
+function blueprints(names: string): string[] {
+  const own = below('blueprints/')(names);
+  return [...new Set([...own, ...includedFragments(own)])];
+}
 
 const subject = (paths: readonly string[][], tests: readonly string[][]): Subject => ({
   paths: paths.flat(),
@@ -87,10 +93,7 @@ export const subjects: readonly Subject[] = [
     [lab('busy/busy-collector. operate/operate-export.')],
   ),
   subject(
-    [
-      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/nginx/ shared/web/ shared/host/'),
-      agent('converge/drain/ observe/traffic/'),
-    ],
+    [blueprints('haproxy/ nginx-lb/'), agent('converge/drain/ observe/traffic/')],
     [lab('requests/requests-table. requests/requests-upgrade.')],
   ),
   subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
@@ -175,7 +178,7 @@ export const subjects: readonly Subject[] = [
       controller('people/enroll/'),
       agent('upkeep/names/ trust/enroll/ converge/adopt/'),
       cli('tasks/hosts/ tasks/packages/ commands/upkeep/host'),
-      blueprints('shared/adopted/ adopted-'),
+      blueprints('adopted-'),
       docs('guides/hosts.md guides/adopt.md guides/offline.md guides/red-hat.md'),
       docs('guides/hosts-file.md guides/change-nodes.md guides/remove-hosts.md'),
     ],
@@ -280,10 +283,7 @@ export const subjects: readonly Subject[] = [
     [['packages/hosts/src/firewall/'], controller('upkeep/host-check/'), cli('tasks/doctor/firewall.')],
     [lab('systems/systems-firewall')],
   ),
-  subject(
-    [blueprints('openldap/ shared/python/ shared/host/ shared/backups/')],
-    [lab('systems/systems-apparmor.')],
-  ),
+  subject([blueprints('openldap/')], [lab('systems/systems-apparmor.')]),
   subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
     [lab('systems/systems-restarts-')],
@@ -298,20 +298,18 @@ export const subjects: readonly Subject[] = [
   subject([['packages/hosts/']], [lab('systems/systems-cloud-host.')]),
   subject(
     [
-      blueprints('redis openldap files/ keepalived/ app/ haproxy/ nginx shared/'),
+      blueprints('redis openldap files/ keepalived/ app/ haproxy/ nginx'),
       agent('converge/ports/ membership/address-watch.'),
     ],
     [lab('locations/locations-nat.')],
   ),
   subject(
-    [blueprints('haproxy/ nginx shared/'), agent('converge/rehearsal/ membership/own-address.')],
+    [blueprints('haproxy/ nginx'), agent('converge/rehearsal/ membership/own-address.')],
     [lab('locations/locations-ipv6.')],
   ),
   subject(
     [
-      blueprints(
-        'oauth2-proxy/ app/ files/ dns-failover/ shared/applications/ shared/systemd/ shared/python/ shared/uploads/ shared/host/ shared/backups/',
-      ),
+      blueprints('oauth2-proxy/ app/ files/ dns-failover/'),
       controller('changes/uploads/'),
       docs('guides/http-proxy.md'),
       ['packages/hosts/', 'blueprint-kit/'],
@@ -373,12 +371,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [
-      blueprints(
-        'nginx haproxy shared/web/ shared/nginx/ shared/balancers/ shared/uploads/ shared/systemd/own-unit shared/host/',
-      ),
-      ['bench/routing', 'packages/common/src/model/adapters/'],
-    ],
+    [blueprints('nginx haproxy'), ['bench/routing', 'packages/common/src/model/adapters/']],
     [
       lab('edge/ rollouts/alone/rolling-change. protection/alone/'),
       lab('membership/alone/gateway-loss. observe/traffic. license/lease. rollouts/cluster.'),
@@ -395,10 +388,7 @@ export const subjects: readonly Subject[] = [
     [lab('edge/routes-'), integration('api-rights.')],
   ),
   subject(
-    [
-      blueprints('krakend shared/systemd/own-unit'),
-      ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs'],
-    ],
+    [blueprints('krakend'), ['test/interop/krakend-stand-in/', 'scripts/programs/krakend.mjs']],
     [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
       integration('restart-gap.'),
@@ -416,7 +406,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('blocklist/ keepalived/ dns-failover/ shared/python/ shared/systemd/'),
+      blueprints('blocklist/ keepalived/ dns-failover/'),
       controller('edge/bans/ edge/under-attack/'),
       ['blueprint-kit/'],
     ],
@@ -426,7 +416,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/render/firewall. converge/attempt/retire-units. converge/commands/'),
       common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipes/'),
-      blueprints('haproxy/ shared/balancers/ shared/web/ shared/host/'),
+      blueprints('haproxy/'),
     ],
     [lab('guards/'), ['test/browser/guards-tabs.']],
   ),
@@ -434,7 +424,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/render/firewall. converge/proxy/'),
       common('model/compiler/reachability. model/compiler/admissions. model/references/'),
-      blueprints('krakend/ shared/systemd/own-unit'),
+      blueprints('krakend/'),
     ],
     [lab('calls/calls-gateway.')],
   ),
@@ -447,7 +437,7 @@ export const subjects: readonly Subject[] = [
       agent(
         'recover-files. replace-lost-files. host/mirrored-file. converge/attempt/rediscover. converge/model/',
       ),
-      blueprints('postgresql/ shared/python/ shared/backups/'),
+      blueprints('postgresql/'),
     ],
     [lab('outage/'), integration('outage-')],
   ),
@@ -459,7 +449,7 @@ export const subjects: readonly Subject[] = [
     [
       agent('converge/proxy/ converge/model/pool-variants.'),
       common('model/template/prefer-site.'),
-      blueprints('haproxy/ nginx-lb/ dns-failover/ shared/'),
+      blueprints('haproxy/ nginx-lb/ dns-failover/'),
     ],
     [lab('locations/locations-local.')],
   ),
@@ -469,7 +459,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('haproxy/ nginx-lb/ shared/balancers/ shared/host/'),
+      blueprints('haproxy/ nginx-lb/'),
       agent('converge/attempt/ converge/drain/ converge/release/ local-api/release-'),
     ],
     [integration('release-visits.'), agent('local-api/release-answers.')],
@@ -487,7 +477,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('shared/backups/ shared/host/ shared/python/ postgresql/ redis/ openldap/ files/'),
+      blueprints('postgresql/ redis/ openldap/ files/'),
       controller('recovery/backup/'),
       common('model/compiler/off-site.'),
       docs('guides/off-site.md guides/recover-cluster.md guides/replace-host.md'),
@@ -495,22 +485,19 @@ export const subjects: readonly Subject[] = [
     [lab('data/data-backups. data/data-off-site.'), integration('backup-storage.')],
   ),
   subject(
-    [blueprints('postgresql/ shared/python/ shared/backups/')],
+    [blueprints('postgresql/')],
     [lab('together/together-password. locations/locations-database locations/locations-minority.')],
   ),
   subject(
     [
-      blueprints('postgresql/ shared/backups/ shared/python/'),
+      blueprints('postgresql/'),
       agent('converge/commands/'),
       controller('upkeep/service-control/'),
       cli('tasks/actions/ commands/upkeep/service-run.'),
     ],
     [lab('data/data-dumps. data/data-major-upgrade.'), integration('apps-control.')],
   ),
-  subject(
-    [blueprints('redis/ shared/host/ shared/backups/'), ['blueprint-kit/']],
-    [integration('together-redis.')],
-  ),
+  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
@@ -525,25 +512,22 @@ export const subjects: readonly Subject[] = [
   ),
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject(
-    [blueprints('postgresql/ shared/python/ shared/backups/'), controller('fleet/nodes/primaries-last.')],
+    [blueprints('postgresql/'), controller('fleet/nodes/primaries-last.')],
     [lab('data/data-health. data/data-settings.')],
   ),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
-  subject(
-    [blueprints('redis openldap keycloak/ shared/systemd/ shared/host/ shared/backups/'), ['blueprint-kit/']],
-    [lab('outage/outage-new-clients.')],
-  ),
+  subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
   subject(
     [
       agent('converge/certificates/ trust/'),
       controller('edge/certificates/ fleet/certificate-delivery/'),
-      blueprints('redis/ openldap/ files/ shared/host/ shared/backups/'),
+      blueprints('redis/ openldap/ files/'),
     ],
     [lab('outage/outage-removed- outage/outage-expired.'), integration('outage-certificates.')],
   ),
   subject(
     [
-      blueprints('keycloak/ jwks/ shared/python/ shared/systemd/ shared/host/'),
+      blueprints('keycloak/ jwks/'),
       controller('records/signing-keys/ fleet/key-rotation/'),
       ['examples/identity-cluster/'],
       ['test/lab/cluster/keycloak-realms.py'],
@@ -555,12 +539,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [
-      blueprints(
-        'oauth2-proxy/ shared/systemd/ shared/balancers/ shared/web/ shared/nginx/ haproxy/ nginx-lb/ shared/host/',
-      ),
-      ['scripts/programs/oauth2-proxy.mjs'],
-    ],
+    [blueprints('oauth2-proxy/ haproxy/ nginx-lb/'), ['scripts/programs/oauth2-proxy.mjs']],
     [
       lab('identity/alone/routes-login.'),
       controller('changes/logins. changes/login-providers.'),
@@ -568,17 +547,14 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('postgresql/ shared/python/ shared/backups/')],
+    [blueprints('postgresql/')],
     [
       lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
       integration('postgresql. python. together-fence.'),
     ],
   ),
   subject(
-    [
-      blueprints('redis shared/python/ shared/host/ shared/backups/'),
-      ['blueprint-kit/', 'test/integration/peer-password.py'],
-    ],
+    [blueprints('redis'), ['blueprint-kit/', 'test/integration/peer-password.py']],
     [
       lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
       lab('safety/safety-redis. apps/apps-actions.'),
@@ -586,7 +562,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('openldap shared/python/ shared/host/ shared/backups/'), ['blueprint-kit/']],
+    [blueprints('openldap'), ['blueprint-kit/']],
     [
       lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
       lab('apps/apps-actions. identity/alone/forms-'),
@@ -594,7 +570,7 @@ export const subjects: readonly Subject[] = [
     ],
   ),
   subject(
-    [blueprints('files/ shared/python/ shared/host/ shared/backups/'), ['blueprint-kit/']],
+    [blueprints('files/'), ['blueprint-kit/']],
     [
       lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
       integration('files. files-nodes. python.'),
@@ -602,9 +578,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints(
-        'app/ nginx/ shared/uploads/ shared/applications/ shared/systemd/ shared/nginx/ shared/web/ shared/host/ shared/backups/',
-      ),
+      blueprints('app/ nginx/'),
       controller('changes/uploads/ changes/edits/ changes/releases/'),
       cli('tasks/uploads/'),
       docs('guides/deploy.md guides/static-sites.md'),
@@ -613,16 +587,12 @@ export const subjects: readonly Subject[] = [
     [lab('deploy/deploy-uploads.'), integration('deploy-command. service-releases.')],
   ),
   subject(
-    [
-      blueprints('postgresql/ shared/python/ shared/backups/'),
-      controller('changes/databases/'),
-      docs('guides/postgresql-databases.md'),
-    ],
+    [blueprints('postgresql/'), controller('changes/databases/'), docs('guides/postgresql-databases.md')],
     [lab('deploy/deploy-databases.')],
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
+      blueprints('app/'),
       ['packages/agent/src/converge/attempt/', 'packages/agent/src/host/find-data.'],
       ['packages/controller/src/observe/watch/', 'packages/controller/src/fleet/rollout/undo.'],
     ],
@@ -631,11 +601,21 @@ export const subjects: readonly Subject[] = [
   subject(
     [
       ['test/interop/frameworks/'],
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
+      blueprints('app/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
       docs('guides/python.md guides/second-application.md start/tutorial.md'),
     ],
     [lab('deploy/deploy-django- deploy/deploy-node. deploy/deploy-python. deploy/deploy-spring.')],
+  ),
+  subject(
+    [
+      ['test/interop/frameworks/next/'],
+      blueprints('app/ files/'),
+      common('model/compiler/shared-data.'),
+      agent('host/read-only-path. host/failure-excerpt. observe/sandbox-watch. converge/tasks/'),
+      docs('guides/rails.md guides/php.md guides/nextjs.md'),
+    ],
+    [lab('deploy/frameworks-')],
   ),
   subject(
     [['examples/miniflux/', 'test/interop/miniflux-', 'scripts/programs/miniflux.mjs']],
@@ -652,7 +632,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('app/ shared/applications/ shared/systemd/ shared/uploads/ shared/host/ shared/backups/'),
+      blueprints('app/'),
       agent('converge/commands/ converge/tasks/'),
       controller('upkeep/service-control/ upkeep/tasks/ fleet/tasks/'),
     ],
@@ -663,7 +643,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [
-      blueprints('container/ shared/applications/ shared/systemd/ shared/backups/'),
+      blueprints('container/'),
       controller('changes/images/ changes/placement/'),
       agent('converge/container/ converge/images/'),
       cli('tasks/images/'),

@@ -4,25 +4,25 @@
   path: "{{ config }}/prepare-environment"
   template: environment.liquid
   mode: "0600"
-  when: params.prepare.size > 0 or params.assetPaths.size > 0
+  when: &prepares params.prepare.size > 0 or params.assetPaths.size > 0 or params.scratchPaths.size > 0 or params.dataPaths.size > 0
 - id: prepare-files
   type: file
   path: "{{ config }}/prepare-files.sh"
   template: files.sh.liquid
   owner: "{{ account }}"
   mode: "0400"
-  when: params.prepare.size > 0 or params.assetPaths.size > 0
+  when: *prepares
 - id: prepare-script
   type: file
   path: "{{ config }}/prepare"
   template: prepare.sh.liquid
   mode: "0755"
-  when: params.prepare.size > 0 or params.assetPaths.size > 0
+  when: *prepares
 - id: prepare-unit
   type: file
   path: /etc/systemd/system/{{ prepareUnit }}
   template: prepare-unit.liquid
-  when: params.prepare.size > 0 or params.assetPaths.size > 0
+  when: *prepares
 - id: prepare
   type: exec
   check: ["{{ config }}/prepare", check, "{{ release }}"]
@@ -35,4 +35,4 @@
       "{{ prepareUnit }}",
     ]
   timeout: "{{ params.prepareTimeout }}"
-  when: params.prepare.size > 0 or params.assetPaths.size > 0
+  when: *prepares

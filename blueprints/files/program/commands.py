@@ -12,7 +12,7 @@ from judge import Version, newest, original_of, parts_of
 from kit_command import Rows
 from kit_host import Refused
 from kit_peers import peers
-from settings import CALLS, COMMAND, LISTEN_ADDRESS, MEMORY, Folder, folder_named, folders, from_here
+from settings import CALLS, COMMAND, LISTEN_ADDRESS, MEMORY, Folder, folder_named, folders, from_here, joined
 
 MAX_ROWS = 1000
 
@@ -24,6 +24,20 @@ def from_monitor(question: str) -> Rows:
         raise Refused(f"the monitor doesn't answer ({error}). See: systemctl status {COMMAND}-monitor") from error
     keys = dict.fromkeys([*(key for row in rows for key in row if key not in ("problem", "watched")), "problem"])
     return [{key: row.get(key) for key in keys} for row in rows]
+
+
+def require_filled(folder: Folder) -> None:
+    """Once a folder has been complete, later changes that are on their way don't count."""
+    marker, filled = joined().get(folder.name, {}).get("marker"), MEMORY.all().get("filled", {})
+    if marker and filled.get(folder.name) == marker:
+        return
+    try:
+        problem = CALLS.ask(LISTEN_ADDRESS, "filling", {"folder": folder.name})
+    except OSError as error:
+        problem = f"the monitor doesn't answer ({error})"
+    if problem:
+        raise Refused(f"the shared folder {folder.name} isn't complete on this node: {problem}")
+    MEMORY.remember(filled=filled | {folder.name: marker})
 
 
 def conflicts() -> Rows:

@@ -89,6 +89,15 @@ def folder_problem(progress: Progress, has_all_sources: bool, max_lag: float) ->
     return "replication has stopped" if progress.still_for > (max_lag if progress.state == "idle" else MAX_BUSY_SILENCE) else None
 
 
+def fill_problem(items: int, missing: int, others: dict[str, int | None]) -> str | None:
+    """Why a folder that has joined may still lack files. `others`: the items in each node's index; None if unknown."""
+    known = [count for count in others.values() if count is not None]
+    if others and not known:
+        return f"{', '.join(others)} doesn't answer"
+    missing += max(0, max(known, default=0) - items)
+    return f"{missing} files and directories have yet to arrive" if missing > 0 else None
+
+
 def join_problem(others: dict[str, bool | None]) -> str | None:
     """Why a folder with files can't join. `others`: whether each node has the folder; None if that is unknown."""
     if holders := [name for name, has in others.items() if has]:

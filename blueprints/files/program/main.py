@@ -67,6 +67,8 @@ parser.add_argument("--since", type=duration, default="1h", help="in a directory
 
 parser = command.add("rejoin", "Fill a lost shared folder from the other nodes", lambda given: shared.rejoin(folder_named(given.folder)))
 parser.add_argument("folder")
+parser = command.add("is-filled", "Fail until a shared folder has its files on this node", lambda given: commands.require_filled(folder_named(given.folder)))
+parser.add_argument("folder")
 parser = command.add("confirm-deletions", "Delete the files of an emptied folder on all nodes", lambda given: emptied.confirm(folder_named(given.folder)))
 parser.add_argument("folder")
 parser.add_argument("--yes", action="store_true", required=True, help="confirm that the folder was emptied on purpose")

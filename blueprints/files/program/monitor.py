@@ -12,13 +12,13 @@ import emptied
 import sets
 import shared
 import syncthing
-from judge import Link, Progress, Unchanged, folder_problem, replication_problem
+from judge import Link, Progress, Unchanged, fill_problem, folder_problem, replication_problem
 from kit_command import Rows
 from kit_host import Refused, disk_problem, seconds_of
 from kit_monitor import Measurement, Watch, repeat, series, serve
 from kit_peers import Peer
 from kit_restore import HANGING, is_held
-from kit_storage import is_local, watched
+from kit_storage import backup_figures, watched
 from settings import CALLS, COMMAND, ENGINE, FIXED, LISTEN_ADDRESS, MEMORY, NODE, Folder, current, folder_named, folders, joined, others
 from syncthing import MARKS, Device
 
@@ -44,8 +44,8 @@ class Monitor:
         self._unchanged = Unchanged()
         self._id: str | None = None
         self._version: str | None = None
-        # By folder, whether no node has ever had a file in it.
-        self._is_unused: dict[str, bool] = {}
+        # By folder, the entries of its index, which keeps those of deleted files.
+        self._items: dict[str, int] = {}
         self._answered_at = time.monotonic()
         self._works = False
         self._marked_at = float("-inf")
@@ -75,7 +75,8 @@ class Monitor:
             "peers": [device.id for device in self._devices],
             "version": self._version,
             "joined": list(joined()),
-            "unused": [name for name, is_unused in self._is_unused.items() if is_unused],
+            "unused": [name for name, count in self._items.items() if not count],
+            "items": self._items,
             "lost": [row["folder"] for row in self._rows if row["state"] == "stopped"],
             "receives": [row["folder"] for row in self._rows if row["kind"] == "shared" and not row["problem"]],
         }
@@ -166,7 +167,7 @@ class Monitor:
             with suppress(Refused, TimeoutError):
                 syncthing.ask("db/scan", "POST", timeout=1, folder=folder.name)
         self._sequences = self._sequences | {folder.name: status["sequence"]}
-        self._is_unused = self._is_unused | {folder.name: not status["globalTotalItems"]}
+        self._items = self._items | {folder.name: status["globalTotalItems"]}
         position = (status["needBytes"], status["needTotalItems"], status["sequence"], has_all_sources)
         still_for = self._unchanged.seconds(("folder", folder.name), position, now)
         reasons = [one["error"] for one in failed or []]
@@ -275,8 +276,7 @@ class Monitor:
     def _back_up_if_due(self) -> None:
         """Waits a while for folders that are being filled: such a backup would push out a complete one."""
         rows = [row for row in self._rows if row["kind"] == "shared"]
-        newest = max((at.timestamp() for at, _, _ in backups.store().all()), default=0)
-        self._backup_figures = {"last_backup_timestamp_seconds": newest, "backup_is_local": is_local(backups.store().folder)} if rows else {}
+        self._backup_figures = backup_figures(backups.store().folder, backups.store().all()) if rows else {}
         is_due = bool(rows) and not is_held(current()["restore"]) and backups.store().is_due(seconds_of(current()["backupEvery"]))
         is_connected = self._links == [] or any(link.has_delivered for link in self._links or [])
         is_complete = is_connected and all(row["state"] == "up to date" for row in rows)
@@ -295,6 +295,19 @@ class Monitor:
         if working and not any(link.has_delivered for link in working):
             return f"no change has arrived from {working[0].peer} yet. Is the port {FIXED['listenPort']} open?"
         return None
+
+    def filling(self, question: dict[str, str]) -> str | None:
+        """Why this node may lack files that the others have in a folder."""
+        name, hellos = question["folder"], self._hellos
+        row = next((row for row in self._rows if row["folder"] == name), {})
+        if hellos is None or "missingItems" not in row:
+            return str(row.get("problem") or "it is starting")
+        counts = {
+            peer.name: hello.get("items", {}).get(name) if (hello := hellos.get(peer.name)) else None
+            for peer in others()
+            if (name in hello["joined"] if (hello := hellos.get(peer.name)) else peer.runs)
+        }
+        return fill_problem(self._items[name], row["missingItems"] - row["failed"], counts)
 
     def peer_rows(self, _: object) -> Rows:
         max_lag = seconds_of(current()["maxLag"])
@@ -319,7 +332,7 @@ class Monitor:
             return [row | {"state": "unknown", "problem": problem} if problem and row["kind"] == "shared" else row for row in self._rows]
 
         answers = {"hello": self.hello, "leaving": self.leaving, "status": status, "peers": self.peer_rows}
-        CALLS.serve(LISTEN_ADDRESS, answers | {"versions": kept_versions, "bring-back": bring_back})
+        CALLS.serve(LISTEN_ADDRESS, answers | {"filling": self.filling, "versions": kept_versions, "bring-back": bring_back})
         pauses = {self.greet: 1, self.mark: 2, self.configure: 1, self.inspect: 3, self.rescan: 30, self.back_up: 10, expire: 600}
         for job, seconds in (pauses | {emptied.Guard().look: 0.25}).items():
             repeat(job, seconds)

@@ -1,8 +1,10 @@
 """The blueprint's step that brings the folders to the spec, and its rollback."""
 
+import grp
 import os
+import pwd
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -39,9 +41,27 @@ def staying() -> dict[str, dict[str, str]]:
     }
 
 
+def missing_users() -> list[str]:
+    return [name for name in current()["createUsers"] if not is_known(pwd.getpwnam, name)]
+
+
+def is_known(look_up: Callable[[str], object], name: str) -> bool:
+    with suppress(KeyError):
+        return bool(look_up(name))
+    return False
+
+
+def create_users() -> None:
+    """As the blueprint app does. They stay after a rollback, because they may own files by then."""
+    for name in missing_users():
+        group = ["--gid", name] if is_known(grp.getgrnam, name) else ["--user-group"]
+        run("useradd", "--system", "--no-create-home", "--shell", "/usr/sbin/nologin", *group, name)
+
+
 def is_prepared() -> bool:
     return (
-        all(map(sets.is_current, folders(shared=False)))
+        not missing_users()
+        and all(map(sets.is_current, folders(shared=False)))
         and not any(shared.must_join(folder) or has_wrong_permissions(folder) for folder in folders(shared=True))
         and joined() == staying()
         and BACKUPS.exists()
@@ -62,6 +82,7 @@ def prepare() -> None:
     """Checks and builds everything before the first folder changes."""
     BEFORE.remember(links={}, permissions={}, joined=None)
     os.umask(0o022)
+    create_users()
     for folder in folders(shared=False) + folders(shared=True):
         folder.ids()
     joining = list(filter(shared.must_join, folders(shared=True)))

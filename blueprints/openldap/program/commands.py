@@ -17,7 +17,7 @@ from kit_backups import Backups
 from kit_command import Rows
 from kit_host import Refused, no_link, publish, read, run, seconds_of, sync, wait_for
 from kit_restore import HANGING, is_held
-from kit_storage import is_local, watched
+from kit_storage import backup_figures, is_local, watched
 from ldif_text import lines_of, records
 
 
@@ -132,10 +132,9 @@ def give_up() -> None:
 def note_backups() -> None:
     """For the monitor, which can't read them. A new host may find those of its predecessor."""
     store = backups()
-    newest = max((at.timestamp() for at, _, _ in store.all()), default=None)
-    is_on_host = is_local(store.folder)
+    figures = backup_figures(store.folder, store.all())
     node.drop_root()
-    node.memory.remember(backupAt=newest, backupIsLocal=is_on_host)
+    node.memory.remember(backupAt=figures["last_backup_timestamp_seconds"] or None, backupIsLocal=figures["backup_is_local"])
     if node.memory.all().get("backupProblem") == HANGING:
         node.memory.remember(backupProblem=None)
 

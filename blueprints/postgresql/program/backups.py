@@ -60,10 +60,14 @@ def listed(config: str, name: str) -> list[dict[str, Any]]:
     return found["backup"]
 
 
-def stored() -> list[dict[str, Any]]:
-    """The backups in the repository, oldest first."""
+def require_repository() -> None:
     if not host.settings["hasBackups"]:
         raise Refused("This service makes no backups. Set the parameter backupRepository.")
+
+
+def stored() -> list[dict[str, Any]]:
+    """The backups in the repository, oldest first."""
+    require_repository()
     return listed(OWN, stanza())
 
 

@@ -51,7 +51,7 @@ def state() -> dict[str, Any]:
     voters: the addresses of etcd's voting members, by name;
     generation, fork, newer (a generation that it has yet to join) and former (the nodes before it): see generations.py;
     hasAllWrites: whether it was the primary or synchronous when it last reached a majority;
-    sites: of the nodes, also while they are offline; spansSites: whether the service was created with 1.3.0 or later;
+    sites: of the nodes, also while they are offline; newDefaults: whether the service was created with 1.3.0 or later;
     configured: the shared settings that it published last; peers: the nodes in the spec when it last tidied up;
     version: the major version of the service's data; marks and sent: see reverts.py; etcdProblem, patroniProblem: why that doesn't run;
     backupsSince: when the data was restored, or created in spite of backups; see backups.stanza;
@@ -99,7 +99,7 @@ def placement() -> Placement:
     current, known = read("current.json"), state()
     sites = known.get("sites", {}) | {name: peer["site"] for name, peer in current["online"].items() if peer["site"]} | {NAME: current["site"]}
     with_data = {name: site for name, site in sites.items() if name in current["all"] and name not in current["voters"]}
-    return Placement(with_data, current["synchronousReplica"], known.get("spansSites", False))
+    return Placement(with_data, current["synchronousReplica"], known.get("newDefaults", False))
 
 
 def url(address: str, port: int) -> str:

@@ -72,7 +72,7 @@ def prepare() -> None:
         host.remember(version=None)
         password = secrets.token_urlsafe(32)
         if not host.has_data():
-            host.remember(spansSites=True)
+            host.remember(newDefaults=True)
         first_data.create(password)
         host.remember(membership="first", password=password)
         return
@@ -101,7 +101,7 @@ def decisions(etcd: Etcd) -> dict:
     return {
         "password": password,
         "hosts": [member.address for member in etcd.members()],
-        "spansSites": etcd.get("shoal-spans-sites") == "yes",
+        "newDefaults": etcd.get("shoal-new-defaults") == "yes",
         "backupsSince": int(etcd.get("shoal-backups-since") or 0),
         "fork": json.loads(etcd.get("shoal-fork") or "null"),
         "generation": int(etcd.get("shoal-generation") or 0),
@@ -112,7 +112,7 @@ def publish(etcd: Etcd) -> bool:
     """Fills a new etcd. Others wait for the password, and for their generation."""
     state = host.state()
     try:
-        etcd.put("shoal-spans-sites", "yes" if state.get("spansSites") else "no")
+        etcd.put("shoal-new-defaults", "yes" if state.get("newDefaults") else "no")
         etcd.put("shoal-backups-since", str(state.get("backupsSince", 0)))
         etcd.put("shoal-fork", json.dumps(state.get("fork")))
         etcd.put("shoal-generation", str(host.generation()))

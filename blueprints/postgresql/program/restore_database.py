@@ -90,7 +90,7 @@ def restore(server: Server, database: str, name: str, until: str) -> None:
 
 def backup_before(target: str, timestamp: float) -> tuple[str, dict[str, Any]]:
     """The stanza, and its newest backup that had ended by then."""
-    backups.stored()
+    backups.require_repository()
     stanza = stanza_at(host.SERVICE, backups.stanzas(backups.OWN, host.SERVICE).values(), target)
     earlier = [one for one in backups.listed(backups.OWN, stanza) if one["timestamp"]["stop"] < timestamp]
     if not earlier:

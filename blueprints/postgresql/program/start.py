@@ -90,7 +90,7 @@ def publish_settings(etcd: Etcd) -> None:
 def size_memory() -> None:
     """A service that was created before 1.3.0 keeps PostgreSQL's defaults."""
     megabytes = int(Path("/proc/meminfo").read_text().split()[1]) // 1024
-    sizes = memory_settings(megabytes) if host.state().get("spansSites") else {}
+    sizes = memory_settings(megabytes) if host.state().get("newDefaults") else {}
     revocation.write(host.HOME / "memory.conf", "".join(f"{name} = {size}MB\n" for name, size in sizes.items()).encode())
 
 

@@ -18,7 +18,7 @@ from kit_monitor import Measurement, repeat, serve
 from kit_peers import CERTIFICATE
 from kit_probe import TIMEOUT_SECONDS
 from kit_restore import HANGING, is_held
-from kit_storage import is_local, watched
+from kit_storage import backup_figures, watched
 from local import CALLS, HOME, LISTEN_ADDRESS, MEMORY, NODE, PEER_PASSWORD, REDIS, SENTINEL, SETTINGS, own_hashes, password_rules, sha256
 from node import FAILOVER_AFTER, Node
 
@@ -87,8 +87,7 @@ class Monitor:
                 if not self._node.problem and not is_held(current["restore"]) and store.is_due(seconds_of(current["backupEvery"])):
                     if backups.is_worth_saving(backups.present_keys()):
                         print(f"made the backup {backups.make(is_scheduled=True)}")
-                newest = max((at.timestamp() for at, _, _ in store.all()), default=0)
-                self._backup_figures = {"last_backup_timestamp_seconds": newest, "backup_is_local": is_local(store.folder)}
+                self._backup_figures = backup_figures(store.folder, store.all())
             self._backup_problem = None
         except (Refused, OSError) as error:
             self._backup_problem = f"backups fail: {error}"

@@ -654,6 +654,10 @@ Logins and the audit log:
     means: The controller can't use the [identity provider](docs/guides/single-sign-on.md). Local users can still log in.
     remedy: Check that the provider is up, and compare its issuer and client with `shoal settings show sso`.
     rules: [ShoalSingleSignOnFailing]
+  sso-unchecked:
+    shows: ["People who are disabled at the identity provider may keep their sessions. …"]
+    means: With its present settings, the provider may not tell Shoal that somebody was disabled. An admin could stay one until their session ends.
+    remedy: Change the setting in the notice; see [the notes on providers](docs/guides/single-sign-on.md#providers). Until then, also run `shoal user disable sso:NAME`.
   proxy-hides-clients:
     shows: ["Login limits and the audit log can't identify the clients behind the proxy …"]
     means: Somebody logged in through a reverse proxy that isn't trusted, or that doesn't pass on the client's address.

@@ -6,6 +6,8 @@
   warnings:
     its logs don't reach the collector: The node can't send to the [collector](docs/guides/log-collector.md) in `logs.otlp`, so lines wait. Check its address, token and CA.
     the collector rejected log lines in the last hour: These lines are lost. Look for the reason in the collector's own log.
+    it can't write to … in its release, which is read-only: The application has logged this in the last hour. Add the directory to [`scratchPaths` or `dataPaths`](docs/guides/writable-paths.md).
+    it can't write to …, because the sandbox is read-only there: The same, for a path outside the release. Add the directory to [`writablePaths`](docs/guides/writable-paths.md#other-directories).
     the last run of … failed: The service is a systemd timer, and its job failed. Read the job's journal on the node.
     "GET …: answered …": The application passes its health check, but answers with 400, 421 or 5xx for a host name of its load balancer. Add that name to the hosts that it allows.
 

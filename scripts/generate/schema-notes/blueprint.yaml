@@ -100,6 +100,7 @@ steps[].archive.creates: A path inside the directory that must exist after unpac
 steps[].archive.maxBytes:
   description: Maximum total size of the unpacked files in bytes.
   default: 2147483648
+steps[].archive.normalize: Make files readable that the packer's umask has closed, leave out a Mac's metadata files, and replace a fixed modification time.
 steps[].archive.maxEntries:
   { description: "Maximum number of files, directories and links.", default: 100000 }
 steps[].hosts.type: Adds a line to /etc/hosts.
@@ -119,6 +120,7 @@ steps[].dropin.notify:
 steps[].package.type: Installs a package.
 steps[].package.name: The package's name, or a parameter with a list of names.
 steps[].package.version: "Exact version. Default: any installed one, else the newest."
+steps[].package.belowVersion: The first version that isn't known to work. Without `version`, the step installs the newest one before it.
 steps[].package.minVersion: Oldest version that works, without epoch and revision. Hosts with an older one are refused.
 steps[].package.startUnits:
   description: If false, the services and sockets of newly installed packages are stopped and disabled.
@@ -284,6 +286,7 @@ logs: Where the service's log lines come from.
 logs[].source: { description: Name of the source in shoal logs., examples: [access] }
 logs[].file: "Path of a file to follow; a template. Exactly one of file, unit and stdout."
 logs[].unit: systemd unit whose journal is read; a template.
+logs[].reopenedBy: The pid file of a process that reopens the file on SIGUSR1. The agent then rotates a bounded file instead of trimming it.
 logs[].bounded: Keep the file and its rotated copies within logFiles.maxBytes of agent.yaml. The program must append to it.
 logs[].stdout: "Collect the process's own output, for agents with `supervisor: process`."
 logs[].container: The container's output stream to collect.

@@ -82,6 +82,9 @@ services.*.tasks.*.command:
 services.*.tasks.*.arguments:
   description: Allow operators to append arguments to the command with `shoal task run`.
   default: false
+services.*.tasks.*.input:
+  description: Connect the task to the terminal or the pipes of `shoal task run`, as a console or a dump needs. What is typed and shown isn't recorded.
+  default: false
 services.*.tasks.*.beforeRollout:
   description: Run the task once for each new version of the service, before any node restarts with that version. Use it for database migrations.
   default: false

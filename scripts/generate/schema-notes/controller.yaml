@@ -143,6 +143,7 @@ sso.roles[].services: Limits the role to these services.
 sso.defaultRole: The role of people who match no rule. If this is not set, they can't log in.
 sso.gracePeriod: "How long people stay logged in while the provider can't confirm their sessions, as during its outage; at least 30s. Default: 1h."
 sso.checkEvery: "How often the controller asks the provider whether the sessions are still valid; from 10s to 1d. Default: 20s."
+sso.providerChecksUsers: Declares that Janssen or Gluu has `checkUserPresenceOnRefreshToken` turned on, which ends the warning about disabled users.
 alerts: Thresholds for alerts, and who is notified.
 alerts.after: How long a problem must last before its alert is sent.
 alerts.repeat: Time after which an alert that is still active is sent again; at least 1m.
@@ -162,10 +163,11 @@ alerts.receivers[].webhook:
 alerts.receivers[].webhookFile:
   description: File that contains the webhook's URL. Use it instead of `webhook` if the URL is secret, as for Slack and Mattermost.
   examples: [/etc/shoal/chat-address]
+alerts.receivers[].format: "The body that the webhook gets. `json` suits Slack, Mattermost and programs. Default: `json`, unless the address is one of Teams, Google Chat, Discord or PagerDuty."
 alerts.receivers[].alertmanager:
   description: URL of a Prometheus Alertmanager. Its own settings decide when notifications are repeated.
   examples: ["http://alertmanager.example.com:9093"]
-alerts.receivers[].tokenFile: File with a bearer token for the webhook or Alertmanager.
+alerts.receivers[].tokenFile: File with a bearer token for the webhook or Alertmanager, or with PagerDuty's integration key.
 alerts.receivers[].email:
   description: E-mail address that messages are sent to.
   examples: [ops@example.com]

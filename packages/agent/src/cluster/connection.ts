@@ -78,6 +78,7 @@ export class Connection {
       changed: () => this.link.reportChanged(),
     });
     options.telemetry.backlog.onWarningsChanged = () => this.link.reportChanged();
+    options.telemetry.sandbox.onChanged = () => this.link.reportChanged();
     this.#maintenance = new HostMaintenance(options, this.link);
     this.#shippers = createShippers(this.link, telemetry.spools, logger);
     this.#renewal = new CertificateRenewal({
@@ -201,7 +202,7 @@ export class Connection {
     const report = converger.report();
     const keys = membership.keyState();
     return {
-      ...withWarnings(restarts?.addTo(report) ?? report, this.#options.telemetry.exportProblems),
+      ...withWarnings(restarts?.addTo(report) ?? report, this.#options.telemetry),
       host: hostState(this.#options),
       gossipKeys: keys === null ? null : { primary: keys.primary, held: [...keys.held] },
       lease: leaseReport(lease),

@@ -1,12 +1,19 @@
 import type { NodeReport } from '@shoal/common';
+import type { Telemetry } from '../observe/telemetry.js';
 
-/** Adds warnings, by service, to those of the health checks. */
-export function withWarnings(report: NodeReport, warnings: ReadonlyMap<string, string>): NodeReport {
-  if (warnings.size === 0) return report;
-  const services = (report.services ?? []).map((status) => {
-    const added = warnings.get(status.service ?? '');
-    if (added === undefined) return status;
-    return { ...status, warning: status.warning ? `${status.warning}; ${added}` : added };
+/** Adds the warnings that come from the services' logs to those of their health checks. */
+export function withWarnings(
+  report: NodeReport,
+  { exportProblems, sandbox }: Pick<Telemetry, 'exportProblems' | 'sandbox'>,
+): NodeReport {
+  const services = report.services?.map((status) => {
+    const { service = '', startedAtMs = 0 } = status;
+    const added = [exportProblems.get(service), sandbox.warning(service, Number(startedAtMs))].filter(
+      Boolean,
+    );
+    return added.length === 0
+      ? status
+      : { ...status, warning: [status.warning || [], added].flat().join('; ') };
   });
-  return { ...report, services };
+  return { ...report, ...(services && { services }) };
 }

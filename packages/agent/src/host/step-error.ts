@@ -1,7 +1,8 @@
 import { type CodedText, coded, type FailurePart, hasCode, isDiskFull, ShoalError } from '@shoal/common';
+import { failureExcerpt } from './failure-excerpt.js';
 import { wholeLines } from './whole-lines.js';
 
-/** How many of a command's last lines an error contains. */
+/** How many of a command's lines an error contains. */
 const keptLines = 20;
 const keptCharacters = 4000;
 /** How the C library names a full or read-only disk. Other programs report it in no other way. */
@@ -19,7 +20,7 @@ export class StepError extends ShoalError implements CodedText {
   constructor(what: CodedText | string, lines: readonly string[] = [], cause?: unknown) {
     const failure = typeof what === 'string' ? coded('other', { detail: what }) : what;
     super('host-step-failed', failure.message, cause === undefined ? {} : { cause });
-    this.output = wholeLines(lines.slice(-keptLines), keptCharacters, 'end').text;
+    this.output = wholeLines(failureExcerpt(lines, keptLines), keptCharacters, 'end').text;
     const isFull = isDiskFull(cause) || fullDisk.test(`${this.message} ${this.output}`);
     this.parts = (isFull && !hasCode(failure, 'disk-full') ? coded('disk-full', {}, failure) : failure).parts;
   }

@@ -10,6 +10,7 @@ import { CpuThrottle } from './host/cpu-throttle.js';
 import type { ObservedService } from './model/observed-service.js';
 import { LineSampler } from './sampling/line-sampler.js';
 import { type SamplingRule, samplingRule } from './sampling/sampling-rule.js';
+import type { SandboxWatch } from './sandbox-watch.js';
 import type { Spool } from './spool/spool.js';
 import { containerSelection } from './tail/container-lines.js';
 import { FileTail } from './tail/file-tail.js';
@@ -40,6 +41,8 @@ export interface LogCollectorOptions {
   readonly backlog?: LogBacklog;
   /** Has the spools of sources that go to a collector. It is closed by `stop`. Default: none do. */
   readonly exports?: LogExports;
+  /** Reads each line before it is spooled. Default: none. */
+  readonly sandbox?: Pick<SandboxWatch, 'read'>;
   readonly now?: () => number;
 }
 
@@ -53,6 +56,7 @@ export class LogCollector {
   readonly #throttle: Pick<CpuThrottle, 'delayMs' | 'charge'>;
   readonly #backlog: LogBacklog | undefined;
   readonly #exports: LogExports | undefined;
+  readonly #sandbox: LogCollectorOptions['sandbox'];
   readonly #now: () => number;
   readonly #redactor: () => Redactor;
   readonly #tails = new Map<string, Tail>();
@@ -70,6 +74,7 @@ export class LogCollector {
     this.#throttle = options.throttle ?? new CpuThrottle();
     this.#backlog = options.backlog;
     this.#exports = options.exports;
+    this.#sandbox = options.sandbox;
     this.#now = options.now ?? Date.now;
     this.#redactor = options.redactor ?? (() => noRedactor);
   }
@@ -209,6 +214,7 @@ export class LogCollector {
     const origin = { v: service, s: source.source, ...(parser === 'plain' ? {} : { x: parser }) };
     return {
       append: async (lines, signal) => {
+        this.#sandbox?.read(service, lines, (text) => this.#redactor().text(text));
         const encode = () => encodeLines(lines, origin, this.#redactor(), this.#now());
         // A process's output can't wait in a file.
         if (source.stdout === true) return spool().append(encode(), signal);

@@ -40,6 +40,29 @@ example.com/app/pool.(*Pool).Take(0x0, {0x4b2f10, 0x3})
 created by main.main in goroutine 1
 \t/src/main.go:9 +0x1a
 exit status 2`;
+const id = '[5f8f39b6-d0a6-4434-a5d9-28fd9400ebbd]';
+const rails = `F, [2027-01-04T05:31:49.459872 #5653] FATAL -- : ${id}
+${id} ActiveRecord::StatementInvalid (PG::UndefinedColumn: ERROR:  column projects.missing does not exist
+LINE 1: SELECT "projects".* FROM "projects" WHERE "projects"."missin...
+                                                  ^
+):
+${id}
+${id} app/models/project.rb:12:in \`find'
+${id} actionpack (6.1.7) lib/action_controller/metal.rb:190:in \`dispatch'`;
+const newerRails = `${id}\n${id} NoMethodError (undefined method 'a' for nil):\n${id}\n${id} app/a.rb:1:in 'A#b'`;
+const rake = `rails aborted!
+StandardError: An error has occurred, this and all later migrations canceled:
+/app/db/migrate/1_step.rb:3:in \`up'
+Tasks: TOP => db:migrate`;
+const php = `[04-Jan-2027 05:29:56 UTC] PHP Fatal error:  Uncaught Exception: inner in /app/index.php:2
+Stack trace:
+#0 /app/index.php(7): load()
+#1 {main}
+
+Next LogicException: outer in /app/index.php:2
+Stack trace:
+#0 {main}
+  thrown in /app/index.php on line 2`;
 const postgres = '2026-11-21 08:00:00 UTC [7] STATEMENT:  SELECT *\n\tFROM missing\n\tWHERE a = 1';
 
 async function joined(text: string): Promise<string[]> {
@@ -56,7 +79,7 @@ t.test('a trace is one entry, and the lines around it stay apart', async (t) => 
     'a.cjs',
   );
   const node = spawnSync(process.execPath, [script], { encoding: 'utf8', env: {} }).stderr.trim();
-  for (const trace of [java, python, go, postgres, node]) {
+  for (const trace of [java, python, go, rails, newerRails, rake, php, postgres, node]) {
     const entries = ['before', trace, 'INFO: after', 'done'];
     t.strictSame(await joined(entries.join('\n')), entries);
   }

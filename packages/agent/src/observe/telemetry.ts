@@ -10,6 +10,7 @@ import { CpuThrottle } from './host/cpu-throttle.js';
 import type { MetricValues } from './host/host-sampler.js';
 import { LogCollector } from './log-collector.js';
 import type { ObservedService } from './model/observed-service.js';
+import { SandboxWatch } from './sandbox-watch.js';
 import { Spool } from './spool/spool.js';
 import { type SpooledSample, StatCollector } from './stat-collector.js';
 import { CountedPositions } from './traffic/counted-positions.js';
@@ -49,6 +50,7 @@ const statSyncMs = 200;
 export class Telemetry {
   readonly traffic: Traffic;
   readonly backlog: LogBacklog;
+  readonly sandbox: SandboxWatch = new SandboxWatch();
   /** Size limit of each spool on this disk. */
   readonly maxBytes: number;
   readonly #options: TelemetryOptions;
@@ -108,6 +110,7 @@ export class Telemetry {
       traffic: this.traffic,
       counted,
       backlog,
+      sandbox: this.sandbox,
       settled: () => collector.settled(),
     });
   }
@@ -154,6 +157,7 @@ export class Telemetry {
   /** Follows the logs of exactly these services. */
   observe(services: readonly ObservedService[]): void {
     this.backlog.observe(services);
+    this.sandbox.observe(services);
     void this.#logs?.update(services);
   }
 

@@ -1,6 +1,7 @@
 import { uptime } from 'node:os';
 import { coded, usualStopMs } from '@shoal/common';
 import { type CommandOptions, failureOf, isReal, type RunCommand } from '../host/command.js';
+import { withShortTraces } from '../host/failure-excerpt.js';
 import { StepError } from '../host/step-error.js';
 import { askUnit, systemdSocket, type WantedProperties } from './systemd-bus.js';
 
@@ -160,7 +161,7 @@ export async function lastJournalLines(
   run: RunCommand,
   selection: readonly string[],
 ): Promise<readonly string[]> {
-  const command = ['journalctl', ...selection, '--lines', '15', '--output', 'cat', '--no-pager', '--quiet'];
+  const command = ['journalctl', ...selection, '--lines', '200', '--output', 'cat', '--no-pager', '--quiet'];
   const result = await run(command, { timeoutMs: askTimeoutMs });
-  return result.code === 0 ? result.lines : [];
+  return result.code === 0 ? withShortTraces(result.lines).slice(-15) : [];
 }

@@ -148,6 +148,7 @@ export type NoticeCode =
   | 'signing-key-unconfirmed'
   | 'spec-misread'
   | 'sso-failing'
+  | 'sso-unchecked'
   | 'task-failed'
   | 'task-missed'
   | 'test'

@@ -1,7 +1,8 @@
 import type { TaskRunView, TaskView } from '../api/views/task-views.js';
 
 /** When a task runs: `30 3 * * * Europe/Berlin, on one node`. */
-export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes }: TaskView): string {
+export function taskWhenWords({ beforeRollout, schedule, timeZone, nodes, takesInput }: TaskView): string {
+  if (takesInput) return 'by hand, with input';
   if (schedule !== null) return `${schedule} ${timeZone}, on ${nodes} node`;
   return beforeRollout ? 'before a rollout' : 'by hand';
 }

@@ -17,7 +17,7 @@ import {
   type ServiceSpec,
   specInbound,
   withKind,
-  withLogins,
+  withImplied,
 } from '@shoal/common';
 import t from 'tap';
 import { admin } from '../controller.test.support.js';
@@ -98,7 +98,7 @@ const withoutPrefix = (value: unknown): unknown =>
 
 /** What follows from a spec for its nodes. */
 async function effects(text: string, blueprints: BlueprintSet): Promise<unknown> {
-  const spec = withLogins(parseSpec(text, 'cluster.yaml'), blueprints);
+  const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
   const onNodes = nodes.map(async (node) => {
     const manifest = compileManifest({ spec, blueprints, node, secrets, clusterId: 'c', revision: 1 });
     return {
@@ -139,7 +139,7 @@ t.test('copies in a revision of 0.3.0 keep the hashes that it gave them', async 
   const blueprints = createBlueprintSet([...stored, ...stored.map(renamed)]);
   const texts = [specText({ ...login, lb: on('a', 'copy-of-haproxy', routes) }), copied(specText(login))];
   const hashes = texts.flatMap((text) => {
-    const spec = withLogins(parseSpec(text, 'cluster.yaml'), blueprints);
+    const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
     const sources = { spec, blueprints, secrets, clusterId: 'c', revision: 1 };
     return nodes.slice(0, 2).map((node) => manifestHash(compileManifest({ ...sources, node })).slice(0, 12));
   });

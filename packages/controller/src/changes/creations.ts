@@ -1,11 +1,4 @@
-import {
-  type BlueprintSet,
-  type Logger,
-  type PlanCreate,
-  type Spec,
-  withLogins,
-  withOffSite,
-} from '@shoal/common';
+import { type BlueprintSet, type Logger, type PlanCreate, type Spec, withImplied } from '@shoal/common';
 import { allStaged, type StagedChange } from '../base/store/staged.js';
 import { type AuditRecord, auditWrite } from '../records/audit/audit.js';
 import type { BlueprintLibrary } from '../records/blueprints/blueprint-library.js';
@@ -83,7 +76,7 @@ export class Creations {
     }: { readonly createsNothing?: boolean; readonly attached?: OpenedAttachments | undefined },
   ): Promise<Creation> {
     const { vault, certificateStore, secretsInUse, library, scopes } = this.#deps;
-    const complete = withOffSite(withLogins(spec, blueprints), blueprints);
+    const complete = withImplied(spec, blueprints);
     const create = createsNothing ? {} : (complete.create ?? {});
     const used = new Set(Object.values(spec.services).map(({ blueprint }) => blueprints.get(blueprint)));
     const uploads =

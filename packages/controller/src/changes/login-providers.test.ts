@@ -117,6 +117,13 @@ t.test('behind a proxy, an address gets in unless the provider calls it unverifi
   await proxy.saw(`CONNECT ${new URL(provider.issuer).host}`);
 });
 
+t.test('allowUnverifiedEmail admits the users of a provider like Authentik', { skip }, async (t) => {
+  const { provider, folder, ca } = await startProvider(t);
+  const url = await startLogin(t, folder, { issuer: provider.issuer, ca, allowUnverifiedEmail: true });
+  const ask = await logIn(url, provider, { email_verified: false });
+  t.equal((await ask()).status, 202);
+});
+
 t.test('sessions of a provider like Google are refreshed', { skip }, async (t) => {
   const { provider, folder, ca } = await startProvider(t);
   const { issuer: base } = provider;

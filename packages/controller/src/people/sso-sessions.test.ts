@@ -226,3 +226,29 @@ t.test('checkEvery sets the pause between checks', async (t) => {
   await until('the timer', () => timers.args().some(([, ms]) => ms === 7 * minuteMs));
   t.pass();
 });
+
+t.test('the status warns if a disabled person could keep their session', async (t) => {
+  const world = await SsoWorld.start(t);
+  const { provider } = world;
+  const warning = async () => {
+    await world.check();
+    const { notices } = await world.controller.parts.status.view();
+    return notices.find(({ code }) => code === 'sso-unchecked')?.text ?? '';
+  };
+  provider.metadata = { token_endpoint: `${provider.issuer}/jans-auth/restv1/token` };
+  t.match(await warning(), 'Turn on checkUserPresenceOnRefreshToken');
+  await world.restart({ providerChecksUsers: true });
+  t.equal(await warning(), '');
+
+  Object.assign(provider, { metadata: {}, givesRefreshTokens: false, claimsIn: 'userInfo' });
+  const ann = await world.logIn();
+  t.match(await warning(), 'add offline_access');
+  provider.userInfoLeft = 0;
+  t.match(await world.check(), 'answered 429');
+  provider.userInfoLeft = 1;
+  for (const _ of [1, 2, 3]) t.equal(await world.check(), '', 'a limited provider is asked once a minute');
+  provider.people.delete('ann');
+  world.laterMs += minuteMs;
+  await world.check();
+  t.equal(await ann.user(), null);
+});

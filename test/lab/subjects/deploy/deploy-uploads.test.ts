@@ -100,7 +100,7 @@ t.test('a static site gets new ETags, keeps its previous assets, and can be undo
   for (const version of ['v1', 'v2', 'v3', 'v4']) {
     t.match(
       await laptop(
-        `rm -f dist/assets/*; printf ${version} | tee dist/assets/${version}.js > dist/index.html\n${steps('deploy')}`,
+        `rm -f dist/assets/*; printf ${version} | tee dist/assets/${version}.js dist/module.mjs > dist/index.html\n${steps('deploy')}`,
       ),
       /^0: /,
     );
@@ -109,6 +109,12 @@ t.test('a static site gets new ETags, keeps its previous assets, and can be undo
     tags.add(headers['etag']);
   }
   t.equal(tags.size, 4);
+  t.equal((await get(8000)).headers['cache-control'], 'no-cache');
+  t.equal((await get(8000, '/assets/v4.js')).headers['cache-control'], undefined);
+  t.has((await get(8000, '/module.mjs')).headers, {
+    'content-type': 'application/javascript',
+    'cache-control': 'no-cache',
+  });
   const assets = () =>
     Promise.all([2, 3, 4].map(async (number) => (await get(8000, `/assets/v${number}.js`)).status));
   t.same(await assets(), [404, 200, 200]);

@@ -13,3 +13,23 @@ export async function ensureFrameworksLayers(): Promise<string> {
   const units = ['etcd', 'patroni', 'haproxy', 'redis-server'];
   return ensurePreinstalledLayers('frameworks-installed', repository, { packages, units });
 }
+
+const platform = [
+  ...['postgresql', 'etcd-server', 'python3-etcd', 'stunnel4', 'patroni', 'pgbackrest'],
+  ...['haproxy', 'socat', 'syncthing'],
+];
+const applications = [
+  ...['redmine-pgsql', 'dbconfig-no-thanks', 'redmine', 'puma'],
+  ...['mediawiki', 'php-fpm', 'php-pgsql', 'nginx', 'dokuwiki'],
+];
+
+/** Layers whose repository has Redmine, MediaWiki and DokuWiki, and the folder of that repository on this machine. */
+export async function ensureApplicationsLayers(): Promise<{
+  readonly layers: string;
+  readonly debs: string;
+}> {
+  const repository = await ensureRepositoryLayer('applications', [...platform, ...applications]);
+  const preinstalled = { packages: platform, units: ['etcd', 'patroni', 'haproxy'] };
+  const layers = await ensurePreinstalledLayers('applications-installed', repository, preinstalled);
+  return { layers, debs: `${repository}/opt/debs` };
+}

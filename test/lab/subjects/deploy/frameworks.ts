@@ -5,7 +5,7 @@ import { cached } from '../../machine/base.js';
 import { run } from '../../machine/command.js';
 
 /** A folder of test/interop/frameworks. */
-export type Framework = 'django' | 'python' | 'node' | 'spring';
+export type Framework = 'django' | 'python' | 'node' | 'next' | 'spring';
 
 /** The application's own files. Pages, styles and scripts contain the text `release-0`. */
 export const sourcesOf = (framework: Framework): string =>
@@ -21,11 +21,17 @@ const wheels = [
     printf '[global]\\nno-index = true\\nfind-links = /etc/xdg/pip\\n' > "$0/pip.conf"`,
 ] as const;
 
+const modules = [
+  'package-lock.json',
+  'npm ci --cache "$0" --no-audit --no-fund --no-update-notifier',
+] as const;
+
 /** For each, the file that pins its packages, and a script that downloads them to $0. */
 const downloads: Readonly<Record<Framework, readonly [pins: string, script: string]>> = {
   django: wheels,
   python: wheels,
-  node: ['package-lock.json', 'npm ci --cache "$0" --no-audit --no-fund --no-update-notifier'],
+  node: modules,
+  next: modules,
   spring: ['pom.xml', 'mvn --batch-mode --quiet -Dmaven.repo.local="$0" package'],
 };
 
@@ -47,3 +53,7 @@ export function ensureDependencies(framework: Framework): Promise<string> {
     rmSync(work, { recursive: true });
   });
 }
+
+/** An image of one pixel, as base64. */
+export const pixelPng =
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';

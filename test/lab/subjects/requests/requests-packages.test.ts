@@ -92,7 +92,7 @@ t.test("nginx-lb replaces the package's site that listens on all addresses", { t
   const fresh = await createCluster({ nodes: ['edge'] });
   t.teardown(() => fresh.destroy());
   const services = {
-    shop: { blueprint: 'app', nodes: 'all', params: { command, port: 8080 } },
+    shop: { blueprint: 'app', nodes: 'all', params: { packages: ['dash'], command, port: 8080 } },
     edge: { blueprint: 'nginx-lb', nodes: 'all', params: { service: 'shop', listenOn: 'node' } },
   };
   await fresh.apply(JSON.stringify({ cluster: 'shoal', services }), 'test', { timeoutMs: timeout });

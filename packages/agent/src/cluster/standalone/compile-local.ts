@@ -15,7 +15,7 @@ import {
   runBlueprintChecks,
   ShoalError,
   withImpliedNeeds,
-  withLogins,
+  withImplied,
 } from '@shoal/common';
 import type { SecretValue } from '../../trust/secrets/secret-store.js';
 
@@ -70,7 +70,7 @@ export async function compileLocal(sources: LocalSources): Promise<Manifest> {
   checkFeatures({ spec, blueprints }, standaloneLimits, used, document);
   const versions = Object.fromEntries(secrets.values.map(({ name, version }) => [name, version]));
   return compileManifest({
-    spec: withImpliedNeeds(withLogins(spec, blueprints), blueprints),
+    spec: withImpliedNeeds(withImplied(spec, blueprints), blueprints),
     blueprints,
     secrets: versions,
     clusterId: standaloneClusterId,

@@ -10,6 +10,7 @@ import {
 } from '../context/signals.js';
 import { failedAfter, failedChange, keptOf } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
+import { withSandboxAdvice } from '../model/sandbox-advice.js';
 import { isWhole } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
 import { mixManifests } from '../model/running.js';
@@ -59,7 +60,8 @@ export async function conclude(
     return { kind: 'done' };
   } catch (thrown) {
     if (thrown instanceof Interrupted) return interrupted(attempt);
-    const { failure } = StepFailed.of(attempt.journal.begin.service ?? '', 'commit', thrown);
+    const { service = '', manifest } = attempt.journal.begin;
+    const failure = withSandboxAdvice(StepFailed.of(service, 'commit', thrown).failure, manifest);
     return rollBack(thrown instanceof Superseded ? abandoned : { ...failure, undone: false }, attempt, deps);
   }
 }

@@ -2,6 +2,7 @@ import type { Manifest } from '@shoal/common';
 import type { ObservedService } from '../../observe/model/observed-service.js';
 import type { ConvergeListener } from '../context/listener.js';
 import type { RenderedService } from '../model/rendered.js';
+import { isSandboxed } from '../model/sandbox-advice.js';
 import type { ConvergeState } from '../model/state.js';
 import type { StateFile } from '../model/state-file.js';
 
@@ -11,14 +12,17 @@ export function observedServices({ services, manifest }: ConvergeState): readonl
     service: name,
     logs,
     metrics,
-    ...logPolicyOf(name, manifest),
+    ...fromManifest(name, manifest),
     ...(container !== undefined && unit !== undefined && { containerUnit: unit }),
   }));
 }
 
-function logPolicyOf(service: string, manifest: Manifest | null): Pick<ObservedService, 'logPolicy'> {
+function fromManifest(
+  service: string,
+  manifest: Manifest | null,
+): Pick<ObservedService, 'logPolicy' | 'isSandboxed'> {
   const logPolicy = manifest?.services.find(({ name }) => name === service)?.logPolicy;
-  return logPolicy === undefined ? {} : { logPolicy };
+  return { ...(logPolicy && { logPolicy }), ...(isSandboxed(service, manifest) && { isSandboxed: true }) };
 }
 
 /**
@@ -42,7 +46,7 @@ export class ObservedChanges {
   ): void {
     const known = this.#state.current.services.find((one) => one.name === name);
     if (JSON.stringify(known?.logs) === JSON.stringify(logs)) return;
-    this.#changed.set(name, { service: name, logs, metrics, ...logPolicyOf(name, manifest) });
+    this.#changed.set(name, { service: name, logs, metrics, ...fromManifest(name, manifest) });
     this.#publish();
   }
 

@@ -203,3 +203,29 @@ t.test(
     t.same(notesOf(directory), ['start']);
   },
 );
+
+t.test('a virtual package with one provider is installed, and several are listed', { skip }, async (t) => {
+  const { apt, plan, problems, apply } = await setUp(t);
+  apt.publish('libvips42', '8.14', 'Provides: libvips, imaging (= 1)\n');
+  apt.publish('magick', '6', 'Provides: imaging\n');
+  apt.publish('real', '1');
+  apt.publish('imitation', '1', 'Provides: real\n');
+  t.same(await problems(wants('libvips')), []);
+  t.match(await problems(wants('imaging')), [/"imaging" is virtual.*: libvips42.*magick$/]);
+  t.equal(await apply(wants('libvips'), wants('imitation'), wants('real')), 'applied');
+  t.same(await apt.installed(), ['imitation=1', 'libvips42=8.14', 'real=1']);
+  t.same(await plan(wants('libvips')), []);
+});
+
+t.test('a version from belowVersion on is only installed by name', { skip }, async (t) => {
+  const { apt, problems, apply } = await setUp(t);
+  const gateway = wants('gateway', { belowVersion: '3' });
+  apt.publish('gateway', '3.0.0');
+  t.match(await problems(gateway), [/must be older than version 3, but .* only offer 3\.0\.0/]);
+  for (const version of ['2.9.0', '2.13.11']) apt.publish('gateway', version);
+  t.equal(await apply(gateway), 'applied');
+  t.same(await apt.installed(), ['gateway=2.13.11']);
+  t.equal(await apply({ ...gateway, version: '3.0.0' }), 'applied');
+  t.equal(await apply(gateway), 'applied');
+  t.same(await apt.installed(), ['gateway=3.0.0']);
+});

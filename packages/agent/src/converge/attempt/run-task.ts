@@ -96,10 +96,23 @@ async function follow(name: RunName, attempt: AttemptContext): Promise<string> {
       }),
     );
   if (run.result !== 'succeeded')
-    throw new StepError(coded('task-failed', { task: name.task, detail: run.detail }), lines);
+    throw new StepError(
+      coded('task-failed', { task: name.task, detail: run.detail }),
+      await keptLines(name, attempt, lines),
+    );
   if (!(await stream()))
     for (const line of lines.slice(-20)) progress.event(name.service, step, 'output', line);
   return `the task ${name.task} succeeded in ${((run.durationMs ?? 0) / 1000).toFixed(1)} s`;
+}
+
+/** All that the node still has, because the error may be before the `recorded` end. */
+async function keptLines(name: RunName, { tasks }: AttemptContext, recorded: string[]): Promise<string[]> {
+  let text = '';
+  for (let offset = 0; ; ) {
+    const part = await tasks.liveOutput(name, offset);
+    if (part === undefined || part.next <= offset) return text === '' ? recorded : linesOf(text);
+    [text, offset] = [text + part.text, part.next];
+  }
 }
 
 /** Returns a function that reports a run's new lines, and resolves with whether none are left out. */

@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { PassThrough, Writable } from 'node:stream';
 import type { ActionResult, StreamPart__Output } from '@shoal/common';
+import type { StreamEnds } from '../model/stream-ends.js';
 
 const partBytes = 512 * 1024;
 /** How long a part waits for progress, ms. */
@@ -8,15 +9,7 @@ const pollMs = 10_000;
 /** Enough for a restart of the controller, ms. */
 const defaultIdleMs = 60_000;
 
-/** The ends of a stream that its command gets. */
-export interface StreamEnds {
-  readonly input: PassThrough;
-  readonly output: Writable;
-  /** The caller has cancelled, or is gone. Its input isn't closed then, or it would look complete. */
-  readonly signal: AbortSignal;
-}
-
-/** A running action's standard input and output, which a caller exchanges in parts. It holds about 2 MiB at most. */
+/** A running command's standard input and output, which a caller exchanges in parts. It holds about 2 MiB at most. */
 export class ActionStream {
   /** Resolves when the caller has been silent for too long, also after the action's end. */
   readonly expired: Promise<void>;
@@ -44,28 +37,30 @@ export class ActionStream {
     });
   }
 
-  /** Resolves as soon as input was taken, output is there, or the action has ended. */
+  /** Resolves as soon as input was taken. For a caller that asks for output: also if some is there, or at the end. */
   async exchange(part: StreamPart__Output): Promise<ActionResult> {
+    const { outputOffset = part.cancel ? 0 : undefined } = part;
     this.#idle.refresh();
     if (part.cancel) this.#abort();
-    this.#confirm(part.outputOffset);
+    this.#confirm(outputOffset ?? 0);
+    const hasNews = () => outputOffset !== undefined && (this.#unconfirmed.length > 0 || !!this.#result);
     const signal = AbortSignal.timeout(pollMs);
-    while (!this.#take(part) && this.#unconfirmed.length === 0 && !this.#result && !signal.aborted)
+    while (!this.#take(part) && !hasNews() && !signal.aborted)
       await once(this.#changes, 'change', { signal }).catch(() => {});
-    if (this.#result && this.#unconfirmed.length === 0) return this.#result;
-    const isExpected = part.outputOffset === this.#outputOffset;
-    const output = this.#unconfirmed.subarray(0, isExpected ? partBytes : 0);
+    if (outputOffset !== undefined && this.#result && this.#unconfirmed.length === 0) return this.#result;
+    const output = this.#unconfirmed.subarray(0, outputOffset === this.#outputOffset ? partBytes : 0);
     return { progress: { inputOffset: this.#inputOffset, output } };
   }
 
-  /** Returns whether the caller should send another part of the input. */
-  #take({ input, inputOffset, inputEnds }: StreamPart__Output): boolean {
-    if (inputOffset !== this.#inputOffset) return true;
-    if (this.#input.writableEnded || (input.length > 0 && this.#input.writableNeedDrain)) return false;
+  /** Returns whether the caller can go on with its input. */
+  #take({ input, inputOffset, inputEnds, outputOffset }: StreamPart__Output): boolean {
+    const hasData = input.length > 0;
+    if (inputOffset !== this.#inputOffset) return hasData || inputEnds;
+    if (hasData && (this.#input.writableEnded || this.#input.writableNeedDrain)) return false;
     this.#inputOffset += input.length;
-    if (input.length > 0) this.#input.write(input);
-    if (inputEnds) this.#input.end();
-    return input.length > 0;
+    if (hasData) this.#input.write(input);
+    if (inputEnds && !this.#cancel.signal.aborted) this.#input.end();
+    return hasData || (inputEnds && outputOffset === undefined);
   }
 
   #receive(chunk: Buffer, done: () => void): void {

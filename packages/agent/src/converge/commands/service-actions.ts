@@ -12,13 +12,14 @@ import {
 import { failureOf } from '../../host/command.js';
 import type { HostAccess } from '../context/host-access.js';
 import type { ServiceInForce } from '../model/state.js';
+import type { StreamEnds } from '../model/stream-ends.js';
 import type { NodeTasks } from '../tasks/node-tasks.js';
-import { ActionStream, type StreamEnds } from './action-stream.js';
+import { ActionStream } from './action-stream.js';
 
 export interface ServiceActionsOptions {
   readonly host: Pick<HostAccess, 'run' | 'clock'>;
   readonly services: () => readonly Pick<ServiceInForce, 'name' | 'actions' | 'process'>[];
-  readonly tasks: Pick<NodeTasks, 'startByHand' | 'liveOutput'>;
+  readonly tasks: Pick<NodeTasks, 'startByHand' | 'runAttached' | 'liveOutput'>;
   readonly redactor: () => Redactor;
   /** Ends running commands. */
   readonly stopping: AbortSignal;
@@ -44,12 +45,12 @@ export class ServiceActions {
       const part = await this.#options.tasks.liveOutput(run, taskOutput.offset).catch(() => undefined);
       return { id, ...(part && { output: part.text, nextOffset: part.next }) };
     }
-    if (taskRun !== undefined)
+    const { stream, part } = request;
+    if (taskRun !== undefined && stream === undefined)
       return this.#options.tasks.startByHand({ service, task, id: taskRun }, taskArguments).then(
         () => ({ id }),
         (thrown: unknown) => ({ id, error: ShoalError.from(thrown).message }),
       );
-    const { stream, part } = request;
     const key = `${service}/${task}/${stream}`;
     if (part) {
       const gone = { error: 'it was terminated, because its caller was away or the agent has restarted' };
@@ -57,10 +58,11 @@ export class ServiceActions {
     }
     // An export can take hours, and must not hold up a failover.
     const lock = stream === undefined ? service : `${service}/${task}`;
-    if (this.#busy.has(lock)) return { id, isBusy: true };
+    if (this.#busy.has(lock))
+      return { id, ...(taskRun ? { error: 'the previous run is still in progress' } : { isBusy: true }) };
     this.#busy.add(lock);
     const run = (ends?: StreamEnds) =>
-      this.#run(request, ends)
+      (ends && taskRun ? this.#runTask(request, taskRun, ends) : this.#run(request, ends))
         .catch((thrown: unknown) => ({ error: ShoalError.from(thrown).message }))
         .finally(() => this.#busy.delete(lock));
     if (stream === undefined) return { id, ...(await run()) };
@@ -68,6 +70,11 @@ export class ServiceActions {
     this.#streams.set(key, started);
     void started.expired.then(() => this.#streams.delete(key));
     return { id };
+  }
+
+  async #runTask(request: ActionRequest__Output, id: string, ends: StreamEnds): Promise<ActionResult> {
+    const { service, action: task, taskArguments: args, terminal } = request;
+    return { output: await this.#options.tasks.runAttached({ service, task, id }, { args, terminal, ends }) };
   }
 
   async #run(request: ActionRequest__Output, ends: StreamEnds | undefined): Promise<ActionResult> {

@@ -8,7 +8,7 @@ import {
   type ManifestTask,
   type PublishedPort,
 } from '@shoal/common';
-import { taskCommand } from '../model/task-arguments.js';
+import { taskCommand, terminalOption } from '../model/task-arguments.js';
 import { execLine } from './exec-line.js';
 import { podmanRun } from './image-volumes.js';
 
@@ -143,6 +143,7 @@ export function containerTask(plan: ContainerPlan, task: ManifestTask): string[]
     '--cgroups=split',
     '--no-healthcheck',
     '--log-driver=none',
+    ...(task.input ? ['--interactive', '--detach-keys=', terminalOption] : []),
   ]);
   return [
     'Delegate=yes',

@@ -88,6 +88,7 @@ export interface RenderedPackage extends RenderedBase {
   readonly name: string;
   readonly version?: string;
   readonly minVersion?: string;
+  readonly belowVersion?: string;
   readonly alternatives?: readonly string[];
   readonly hint?: string;
   /** Absent: true. */
@@ -133,6 +134,7 @@ export interface RenderedArchive extends RenderedBase, Owner {
   readonly creates?: string;
   readonly maxBytes: number;
   readonly maxEntries: number;
+  readonly normalize?: boolean;
   readonly notify: Notify;
 }
 
@@ -343,7 +345,7 @@ export interface RenderedReport {
 
 /** A task of a service. */
 export interface RenderedTask
-  extends Pick<ManifestTask, 'name' | 'timeoutMs' | 'version' | 'oldVersionWorks' | 'arguments'> {
+  extends Pick<ManifestTask, 'name' | 'timeoutMs' | 'version' | 'oldVersionWorks' | 'arguments' | 'input'> {
   /** Absent: it has no schedule. */
   readonly scheduledOn?: ManifestTask['nodes'];
   /** The names of its units, each of which is a file. */

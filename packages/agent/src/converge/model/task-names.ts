@@ -24,3 +24,7 @@ export const taskStep = (task: string): string => `task.${task}`;
 
 /** How long a task's recorder trusts the mark that its node is chosen: at least this, and less than a second more. */
 export const taskMarkSeconds: number = 8;
+
+/** Has the FIFOs between the agent and a task with input: `in`, `out`, `err` and `control`. */
+export const sessionDirectory = (name: TaskName): string =>
+  `${taskRuntimeDirectory}/${taskKey(name)}.session`;

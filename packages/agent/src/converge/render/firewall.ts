@@ -13,8 +13,11 @@ type Step = ManifestService['steps'][number];
 /** The id of the step that loads the rules. */
 export const firewallLoadStep = 'firewall.load';
 
+/** What the names of all `firewallUnit`s begin with. */
+export const firewallUnitPrefix = 'shoal-firewall-';
+
 /** The unit that loads a service's rules at boot. Stopping it removes them. */
-export const firewallUnit = (service: string): string => `shoal-firewall-${service}.service`;
+export const firewallUnit = (service: string): string => `${firewallUnitPrefix}${service}.service`;
 
 /**
  * The addresses that may connect. Those from the controller's list don't depend on the gossip, so no outage locks a

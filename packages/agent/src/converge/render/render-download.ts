@@ -74,6 +74,7 @@ export async function renderArchive(step: ArchiveStep, renderer: Renderer): Prom
       : { creates: relativePath(await renderer.text(creates, `${id}.creates`)) }),
     ...ownership(step),
     maxBytes: step.maxBytes ?? defaultArchiveBytes,
+    ...(step.normalize && { normalize: true }),
     maxEntries: step.maxEntries ?? defaultArchiveEntries,
     notify: step.notify ?? null,
   };

@@ -28,6 +28,7 @@ export async function renderPackage(step: PackageStep, renderer: Renderer): Prom
     name,
     ...(manager === 'apt' ? {} : { manager: 'dnf' }),
     ...(minVersion && { minVersion }),
+    ...(step.belowVersion && { belowVersion: step.belowVersion }),
     ...(step.alternatives && { alternatives: step.alternatives }),
     ...(hint && { hint }),
     ...(startUnits === 'false' && { startUnits: false }),
@@ -44,6 +45,7 @@ export function withoutRequirements(step: RenderedStep): RenderedStep {
   if (step.type !== 'package') return step;
   const {
     minVersion: _minVersion,
+    belowVersion: _belowVersion,
     alternatives: _alternatives,
     hint: _hint,
     startUnits: _startUnits,

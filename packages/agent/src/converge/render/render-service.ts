@@ -288,6 +288,7 @@ async function renderLogs(logs: readonly LogSource[], renderer: Renderer): Promi
         ...source,
         source: index === 0 ? source.source : `${source.source}-${index + 1}`,
         file,
+        ...(source.reopenedBy && { reopenedBy: await renderer.text(source.reopenedBy, name) }),
       });
     }
   }

@@ -11,7 +11,14 @@ import { StepError } from '../../host/step-error.js';
 import { execLine } from '../container/exec-line.js';
 import type { RenderedFile, RenderedStep, RenderedTask, RenderedTaskRunner } from '../model/rendered.js';
 import { taskCommand } from '../model/task-arguments.js';
-import { recorderUnit, taskKey, taskRuntimeDirectory, taskStep } from '../model/task-names.js';
+import {
+  recorderUnit,
+  sessionDirectory,
+  type TaskName,
+  taskKey,
+  taskRuntimeDirectory,
+  taskStep,
+} from '../model/task-names.js';
 import type { TemplateContext } from '../template/context.js';
 import type { Renderer } from '../template/renderer.js';
 import { taskRecorder } from './task-recorder.js';
@@ -88,16 +95,14 @@ function renderTask(
     unitFile(`${id}.recorder`, recorderUnit(named, ''), 'Record of the task', [
       '[Service]',
       'Type=oneshot',
-      `ExecStart=${execLine(['/bin/sh', script, place.runsDirectory, key, nodes])} %i`,
+      `ExecStart=${execLine(['/bin/sh', script, place.runsDirectory, key, task.input ? 'attached' : nodes])} %i`,
     ]),
     unitFile(id, `shoal-task-${key}.service`, 'Task', [
       '[Service]',
       'Type=oneshot',
       `TimeoutStartSec=${timeoutMs}ms`,
       'TimeoutStopSec=10',
-      ...(task.arguments ? [`StandardInput=file:${taskRuntimeDirectory}/${key}.args`] : []),
-      `StandardOutput=file:${taskRuntimeDirectory}/${key}.pipe`,
-      'StandardError=inherit',
+      ...standardStreams(task, named),
       ...place.settings(task),
     ]),
   ];
@@ -129,10 +134,28 @@ function renderTask(
   }
   const rest = {
     ...(task.arguments && { arguments: true }),
+    ...(task.input && { input: true }),
     ...(version && { version }),
     ...(schedule !== undefined && { scheduledOn: nodes }),
   };
   return { steps, task: { name, timeoutMs, oldVersionWorks, units, ...rest } };
+}
+
+function standardStreams(task: ManifestTask, name: TaskName): string[] {
+  const [session, files] = [sessionDirectory(name), `${taskRuntimeDirectory}/${taskKey(name)}`];
+  if (task.input)
+    return [
+      `StandardInput=file:${session}/in`,
+      `StandardOutput=file:${session}/out`,
+      `StandardError=file:${session}/err`,
+      // The program must not see its input end while it handles the signal.
+      'KillMode=mixed',
+    ];
+  return [
+    ...(task.arguments ? [`StandardInput=file:${files}.args`] : []),
+    `StandardOutput=file:${files}.pipe`,
+    'StandardError=inherit',
+  ];
 }
 
 /** A cron expression as calendar events of systemd.time(7). */

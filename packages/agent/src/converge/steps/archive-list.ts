@@ -1,8 +1,9 @@
-import { coded } from '@shoal/common';
+import { coded, messageOf } from '@shoal/common';
 import { failureOf, type RunCommand } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import type { RenderedArchive } from '../model/rendered.js';
 import { ArchiveLinks } from './archive-links.js';
+import { zipEntries } from './zip.js';
 
 /** What an archive's listing contains. */
 export interface ArchiveContents {
@@ -29,58 +30,57 @@ const listTimeoutMs = 10 * 60_000;
  */
 export async function listArchive(step: RenderedArchive, ask: RunCommand): Promise<ArchiveContents> {
   const { source, format, maxBytes, maxEntries } = step;
-  const refused = new AbortController();
   const links = new ArchiveLinks(step.strip);
-  const unread: string[] = [];
   let contents: ArchiveContents = { entries: 0, bytes: 0 };
   let problem: string | undefined;
-  const onLine = (line: string) => {
-    if (problem !== undefined) return;
-    const entry = format === 'tar' ? parseTarLine(line) : parseZipLine(line);
-    if (entry === undefined) {
-      unread.push(line);
-      return;
-    }
+  const accepts = (entry: ArchiveEntry): boolean => {
+    if (problem !== undefined) return false;
     contents = { entries: contents.entries + 1, bytes: contents.bytes + entry.bytes };
     if (contents.entries > maxEntries) problem = `it has more than ${maxEntries} entries (maxEntries)`;
     else if (contents.bytes > maxBytes) problem = `it unpacks to more than ${maxBytes} bytes (maxBytes)`;
     else problem = faultOf(entry);
     links.add(entry.name, entry.kind === 'l', entry.original);
-    if (problem !== undefined) refused.abort();
+    return problem === undefined;
   };
-  const command = listCommand(step);
-  const result = await ask(command, { timeoutMs: listTimeoutMs, signal: refused.signal, onLine });
+  const failure = await (format === 'zip' ? listZip(source, accepts) : listTar(source, accepts, ask));
   problem ??= links.fault();
   if (problem !== undefined) throw new StepError(coded('archive-rejected', { source, detail: problem }));
-  needProgram(step, result.missing);
-  const failure = failureOf(command[0] ?? '', result, listTimeoutMs);
-  if (failure !== undefined)
-    throw new StepError(coded('archive-unreadable', { source, detail: failure }), unread);
-  if (format === 'zip') needAll(contents.entries, unread, source);
-  else if (unread.some((line) => !line.startsWith('tar: '))) {
-    throw new StepError(
-      coded('archive-unreadable', { source, detail: 'unexpected output from tar' }),
-      unread,
-    );
-  }
+  if (failure !== undefined) throw failure;
   return contents;
 }
 
-function needProgram({ source, format }: RenderedArchive, missing: boolean): void {
-  if (!missing) return;
-  const hint = format === 'zip' ? '. Install it with a package step before this one' : '';
-  throw new StepError(
-    coded('archive-not-unpacked', {
-      source,
-      detail: `${format === 'zip' ? 'unzip' : 'tar'} isn't installed${hint}`,
-    }),
-  );
+/** Takes the next entry. False: the listing can end. */
+type Accepts = (entry: ArchiveEntry) => boolean;
+
+async function listZip(source: string, accepts: Accepts): Promise<StepError | undefined> {
+  try {
+    for await (const entry of zipEntries(source)) if (!accepts(entry)) break;
+    return undefined;
+  } catch (thrown) {
+    return new StepError(coded('archive-unreadable', { source, detail: messageOf(thrown) }));
+  }
 }
 
-function listCommand({ source, format }: RenderedArchive): readonly string[] {
-  if (format === 'zip') return ['unzip', '-Z', '-s', '-h', source];
+async function listTar(source: string, accepts: Accepts, ask: RunCommand): Promise<StepError | undefined> {
+  const refused = new AbortController();
+  const unread: string[] = [];
+  const onLine = (line: string) => {
+    const entry = parseTarLine(line);
+    if (entry === undefined) unread.push(line);
+    else if (!accepts(entry)) refused.abort();
+  };
   const quoted = ['--force-local', '--quoting-style=c', '--numeric-owner', '--full-time', '--absolute-names'];
-  return ['tar', '--list', '--verbose', ...quoted, `--file=${source}`];
+  const command = ['tar', '--list', '--verbose', ...quoted, `--file=${source}`];
+  const result = await ask(command, { timeoutMs: listTimeoutMs, signal: refused.signal, onLine });
+  if (result.missing)
+    return new StepError(coded('archive-not-unpacked', { source, detail: "tar isn't installed" }));
+  const unexpected = unread.some((line) => !line.startsWith('tar: '))
+    ? 'unexpected output from tar'
+    : undefined;
+  const detail = failureOf('tar', result, listTimeoutMs) ?? unexpected;
+  return detail === undefined
+    ? undefined
+    : new StepError(coded('archive-unreadable', { source, detail }), unread);
 }
 
 /** `-rw-r--r-- 0/0   3 2026-11-21 18:47:12 "a/b" -> "c"` */
@@ -92,25 +92,10 @@ function parseTarLine(line: string): ArchiveEntry | undefined {
   return { kind, bytes: Number(bytes), name, original: kind === 'h' ? target : undefined };
 }
 
-/** `-rw-r--r--  3.0 unx        3 tx stor 26-Nov-21 18:47 a/b` */
-function parseZipLine(line: string): ArchiveEntry | undefined {
-  const match = /^(\S)\S{5,9} +\d+\.\d+ \S+ +(\d+) \S+ +\S+ \S+ \S+ (.*)$/.exec(line);
-  if (match === null) return undefined;
-  const [, kind = '', bytes, name = ''] = match;
-  return { kind, bytes: Number(bytes), name };
-}
-
 function faultOf({ kind, name, original = '' }: ArchiveEntry): string | undefined {
   if (!['-', 'd', 'l', 'h'].includes(kind)) return `${name} is not a file, directory or link`;
   if (name.startsWith('/')) return `${name} is an absolute path`;
   if (original.startsWith('/') || original.split('/').includes('..'))
     return `${name} is a hard link to a file outside`;
   return name.split(/[/\\]/).includes('..') ? `${name} is outside the directory` : undefined;
-}
-
-/** unzip prints the number of entries, so a line that wasn't understood is noticed. */
-function needAll(entries: number, lines: readonly string[], source: string): void {
-  const said = /number of entries: (\d+)/.exec(lines.join('\n'))?.[1];
-  if (Number(said) === entries) return;
-  throw new StepError(coded('archive-unreadable', { source, detail: 'unexpected output from unzip' }), lines);
 }

@@ -107,10 +107,85 @@ t.test('an archive is unpacked as a whole, and another one takes its place', asy
   t.same(readdirSync(join(path, '..')), []);
 });
 
-t.test('files without a time get the present one', async (t) => {
+t.test('files of a reproducible archive get the present time, and others keep theirs', async (t) => {
   const { content, context, path } = scene(t);
-  await archiveHandler.apply(stepOf(tar(content, 'one.tar', '--mtime=@0', '.'), path), context);
-  t.ok(statSync(join(path, 'web-1.0/bin/web')).mtimeMs > 1000);
+  const yearOf = async (time: string, normalize: boolean) => {
+    await archiveHandler.apply(
+      stepOf(tar(content, 'one.tar', `--mtime=${time}`, '.'), path, { normalize }),
+      context,
+    );
+    return statSync(join(path, 'web-1.0/bin/web')).mtime.getUTCFullYear();
+  };
+  const now = new Date().getUTCFullYear();
+  for (const time of ['@0', '1980-02-01', '1985-10-26']) t.equal(await yearOf(time, false), now, time);
+  t.same([await yearOf('2020-06-01', false), await yearOf('2020-06-01', true)], [2020, now]);
+});
+
+t.test("a release loses its packer's umask and a Mac's metadata, but not a private file", async (t) => {
+  const { content, context, path } = scene(t);
+  writeFileSync(join(content, '._001.sql'), Buffer.from('0005160700020000', 'hex'));
+  writeFileSync(join(content, '._mine'), 'text');
+  mkdirSync(join(content, '__MACOSX'));
+  const modes = async (normalize: boolean, ...options: string[]) => {
+    await archiveHandler.apply(
+      stepOf(tar(content, 'one.tar', ...options, '.'), path, { normalize }),
+      context,
+    );
+    return ['web-1.0', 'web-1.0/bin/web', '._mine'].map((name) =>
+      (statSync(join(path, name)).mode & 0o777).toString(8),
+    );
+  };
+  t.same(await modes(false, '--mode=o='), ['750', '750', '640']);
+  t.same(await modes(true, '--mode=o='), ['755', '755', '644']);
+  t.same(readdirSync(path).sort(), ['._mine', '.shoal-archive', 'web-1.0']);
+  t.same(await modes(true, '--mode=go='), ['755', '755', '644']);
+  chmodSync(join(content, '._mine'), 0o600);
+  t.same(await modes(true), ['755', '755', '600']);
+});
+
+/** Packs with Python. Each entry has the bytes of its name, the system that packed it, and its attributes. */
+function pythonZip(
+  root: string,
+  entries: readonly (readonly [name: Buffer, system: number, attributes: number])[],
+): string {
+  const program = `import json, sys, zipfile
+class Raw(zipfile.ZipInfo):
+    def _encodeFilenameFlags(self): return self.raw, self.flag_bits
+with zipfile.ZipFile(sys.argv[1], "w") as archive:
+    for name, system, attributes in json.loads(sys.argv[2]):
+        entry = Raw(name)
+        entry.raw, entry.create_system, entry.external_attr = bytes(name, "latin1"), system, attributes
+        archive.writestr(entry, "" if name[-1] in "/\\\\" else "content " * 9, zipfile.ZIP_DEFLATED)`;
+  const listed = entries.map(([name, ...rest]) => [name.toString('latin1'), ...rest]);
+  execFileSync('python3', ['-c', program, join(root, 'a.zip'), JSON.stringify(listed)]);
+  return join(root, 'a.zip');
+}
+
+t.test('zips of Windows and of Python are unpacked', { skip: needs('python3') }, async (t) => {
+  const { root, context, path } = scene(t);
+  const source = pythonZip(root, [
+    [Buffer.from('assets\\'), 0, 0x10],
+    [Buffer.from('assets\\app.js'), 0, 0x20],
+    [Buffer.from('caf\x82.html', 'latin1'), 0, 0x20],
+    [Buffer.from('größe.html'), 0, 0x20],
+    [Buffer.from('index.html'), 3, 0o600 * 0x10000],
+  ]);
+  await archiveHandler.apply(stepOf(source, path), context);
+  for (const name of ['assets/app.js', 'café.html', 'größe.html', 'index.html'])
+    t.equal(readFileSync(join(path, name), 'utf8'), 'content '.repeat(9), name);
+  const outside = stepOf(pythonZip(root, [[Buffer.from('a\\..\\..\\b'), 0, 0x20]]), path);
+  await t.rejects(archiveHandler.apply(outside, context), { message: /is outside the directory/ });
+});
+
+t.test('a damaged or encrypted zip names its file', { skip: needs('zip') }, async (t) => {
+  const { root, content, context, path } = scene(t);
+  const source = zip(content, 'a.zip');
+  writeFileSync(source, readFileSync(source, 'latin1').replace('program', 'pogrram'), 'latin1');
+  await t.rejects(archiveHandler.apply(stepOf(source, path), context), { message: /bin\/web is damaged/ });
+  execFileSync('zip', ['--quiet', '--password', 'a', '../b.zip', 'web-1.0/bin/web'], { cwd: content });
+  await t.rejects(archiveHandler.apply(stepOf(join(root, 'b.zip'), path), context), {
+    message: /bin\/web is encrypted/,
+  });
 });
 
 t.test('a zip archive is unpacked', { skip: needs('zip') }, async (t) => {
@@ -265,20 +340,11 @@ t.test('so is a zip archive', { skip: needs('zip') }, async (t) => {
     ],
     [/it unpacks to more than 10 bytes \(maxBytes\)$/, (content) => zip(content, 'a.zip'), { maxBytes: 10 }],
     [
-      /a\.zip can't be read: unzip exited with 9$/,
+      /a\.zip can't be read: .*not a zip file/,
       (content) => {
         writeFileSync(join(content, '../a.zip'), 'no archive');
         return join(content, '../a.zip');
       },
     ],
   ]);
-});
-
-t.test('without unzip it is said how to come by it', { skip: needs('zip') }, async (t) => {
-  const { content, path, root } = scene(t);
-  const ask = async () => ({ code: null, signal: null, missing: true, timedOut: false, lines: [] });
-  const context = testContext({ directory: root, ask });
-  await t.rejects(archiveHandler.apply(stepOf(zip(content, 'a.zip'), path), context), {
-    message: /unzip isn't installed\. Install it with a package step before this one$/,
-  });
 });

@@ -1,6 +1,6 @@
 import { chmod, mkdir, readdir, readFile, rename, rm, statfs, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { coded, syncDirectory } from '@shoal/common';
+import { coded, messageOf, syncDirectory } from '@shoal/common';
 import { failureOf } from '../../host/command.js';
 import { StepError } from '../../host/step-error.js';
 import { holds, type StepContext, type StepHandler } from '../context/step-handler.js';
@@ -12,6 +12,7 @@ import { markerOf } from '../files/safe-path.js';
 import type { RenderedArchive } from '../model/rendered.js';
 import { type ArchiveContents, listArchive } from './archive-list.js';
 import { settleUnpacked } from './unpacked.js';
+import { unzip } from './zip.js';
 
 /** What undoing an archive step needs. */
 export interface ArchiveUndo {
@@ -161,22 +162,23 @@ async function unpack(step: RenderedArchive, staged: string, context: StepContex
   const { source, format, strip, maxBytes } = step;
   await rm(staged, { recursive: true, force: true });
   await mkdir(staged, { mode: 0o700 });
-  const command =
-    format === 'zip'
-      ? ['unzip', '-qq', '-o', source, '-d', staged]
-      : [
-          'tar',
-          '--extract',
-          '--force-local',
-          '--no-same-owner',
-          '--same-permissions',
-          `--strip-components=${strip}`,
-          `--directory=${staged}`,
-          `--file=${source}`,
-        ];
+  if (format === 'zip')
+    return unzip(source, staged, context.signal).catch((thrown: unknown) => {
+      throw new StepError(coded('archive-not-unpacked', { source, detail: messageOf(thrown) }), [], thrown);
+    });
+  const command = [
+    'tar',
+    '--extract',
+    '--force-local',
+    '--no-same-owner',
+    '--same-permissions',
+    `--strip-components=${strip}`,
+    `--directory=${staged}`,
+    `--file=${source}`,
+  ];
   const limited = ['prlimit', `--fsize=${maxBytes}`, '--', ...command];
   const result = await context.run(limited, { timeoutMs: unpackTimeoutMs });
-  const program = result.missing ? 'prlimit' : (command[0] ?? '');
+  const program = result.missing ? 'prlimit' : 'tar';
   const failure = failureOf(program, result, unpackTimeoutMs);
   if (failure === undefined) return;
   const full = result.lines.some((line) => line.includes('No space left on device'));

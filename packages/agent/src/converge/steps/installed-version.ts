@@ -16,12 +16,15 @@ interface Answer {
 
 const remembered = new Map<string, Answer>();
 
-/** Installed version of a package; null if not installed. dpkg is only asked if its database has changed. */
+/**
+ * Installed version of a package, or of what provides a virtual one; null if not installed. dpkg is only asked if its
+ * database has changed.
+ */
 export async function installedVersion(name: string, ask: RunCommand): Promise<string | null> {
   const state = isReal(ask) ? await databaseState() : undefined;
   const known = remembered.get(name);
   if (state !== undefined && known?.state === state) return known.version;
-  const version = await askDpkg(name, ask);
+  const version = (await askDpkg(name, ask)) ?? (await providedVersion(name, ask));
   remembered.delete(name);
   if (remembered.size >= mostRemembered) remembered.clear();
   // This is the state before the query, so a change meanwhile invalidates the answer.
@@ -47,4 +50,18 @@ async function askDpkg(name: string, ask: RunCommand): Promise<string | null> {
   }
   const [status, version] = (result.lines.at(-1) ?? '').split(' ');
   return result.code === 0 && status === 'installed' && version !== undefined ? version : null;
+}
+
+/** A name that a real package has too doesn't count: its provider may be another program. */
+async function providedVersion(name: string, ask: RunCommand): Promise<string | null> {
+  let version: string | null = null;
+  const onLine = (line: string) => {
+    const [status, own = null, ...provided] = line.split(/[ ,]+/);
+    if (status === 'installed' && provided.includes(name)) version = own;
+  };
+  const query = ['dpkg-query', '--show', '--showformat', `\${db:Status-Status} \${Version} \${Provides}\\n`];
+  await ask(query, { timeoutMs: askTimeoutMs, environment, onLine });
+  if (version === null) return null;
+  const { lines } = await ask(['apt-cache', 'policy', name], { timeoutMs: askTimeoutMs, environment });
+  return lines.some((line) => /Candidate: \w/.test(line)) ? null : version;
 }

@@ -6,6 +6,7 @@ import { rpmVersion } from './dnf.js';
 import { installedVersion } from './installed-version.js';
 import { hostOffers, offersOf } from './package-offers.js';
 import {
+  allowedVersion,
   installable,
   isNewEnough,
   namesOf,
@@ -18,7 +19,7 @@ import {
 
 /** `unknown`: a source couldn't be read. `isOutdated`: the others only have a version that is too old. */
 export type Verdict =
-  | { readonly kind: 'installable'; readonly name: string }
+  | { readonly kind: 'installable'; readonly name: string; readonly version?: string }
   | { readonly kind: 'refused'; readonly message: string }
   | {
       readonly kind: 'unknown';
@@ -63,7 +64,14 @@ export async function lookUp(
     }
     for (const requirement of open()) {
       const name = installable(requirement, offers);
-      if (name !== undefined) verdicts.set(requirement.step, { kind: 'installable', name });
+      if (name === undefined) continue;
+      const [{ step }, offer] = [requirement, offers.get(name)];
+      const version = step.version === undefined ? allowedVersion(step, offer) : undefined;
+      verdicts.set(step, {
+        kind: 'installable',
+        name,
+        ...(version !== offer?.candidate && version && { version }),
+      });
     }
     return undefined;
   };
@@ -101,15 +109,19 @@ async function controllerOffers(names: readonly string[], { packages }: LookupCo
   return new Map();
 }
 
-/** The package that a step of an attempt should install. Throws a StepError if no suitable one is in sight. */
-export async function requirePackage(step: RenderedPackage, context: LookupContext): Promise<string> {
+/** The step with the package that an attempt should install. Throws a StepError if no suitable one is in sight. */
+export async function requirePackage(
+  step: RenderedPackage,
+  context: LookupContext,
+): Promise<RenderedPackage> {
   const requirement = await unmetRequirement(step, context);
   const verdict = requirement && (await lookUp([requirement], context, false)).get(step);
-  if (verdict === undefined) return step.name;
-  if (verdict.kind === 'installable') return verdict.name;
+  if (verdict === undefined) return step;
+  if (verdict.kind === 'installable')
+    return { ...step, name: verdict.name, ...(verdict.version && { version: verdict.version }) };
   if (verdict.kind === 'refused') throw new StepError(coded('package-refused', { detail: verdict.message }));
   // The installation waits longer for locks and servers.
-  if (!verdict.isOutdated && step.alternatives === undefined) return step.name;
+  if (!verdict.isOutdated && step.alternatives === undefined) return step;
   throw new (verdict.transient ? TransientError : StepError)(
     coded('package-lookup-failed', { detail: verdict.message }),
   );

@@ -30,7 +30,7 @@ const installer: StepHandler<RenderedPackage, PackageUndo | DnfUndo> = {
 /** A package is installed, by apt or dnf. */
 export const anyPackageHandler: StepHandler<RenderedPackage, AnyPackageUndo> = withUnitControl(installer);
 
-/** The step for the first of its packages that the host can install. */
+/** The step for the first of its packages that the host can install, in an allowed version. */
 async function chosen(step: RenderedPackage, context: StepContext): Promise<RenderedPackage> {
-  return step.alternatives ? { ...step, name: await requirePackage(step, context) } : step;
+  return (step.alternatives ?? step.belowVersion) ? requirePackage(step, context) : step;
 }

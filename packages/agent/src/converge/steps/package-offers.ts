@@ -71,9 +71,19 @@ async function aptOffers(
   for (const [, name = '', block = ''] of policy.matchAll(/^([^\s:]+)\S*:\n((?: .*\n)+)/gm)) {
     const rows = [...block.matchAll(/^ [ *]{3} (\S+) -?\d+/gm)];
     const candidate = /Candidate: (\w\S*)/.exec(block)?.[1];
-    offers.set(name, { candidate, versions: rows.map(([, version = '']) => version) });
+    const versions = rows.map(([, version = '']) => version);
+    const isVirtual = versions.length === 0;
+    offers.set(name, isVirtual ? await virtualOffer(name, options, context) : { candidate, versions });
   }
   return offers;
+}
+
+/** apt installs a virtual package's provider if there is only one. */
+async function virtualOffer(name: string, options: readonly string[], context: Context): Promise<Offer> {
+  const shown = await outputOf(['apt-cache', 'showpkg', ...options, name], context);
+  const rows = [...(shown.split('Reverse Provides:')[1] ?? '').matchAll(/^([^\s:]+) (\S+)/gm)];
+  const providers = [...new Set(rows.map(([, provider = '']) => provider))].sort();
+  return { candidate: providers.length === 1 ? rows[0]?.[2] : undefined, versions: [], providers };
 }
 
 async function dnfOffers(

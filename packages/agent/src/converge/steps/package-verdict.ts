@@ -1,3 +1,4 @@
+import { listed } from '@shoal/common';
 import type { RenderedPackage } from '../model/rendered.js';
 import { wordOf } from './apt.js';
 import { isVersion } from './dnf-output.js';
@@ -7,6 +8,8 @@ export interface Offer {
   /** What would be installed if no version is named. */
   readonly candidate: string | undefined;
   readonly versions: readonly string[];
+  /** Only for a virtual package. */
+  readonly providers?: readonly string[];
 }
 
 /** Offers by package name. */
@@ -52,8 +55,20 @@ export function installable({ step, installed }: Requirement, offers: Offers): s
   return namesOf(step).find((name) => {
     const offer = offers.get(name);
     if (step.version !== undefined) return offer?.versions.some((version) => satisfies(version, step));
-    return (name !== step.name || installed === null) && satisfies(offer?.candidate, step);
+    return (name !== step.name || installed === null) && satisfies(allowedVersion(step, offer), step);
   });
+}
+
+/** What a step without a `version` installs: the candidate, or the newest version below the step's limit. */
+export function allowedVersion(
+  { belowVersion }: RenderedPackage,
+  offer: Offer | undefined,
+): string | undefined {
+  const { candidate, versions = [] } = offer ?? {};
+  const isAllowed = (version: string) =>
+    belowVersion === undefined || compareUpstream(version, belowVersion) < 0;
+  if (candidate === undefined || isAllowed(candidate)) return candidate;
+  return versions.filter(isAllowed).toReversed().toSorted(compareUpstream).at(-1);
 }
 
 /** What a step asks for, as the subject of a sentence. */
@@ -66,11 +81,15 @@ export function wantedWords({ name, version, minVersion }: RenderedPackage): str
 export function refusalOf(requirement: Requirement, offers: Offers, hasController: boolean): string {
   const { step, installed } = requirement;
   const { name, version, minVersion, manager, hint } = step;
-  const { candidate, versions = [] } = offers.get(name) ?? {};
+  const { candidate, versions = [], providers = [] } = offers.get(name) ?? {};
+  if (providers.length > 1 || (providers.length === 1 && version !== undefined))
+    return `package "${name}" is virtual. Name a package that provides it: ${listed(providers, 10)}`;
   const sources = manager === 'dnf' ? "this host's dnf repositories" : "this host's apt sources";
   const needs = `package "${name}" must be version ${minVersion} or later`;
   if (version !== undefined && !isNewEnough(version, step))
     return `${needs}, but version ${version} is requested. Choose a later one`;
+  if (version === undefined && installed === null && candidate && !allowedVersion(step, offers.get(name)))
+    return `package "${name}" must be older than version ${step.belowVersion}, but ${sources} only offer ${upstreamVersion(candidate)}. Add an older one, or name the version that you want`;
   const found = version === undefined ? (installed ?? candidate) : undefined;
   const others = step.alternatives?.map((other) => `"${other}"`).join(' or ');
   const noOthers = others ? `. ${others} can't be installed instead` : '';

@@ -1,5 +1,6 @@
-import { chmod, chown, lstat, readdir, utimes } from 'node:fs/promises';
-import { join } from 'node:path';
+import type { Stats } from 'node:fs';
+import { chmod, chown, lstat, open, readdir, rm, utimes } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { coded } from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import type { Ownership } from '../files/ownership.js';
@@ -10,32 +11,57 @@ export interface UnpackedLimits {
   readonly maxEntries: number;
 }
 
+/** No real file is older, ms since the epoch. Reproducible archives have 1970, 1980 or 1985. */
+const oldestRealTime = Date.UTC(2000, 0);
+const appleDouble = Buffer.from('00051607', 'hex');
+
 /**
  * Checks what was unpacked, independent of the archive's listing, and sets its owner. Throws a StepError for
  * hard links to the outside, devices, and contents over the limits. Only the owner gets write access, and set-id
  * bits are removed. Symbolic links can point anywhere, and are never followed.
  */
-export async function settleUnpacked(root: string, limits: UnpackedLimits, owner: Ownership): Promise<void> {
-  const files = new Files(limits);
-  const now = new Date();
-  const settle = async (path: string): Promise<void> => {
+export async function settleUnpacked(
+  root: string,
+  step: UnpackedLimits & { readonly normalize?: boolean },
+  owner: Ownership,
+): Promise<void> {
+  const files = new Files(step);
+  const found = new Map<string, Stats>();
+  const visit = async (path: string): Promise<void> => {
     const stat = await lstat(path);
     const shown = path.slice(root.length + 1);
     // Links stay with the agent: their owner could redirect later steps.
     if (stat.isSymbolicLink()) return;
+    if (step.normalize && (await isMacMetadata(path, stat))) return rm(path, { recursive: true });
     if (stat.isFile()) files.add(shown, stat);
-    else if (!stat.isDirectory()) {
-      throw new StepError(coded('archive-special-file', { path: shown }));
-    }
-    if (owner.uid !== -1 || owner.gid !== -1) await chown(path, owner.uid, owner.gid);
-    await chmod(path, (stat.mode & 0o755) | (stat.isDirectory() ? 0o700 : 0o600));
-    // Reproducible archives have no times. Web servers would give a changed file of the same size the same ETag.
-    if (stat.mtimeMs <= 1000) await utimes(path, now, now);
-    if (!stat.isDirectory()) return;
-    for (const name of await readdir(path)) await settle(join(path, name));
+    else if (!stat.isDirectory()) throw new StepError(coded('archive-special-file', { path: shown }));
+    found.set(path, stat);
+    if (stat.isDirectory()) for (const name of await readdir(path)) await visit(join(path, name));
   };
-  await settle(root);
+  await visit(root);
   files.refuseOutside();
+  const regular = [...found.values()].filter((stat) => stat.isFile());
+  const hasOneTime = regular.length > 1 && regular.every(({ mtimeMs }) => mtimeMs === regular[0]?.mtimeMs);
+  // Where only some files are private, somebody meant that. If all are, it was the umask.
+  const isAllPrivate = regular.every(({ mode }) => (mode & 0o044) === 0);
+  const now = new Date();
+  for (const [path, stat] of found) {
+    const mode = (stat.mode & 0o755) | (stat.isDirectory() ? 0o700 : 0o600);
+    const isForAll = step.normalize && (isAllPrivate || (mode & 0o044) !== 0);
+    if (owner.uid !== -1 || owner.gid !== -1) await chown(path, owner.uid, owner.gid);
+    await chmod(path, isForAll ? mode | (mode & 0o100 ? 0o755 : 0o644) : mode);
+    // With a fixed time, web servers would give a changed file of the same size the same ETag.
+    if (stat.mtimeMs < oldestRealTime || (step.normalize && hasOneTime)) await utimes(path, now, now);
+  }
+}
+
+/** What a Mac adds to an archive for extended attributes. `._001.sql` could be taken for a migration. */
+async function isMacMetadata(path: string, stat: Stats): Promise<boolean> {
+  if (stat.isDirectory()) return basename(path) === '__MACOSX';
+  if (!stat.isFile() || !basename(path).startsWith('._')) return false;
+  const file = await open(path);
+  const { buffer } = await file.read(Buffer.alloc(4), 0, 4, 0).finally(() => file.close());
+  return buffer.equals(appleDouble);
 }
 
 /** Files seen so far. All hard links of a file must be inside. */

@@ -61,7 +61,9 @@ async function whyNot(step: RenderedWait, context: StepContext): Promise<string 
       const result = await context.ask(what.command, { timeoutMs });
       if (result.code === 0) return undefined;
       if (result.missing) return `${program} isn't installed`;
-      return result.timedOut ? `${program} timed out` : `${program} exited with ${result.code}`;
+      if (result.timedOut) return `${program} timed out`;
+      const last = result.lines.findLast((line) => line.trim() !== '' && line.length <= 300);
+      return `${program} exited with ${result.code}${last === undefined ? '' : `: ${last}`}`;
     }
   }
 }

@@ -13,10 +13,19 @@ import type { Encryption } from '../model/encryption.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { RenderedTask } from '../model/rendered.js';
 import { isStopped } from '../model/state.js';
-import { liveOutputDirectory, recorderUnit, type TaskName, taskKey } from '../model/task-names.js';
+import type { StreamEnds } from '../model/stream-ends.js';
+import { inputHeader, type Terminal } from '../model/task-arguments.js';
+import {
+  liveOutputDirectory,
+  recorderUnit,
+  sessionDirectory,
+  type TaskName,
+  taskKey,
+} from '../model/task-names.js';
 import { LiveOutput } from './live-output.js';
 import { type RecordedRun, RunFiles, type RunName } from './run-files.js';
 import { markChosen } from './task-node.js';
+import { withSession } from './task-session.js';
 import { TaskTurn, turnIntervalMs } from './task-turn.js';
 
 export interface NodeTasksOptions {
@@ -29,6 +38,15 @@ export interface NodeTasksOptions {
   readonly logger: Logger;
 }
 
+/** What the caller of a task with input brings. */
+export interface Attachment {
+  readonly args: readonly string[];
+  readonly terminal: Terminal | null | undefined;
+  readonly ends: StreamEnds;
+}
+
+/** The time between two looks at a run whose caller waits, ms. */
+const attachedIntervalMs = 200;
 /** The shortest time between two looks at the turns, however often the members change. */
 const leastIntervalMs = 200;
 /** How many runs of a task wait for the controller. */
@@ -83,12 +101,51 @@ export class NodeTasks {
 
   /** Starts a task in force for an operator. Throws StepError. */
   async startByHand(run: RunName, args: readonly string[]): Promise<void> {
+    this.#require(run, args, false);
+    await this.start(run, 'manual', args);
+  }
+
+  /** Runs a task with input to its end, and reports that. Resolves with its last error output. Throws StepError. */
+  async runAttached(run: RunName, { args, terminal, ends }: Attachment): Promise<string> {
+    const { host, stopping } = this.#options;
+    const session = { header: inputHeader(args, terminal), ends, command: host.run };
+    try {
+      this.#require(run, args, true);
+      return await withSession(sessionDirectory(run), session, async () => {
+        await this.start(run, 'manual');
+        // Asking systemd each time would cost more than the task.
+        while ((await this.#files.read(run))?.result === 'running') {
+          if (stopping.aborted) throw new StepError('the agent is stopping');
+          await host.clock.sleep(attachedIntervalMs, stopping);
+        }
+      });
+    } catch (thrown) {
+      // The controller has been told that it started.
+      if ((await this.#files.read(run)) === undefined) await this.#recordCanceled(run);
+      throw thrown;
+    } finally {
+      const ended = await this.#files.read(run);
+      if (ended !== undefined) await this.report(ended);
+    }
+  }
+
+  async #recordCanceled(run: RunName): Promise<void> {
+    const now = this.#options.host.clock.now();
+    this.#beginLoops();
+    await this.#files.begin(run, 'manual', now, []);
+    await this.#files.end(run, 'canceled', now);
+  }
+
+  #require(run: RunName, args: readonly string[], hasInput: boolean): void {
     const task = this.#inForce().find((one) => taskKey(one) === taskKey(run));
     if (task === undefined)
       throw new StepError(`the node runs ${run.service} without this task, or not at all`);
     if (args.length > 0 && !task.arguments)
       throw new StepError('the node runs a revision in which this task takes no arguments');
-    await this.start(run, 'manual', args);
+    if (hasInput !== (task.input ?? false))
+      throw new StepError(
+        `the node runs a revision in which this task ${hasInput ? 'takes no' : 'needs'} input`,
+      );
   }
 
   /** The run is on disk first, so that it can't be forgotten. */

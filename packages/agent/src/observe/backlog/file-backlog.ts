@@ -9,6 +9,7 @@ import { withinDiskShare } from './disk-share.js';
 import type { DroppingSink } from './dropping-sink.js';
 import { type Cut, planCuts } from './plan-cuts.js';
 import { QueueAge } from './queue-age.js';
+import { rotateFile } from './rotate-file.js';
 import { fileAt, offsetsIn, type SourceFile, sourceFiles } from './source-files.js';
 
 /** The tail of a source, as far as its files depend on it. */
@@ -24,6 +25,8 @@ export interface Reader {
 const listMs = 60_000;
 /** How long a tail may keep a deleted file on the disk, milliseconds. */
 const deletedMs = 60_000;
+/** A file that its program reopens is rotated at this share of the limit, so that two rotated copies fit. */
+const rotatedShare = 0.45;
 const passMs = 500;
 const pollMs = 20;
 
@@ -37,6 +40,7 @@ export class FileBacklog {
   unreadSince: number | undefined;
   readonly #path: string;
   readonly #maxBytes: number;
+  readonly #pidFile: string | undefined;
   readonly #age = new QueueAge();
   #limit = 0;
   #listedAt = 0;
@@ -44,8 +48,9 @@ export class FileBacklog {
   #isCutting = false;
   #deletedSince: number | undefined;
 
-  /** `path` may be a pattern, and `maxBytes` infinite. */
-  constructor(path: string, maxBytes: number) {
+  /** `path` may be a pattern, and `maxBytes` infinite. `pidFile`: see `LogSource.reopenedBy`. */
+  constructor(path: string, maxBytes: number, pidFile?: string) {
+    this.#pidFile = pidFile;
     this.#path = path;
     this.#maxBytes = maxBytes;
   }
@@ -56,8 +61,12 @@ export class FileBacklog {
     const before = this.#diskBytes;
     if (isBounded) this.#diskBytes = await this.#largestFile();
     const isFast = this.#diskBytes - before > this.#limit / 64;
+    const isRotated = isBounded && (await this.#rotate(reader, now));
     const isDue =
-      this.#isCutting || this.#diskBytes > this.#limit || Math.abs(now - this.#listedAt) >= listMs;
+      isRotated ||
+      this.#isCutting ||
+      this.#diskBytes > this.#limit ||
+      Math.abs(now - this.#listedAt) >= listMs;
     if (reader?.sink.behindSince === undefined && this.unreadBytes === 0 && !(isBounded && isDue))
       return isFast;
     // Taken first, so that a position without a file can't be from a new one.
@@ -72,6 +81,13 @@ export class FileBacklog {
     reader?.sink.dropWhere(mustGo(files, cuts, this.#abandoned(files, sent, now)));
     for (const cut of cuts) await this.#cut(cut, files, reader);
     return isFast || this.#isCutting;
+  }
+
+  /** While lines are waiting, the file is trimmed instead, which counts those that are lost. */
+  async #rotate(reader: Reader | undefined, now: number): Promise<boolean> {
+    const isFull = this.#limit > 0 && this.#diskBytes > this.#limit * rotatedShare;
+    if (!isFull || this.#pidFile === undefined || isPattern(this.#path)) return false;
+    return reader?.sink.behindSince === undefined && rotateFile(this.#path, this.#pidFile, now);
   }
 
   async #largestFile(): Promise<number> {

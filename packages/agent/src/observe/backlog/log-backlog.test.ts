@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { createLogger } from '@shoal/common';
@@ -19,7 +19,10 @@ const logger = createLogger({ name: 'test', level: 'silent' });
 const diskBytes = (path: string): number => fs.statSync(path).blocks * 512;
 
 function servicesWith(file: string, bounded = true): ObservedService[] {
-  const logs = [{ source: 'access', file, bounded, parser: 'json', traffic: { status: 'status' } }] as const;
+  const reopenedBy = `${file}.pid`;
+  const logs = [
+    { source: 'access', file, bounded, reopenedBy, parser: 'json', traffic: { status: 'status' } },
+  ] as const;
   return [{ service: 'web', logs, metrics: [] }];
 }
 
@@ -212,6 +215,35 @@ t.test('lines that are trimmed while the agent is stopped are counted', async (t
       t.equal((await host.receive()).length + (await droppedUnattended(host.directory)).lines, host.written);
     });
   }
+});
+
+t.test('a file that its program reopens is rotated, so other readers get each line once', async (t) => {
+  const host = new TestHost(t);
+  const script =
+    'trap \'exec 3>> "$0"\' USR1; exec 3>> "$0"; echo $$ > "$0.pid"; while sleep 0.02; do :; done';
+  const program = spawn('sh', ['-c', script, host.log]);
+  const tail = spawn('tail', ['-n', '+1', '-s', '0.05', '-F', host.log], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  t.teardown(() => [program, tail].map((one) => one.kill()));
+  let followed = '';
+  tail.stdout.on('data', (chunk) => (followed += chunk));
+  fs.chmodSync(host.log, 0o640);
+  await host.start();
+  const copies = () => fs.readdirSync(host.directory).filter((name) => name.startsWith('access.log-'));
+  for (let round = 0; round < 5; round += 1) {
+    host.write(460);
+    await host.receive();
+    await until('the follower', () => followed.includes(`{"n":${host.written},`));
+    host.aheadMs += 3000;
+    await until('the rotation', () => host.backlog.check().then(() => fs.statSync(host.log).size === 0));
+  }
+  await until('old copies to go', () => host.backlog.check().then(() => copies().length === 2));
+  t.equal(followed.split('\n').length - 1, host.written);
+  t.notMatch(followed, '\0');
+  t.equal(fs.statSync(host.log).mode & 0o777, 0o640);
+  t.equal(host.backlog.status.droppedLines, 0);
+  await host.assertAccounted(t);
 });
 
 const isExt4 = fs.statfsSync('.').type === 0xef53;

@@ -72,12 +72,15 @@ export class LogBacklog {
     const before = this.#files;
     this.#files = new Map();
     for (const { service, logs } of services) {
-      for (const { source, file: path, bounded } of logs) {
+      for (const { source, file: path, bounded, reopenedBy } of logs) {
         if (path === undefined) continue;
         const maxBytes = bounded === true ? this.#options.maxFileBytes : Number.POSITIVE_INFINITY;
         const name = `${service}/${source}`;
-        const id = `${name} ${maxBytes} ${path}`;
-        this.#files.set(id, before.get(id) ?? { name, path, backlog: new FileBacklog(path, maxBytes) });
+        const id = `${name} ${maxBytes} ${path} ${reopenedBy}`;
+        this.#files.set(
+          id,
+          before.get(id) ?? { name, path, backlog: new FileBacklog(path, maxBytes, reopenedBy) },
+        );
       }
     }
   }

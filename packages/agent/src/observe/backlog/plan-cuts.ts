@@ -1,3 +1,4 @@
+import { ownRotation } from './rotate-file.js';
 import type { SourceFile } from './source-files.js';
 
 /** The part of a file that must go. */
@@ -12,6 +13,8 @@ export interface Cut {
 const keptShare = 0.75;
 /** A rotated file may still be written for so long after its last change, milliseconds. */
 const writtenMs = 60_000;
+/** The same if the agent has rotated it, and told the program so. */
+const reopenedMs = 2000;
 
 /** What to remove, so that the first of `sourceFiles` takes at most `maxBytes`, and the others together as much again. */
 export function planCuts(files: readonly SourceFile[], maxBytes: number, now: number): Cut[] {
@@ -21,7 +24,7 @@ export function planCuts(files: readonly SourceFile[], maxBytes: number, now: nu
     if (!file.isRotated) return trimTo(file, index === 0 ? maxBytes : maxBytes / (files.length - 1));
     rotatedBytes += file.diskBytes;
     if (rotatedBytes <= maxBytes) return [];
-    const mayBeWritten = now - file.modifiedMs < writtenMs;
+    const mayBeWritten = now - file.modifiedMs < (ownRotation.test(file.path) ? reopenedMs : writtenMs);
     return mayBeWritten ? trimTo(file, maxBytes) : [{ file, upTo: file.size, action: 'delete' }];
   });
 }

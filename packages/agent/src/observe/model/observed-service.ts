@@ -6,6 +6,8 @@ export interface ObservedService {
   readonly logs: readonly LogSource[];
   /** Absent: all lines go to the controller. */
   readonly logPolicy?: ManifestLogPolicy;
+  /** It is an application that can only write to the paths that its parameters name. Absent: no. */
+  readonly isSandboxed?: boolean;
   readonly metrics: readonly MetricSource[];
   /** The systemd unit that runs its container. Absent: it has none. */
   readonly containerUnit?: string;

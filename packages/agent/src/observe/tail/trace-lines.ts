@@ -10,6 +10,10 @@ export type EntryKind =
   | 'python-end'
   | 'python-chain'
   | 'go'
+  | 'php'
+  /** Rails begins each line with the request's tags, and surrounds the exception with empty ones. */
+  | 'rails-start'
+  | 'ruby'
   /** Node starts an uncaught error with its file, the source line and a caret. */
   | 'node-file'
   | 'node-source'
@@ -29,8 +33,16 @@ const javaException = /^(?:[a-z_][\w$]*\.)+[A-Z][\w$]*(?:Exception|Error|Throwab
 const traceback = /^Traceback \(most recent call last\):/;
 const goroutine = /^goroutine \d+ .*\[.*\]:$/;
 
+const tags = /^(?:\[[^\]]{1,80}\] *)*/.source;
+const rubyFrame = new RegExp(`${tags}(?:[\\w.-]+ \\([\\w.]+\\) )?\\S+:\\d+(?::in [\`'][^']*')?$`);
+const railsException = new RegExp(`${tags}(?:Caused by: |Information for cause: )?[A-Z][\\w:]* \\(.`);
+/** Alone, or after the prefix of Ruby's logger. */
+const railsBlank = new RegExp(`^(?:[A-Z], \\[[^\\]]+\\] +(?:FATAL|ERROR) -- :\\s*|(?=\\[))${tags.slice(1)}$`);
+const phpFrame = /^(?:#\d+ \S|Stack trace:$|\[stacktrace\]$|(?:\[[^\]]+\] )?PHP (?:Stack trace:| +\d+\. ))/;
+
 const afterLine: readonly Rule[] = [
   [frame, 'trace'],
+  [phpFrame, 'php'],
   [indented, 'trace'],
   [javaException, 'trace'],
   [goroutine, 'go'],
@@ -39,7 +51,36 @@ const afterLine: readonly Rule[] = [
 const continuations: Readonly<Record<EntryKind, readonly Rule[]>> = {
   line: afterLine,
   indented: [[frame, 'trace']],
-  failure: [...afterLine, [traceback, 'python']],
+  failure: [
+    ...afterLine,
+    [traceback, 'python'],
+    [/^\S+:\d+:in [`']/, 'ruby'],
+    [railsBlank, 'ruby'],
+    [/^from \/\S+\(\d+\)$/, 'php'],
+  ],
+  php: [
+    [phpFrame, 'php'],
+    [blank, 'php'],
+    [/^(?: {2}thrown in |Next [\w\\]+: |\[previous exception\] |"\} ?$)/, 'php'],
+  ],
+  'rails-start': [
+    [railsException, 'ruby'],
+    [rubyFrame, 'ruby'],
+    [/^(?:\[[^\]]{1,80}\] *)*[A-Z][\w:]*(?:Error|Exception)\b/, 'ruby'],
+  ],
+  ruby: [
+    [rubyFrame, 'ruby'],
+    [railsBlank, 'ruby'],
+    [blank, 'ruby'],
+    [
+      new RegExp(
+        `${tags}(?:Caused by:|Information for cause: |Causes:$|Tasks: TOP |\\(See full trace |LINE \\d+: |DETAIL: |HINT: |\\):$| *\\^+$| *\\d+: )`,
+      ),
+      'ruby',
+    ],
+    [indented, 'ruby'],
+    [railsException, 'ruby'],
+  ],
   trace: [
     [frame, 'trace'],
     [indented, 'trace'],
@@ -79,6 +120,8 @@ const starts: readonly Rule[] = [
   [/^(?:panic|fatal error): /, 'go'],
   [/^(?:\/|file:\/\/|node:)\S+:\d+$/, 'node-file'],
   [/^\s/, 'indented'],
+  [railsBlank, 'rails-start'],
+  [/^(?:\S*\/)?(?:rails|rake) aborted!$/, 'rails-start'],
   [/error|exception|fatal|severe|critical|warn|panic|fail/i, 'failure'],
 ];
 

@@ -10,8 +10,9 @@ import {
   ShoalError,
 } from '@shoal/common';
 import type { Command } from 'commander';
+import type { LocalEnds } from '../../tasks/actions/exchange.js';
 import { withInput, withOutput } from '../../tasks/actions/local-files.js';
-import { type LocalEnds, streamAction } from '../../tasks/actions/stream-action.js';
+import { streamAction } from '../../tasks/actions/stream-action.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
 import { printable } from '../../terminal/output/text.js';

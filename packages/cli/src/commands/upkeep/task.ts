@@ -1,7 +1,9 @@
 import {
   errorStatus,
   listed,
+  type OperationInput,
   type OperationOutput,
+  ShoalError,
   type TaskRunView,
   taskRunDetail,
   taskRunDuration,
@@ -10,6 +12,7 @@ import {
 } from '@shoal/common';
 import { Argument, type Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
+import { attachTask, pipedInput } from '../../tasks/actions/attach-task.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { positiveInteger } from '../../terminal/output/arguments.js';
 import { formatTable } from '../../terminal/output/table.js';
@@ -48,7 +51,9 @@ export function addTaskCommands(program: Command): void {
       '[arguments...]',
       'Arguments to append to the task\'s command. Put -- before them. The task needs "arguments: true" in the spec',
     )
-    .description('Run a task now and stream its output; exits with 7 unless it succeeds')
+    .description(
+      'Run a task now and stream its output; exits with 7 unless it succeeds. A task with "input: true" gets your terminal or pipes',
+    )
     .option(
       '--node <name>',
       'Run the task on this node (default: on one node or on each, as set in the spec)',
@@ -171,14 +176,12 @@ async function run(
   args: readonly string[],
   { node, wait }: { readonly node?: string; readonly wait: boolean },
 ): Promise<void> {
-  const begun = await context.withClient((client) =>
-    client.call('task.run', {
-      service,
-      task,
-      ...(node && { node }),
-      ...(args.length > 0 && { arguments: args }),
-    }),
-  );
+  const request = { service, task, ...(node && { node }), ...(args.length > 0 && { arguments: args }) };
+  const { tasks } = await context.withClient((client) => client.call('task.list', { service }));
+  const declared = tasks.find(({ name }) => name === task);
+  if (declared?.takesInput) return runWithInput(context, request, wait);
+  if (declared !== undefined) await refuseInput(context, request);
+  const begun = await context.withClient((client) => client.call('task.run', request));
   if (!wait) return context.show(begun.runs, (all) => runsText(all, context.paint));
   context.progress(
     () =>
@@ -192,6 +195,39 @@ async function run(
     Promise.all(begun.runs.map((one) => followRun(context, client, one, prefix(one)))),
   );
   context.show(all, () => '');
+}
+
+/** Standard output is the task's alone, so that it can be saved. */
+async function runWithInput(
+  context: CommandContext,
+  request: OperationInput<'task.run'>,
+  wait: boolean,
+): Promise<void> {
+  if (!wait)
+    throw new ShoalError(
+      'task-input-invalid',
+      `Task ${request.task} takes input, so it can't run with --no-wait`,
+    );
+  const onStart = ({ task, node }: TaskRunView) =>
+    context.progress(() => `Running ${task} on ${node}. It ends if this command ends.\n`);
+  const { run, errors } = await context.withClient((client) =>
+    attachTask(client, request, { signal: context.interrupted, onStart }),
+  );
+  if (run.result !== 'succeeded') process.exitCode = errorStatus.step_failed.exit;
+  if (context.json) context.note(JSON.stringify({ run, errors }));
+  else context.progress((paint) => runText({ run, output: errors }, paint));
+}
+
+async function refuseInput(
+  context: CommandContext,
+  { service, task }: OperationInput<'task.run'>,
+): Promise<void> {
+  const [input, problem] = [await pipedInput(), `Task ${task} of ${service} takes no input`];
+  if (input === 'inherited') context.progress(() => `${problem}, so standard input is ignored.\n`);
+  if (input !== 'given') return;
+  throw new ShoalError('task-input-invalid', `${problem}, so it wasn't started`, {
+    hint: 'To pass your input on, give the task "input: true" in the spec.',
+  });
 }
 
 async function resolve(

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
+import { PassThrough, pipeline } from 'node:stream';
 import { messageOf, ShoalError } from '@shoal/common';
-import type { LocalEnds } from './stream-action.js';
+import type { LocalEnds } from './exchange.js';
 
 const partBytes = 512 * 1024;
 
@@ -16,21 +17,11 @@ export async function withInput<T>(path: string, use: (input: LocalEnds['input']
     path === '-'
       ? process.stdin
       : (await open(path).catch(fail)).createReadStream({ highWaterMark: partBytes });
-  const parts = inParts(source);
+  // A pipe delivers small chunks, and each part costs a round trip. So a part has all that arrived during the last.
+  const parts = pipeline(source, new PassThrough({ highWaterMark: partBytes }), () => {})[
+    Symbol.asyncIterator
+  ]();
   return use({ next: () => parts.next().catch(fail) }).finally(() => source.destroy());
-}
-
-/** A pipe delivers small chunks, and each part costs a round trip. */
-async function* inParts(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let [chunks, bytes]: [Buffer[], number] = [[], 0];
-  for await (const chunk of source) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes < partBytes) continue;
-    yield Buffer.concat(chunks);
-    [chunks, bytes] = [[], 0];
-  }
-  if (bytes > 0) yield Buffer.concat(chunks);
 }
 
 /** Runs `use` with a new file that only its owner can read, and that gets its name once it is complete. */
@@ -54,7 +45,8 @@ export async function withOutput<T extends { readonly isPreview: boolean }>(
   }
 }
 
-function toStandardOutput(bytes: Buffer): Promise<void> {
+/** Resolves when the reader has taken them. */
+export function toStandardOutput(bytes: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(bytes, (error) => (error ? reject(error) : resolve()));
   });

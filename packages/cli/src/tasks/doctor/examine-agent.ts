@@ -17,6 +17,7 @@ import { checkHostUpdates } from './host-updates.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
 import { accepts, checkPort } from './ports.js';
 import { checkReach } from './reach.js';
+import { checkSyslog } from './syslog.js';
 import { secretFiles } from './secrets.js';
 
 const seeLog = 'See its log: journalctl -u shoal-agent';
@@ -46,6 +47,7 @@ export async function examineAgent(configFile: string): Promise<Examination> {
     ...processChecks(status),
     ...(await checkHostUpdates(status?.restarts)),
     ...(await checkDataDirectory(config.dataDir)),
+    ...(status?.restarts === undefined ? [] : await checkSyslog()),
     ...(await checkSecretFiles([...withToken, config.standalone.secrets, ...secretFiles(config)])),
     await checkPort('metrics.listen', config.metrics.listen, status !== undefined),
     ...(config.health.listen === 'off'

@@ -5,8 +5,8 @@ import { type Check, warning } from './check.js';
 
 const useShoal = 'To update and reboot host by host: shoal system-update';
 
-/** Empty if the program is missing. */
-const outputOf = (program: string, ...args: string[]): Promise<string> =>
+/** A program's standard output; empty if it is missing. */
+export const outputOf = (program: string, ...args: string[]): Promise<string> =>
   new Promise((resolve) => execFile(program, args, { timeout: 10_000 }, (_, stdout) => resolve(stdout)));
 
 const isEnabled = async (unit: string) => (await outputOf('systemctl', 'is-enabled', unit)) === 'enabled\n';

@@ -12,6 +12,10 @@ t.test('values are read as programs read them, and nothing is expanded', async (
     ['A="one\r\nB=two"', 'one\nB=two'],
     [String.raw`A="a\nb\"c\\n\d"`, 'a\nb"c\\n\\d'],
     [String.raw`A='a\n"b"'`, 'a\\n"b"'],
+    [String.raw`A="a\tb"`, 'a\tb'],
+    [String.raw`A='Let\'s'`, "Let's"],
+    [String.raw`A='C:\'`, 'C:\\'],
+    ['FROM_THE_SHELL\nA: b: c', 'b: c'],
     ['A={"b": "c=="}', '{"b": "c=="}'],
     [`A="\${B} {{ c }} $(d)"`, `\${B} {{ c }} $(d)`],
   ] as const)
@@ -19,7 +23,7 @@ t.test('values are read as programs read them, and nothing is expanded', async (
 });
 
 t.test("a mistake names its line, and doesn't quote it", async (t) => {
-  for (const line of ['hush', 'B: hush', '1B=hush', 'B="hush', "B='a'hush", 'B=“hush”'])
+  for (const line of ['hush', 'B:hush', '1B=hush', 'B="hush', "B='a'hush", 'B=“hush”'])
     t.match(parseEnvFile(`A='1\n2'\n${line}\nC="3"`), { mistake: /^Line 3: (?!.*hush)/ }, line);
 });
 

@@ -8,11 +8,13 @@ const longestEnvFile = 256 * 1024;
 const mostVariables = 500;
 
 const blank = /\s+|#[^\n]*/y;
-const assignment = /(?:export[^\S\n]+)?([A-Za-z_]\w*)[^\S\n]*=/y;
+const assignment = /(?:export[^\S\n]+)?([A-Za-z_]\w*)(?:[^\S\n]*=|:(?=[^\S\n]))/y;
+/** Compose takes its value from the environment, which isn't known here. In capitals, unlike a stray word. */
+const bareName = /(?:export[^\S\n]+)?[A-Z_][A-Z0-9_]*[^\S\n]*(?=\n|$)/y;
 const opening = /[^\S\n]*["'`“„‘]/y;
-const quoted = /[^\S\n]*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`)[^\S\n]*(?=#|\n|$)/sy;
+const quoted = /[^\S\n]*(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)'|`([^`]*)`)[^\S\n]*(?=#|\n|$)/sy;
 const restOfLine = /[^\n]*/y;
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', '"': '"', '\\': '\\', $: '$' };
+const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$' };
 
 /**
  * The values of a `.env` file by name, or its first mistake, which never quotes the file. The last value of a name
@@ -31,11 +33,14 @@ export function parseEnvFile(content: string): Map<string, string> | { readonly 
   };
   const wrong = (why: string) => ({ mistake: `Line ${text.slice(0, at).split('\n').length}: ${why}` });
   while (at < text.length) {
-    if (take(blank)) continue;
+    if (take(blank) ?? take(bareName)) continue;
     const name = take(assignment)?.[1];
     if (name === undefined) return wrong('expected NAME=value, with only letters, digits and _ in the name');
     const [, double, single, backtick] = take(quoted) ?? [];
-    const value = double?.replace(/\\(.)/gs, (all, char) => escapes[char] ?? all) ?? single ?? backtick;
+    const value =
+      double?.replace(/\\(.)/gs, (all, char) => escapes[char] ?? all) ??
+      single?.replaceAll("\\'", "'") ??
+      backtick;
     if (value === undefined && take(opening))
       return wrong('a quoted value must start and end with the same straight quote');
     values.set(name, value ?? (take(restOfLine)?.[0] ?? '').replace(/\s#.*/s, '').trim());

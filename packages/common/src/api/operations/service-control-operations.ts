@@ -1,4 +1,3 @@
-import type { Base64, Integer } from '../../base/numbers.js';
 import type { MaintenanceRunView } from '../views/maintenance-views.js';
 import type {
   ActionRunView,
@@ -7,6 +6,7 @@ import type {
   ServiceFileView,
 } from '../views/service-control-views.js';
 import type { Name, NodeNames } from './inputs.js';
+import type { StreamRequest, StreamResponse } from './streams.js';
 
 /** Everyday work with a service that needs no new revision. */
 export interface ServiceControlOperations {
@@ -46,28 +46,14 @@ export interface ServiceControlOperations {
    * call for a minute is terminated. It fails like `service.run`.
    */
   'service.stream': {
-    input: {
+    input: StreamRequest & {
       name: Name;
       action: Name;
       node: Name;
       /** From `service.run`. @maxLength 100 */
       stream: string;
-      /** The next part of the action's input, at most 1 MiB, as base64. @maxLength 1398104 */
-      input?: Base64;
-      /** Where `input` belongs. Input for another offset than the expected one is ignored. @minimum 0 @default 0 */
-      inputOffset?: Integer;
-      /** The input ends after this part. @default false */
-      inputEnds?: boolean;
-      /** How many bytes of output the caller has. @minimum 0 @default 0 */
-      outputOffset?: Integer;
-      /** Terminate the action. @default false */
-      cancel?: boolean;
     };
-    output: {
-      /** How many bytes of input the action has got. Absent with `result`. */
-      inputOffset?: Integer;
-      /** What follows `outputOffset`, as base64. */
-      output?: Base64;
+    output: StreamResponse & {
       /** The action has ended, and the caller has all its output. */
       result?: ActionRunView;
     };

@@ -1,6 +1,7 @@
 import type { Integer } from '../../base/numbers.js';
 import type { TaskOutputPart, TaskRunView, TaskView } from '../views/task-views.js';
 import type { ListLimit, Name } from './inputs.js';
+import type { StreamRequest, StreamResponse } from './streams.js';
 
 /** The tasks of services, and their runs. */
 export interface TaskOperations {
@@ -44,8 +45,43 @@ export interface TaskOperations {
       node?: Name;
       /** Added to the command of a task with `arguments: true`; up to 8 KiB in all. @maxItems 100 */
       arguments?: readonly string[];
+      /** Required for a task with `input: true`. Continue with `task.stream`. @default false */
+      stream?: boolean;
+      /** With `stream`: the task gets a terminal, which also shows its errors. Default: it gets pipes. */
+      terminal?: {
+        /** @minimum 0 @maximum 10000 */
+        rows: Integer;
+        /** @minimum 0 @maximum 10000 */
+        columns: Integer;
+        /** The value of TERM. @pattern ^[\w.+-]{1,64}$ */
+        type: string;
+      };
     };
-    output: { runs: readonly TaskRunView[] };
+    output: {
+      runs: readonly TaskRunView[];
+      /** Pass this to `task.stream`, and to nobody else. */
+      stream?: string;
+    };
+  };
+  /**
+   * Call it until `result` comes. Each call waits up to 10 s for progress, and can be repeated. A task that gets no call
+   * for a minute is terminated, and doesn't see the end of its input.
+   */
+  'task.stream': {
+    input: StreamRequest & {
+      service: Name;
+      id: Name;
+      /** From `task.run`. @maxLength 100 */
+      stream: string;
+    };
+    output: StreamResponse & {
+      /** The task has ended, and the caller has all its output. */
+      result?: {
+        run: TaskRunView;
+        /** The last 64 KiB of its error output, unless it had a terminal. */
+        errors: string;
+      };
+    };
   };
   /** For a run with the result `unknown`. After `failed`, the next rollout runs the task again. */
   'task.resolve': { input: { service: Name; id: Name; result: 'succeeded' | 'failed' }; output: TaskRunView };

@@ -43,4 +43,6 @@ export interface TaskView {
   readonly lastRun: TaskRunView | null;
   /** A run can be given arguments. Absent: no. */
   readonly takesArguments?: boolean;
+  /** It only runs with its caller's input and output. Absent: no. */
+  readonly takesInput?: boolean;
 }

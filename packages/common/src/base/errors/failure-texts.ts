@@ -200,6 +200,7 @@ export const failureTexts = {
   detail: '{cause}: {detail}',
   'last-output': '{cause}; last output: {line}',
   'disk-full': '{cause}',
+  sandbox: '{cause}; {advice}',
   'can-drain': '{cause}, or accept the downtime: shoal node drain {node} --service {service}',
   'can-fetch-package': '{cause}. To serve it from the controller, run there: shoal package fetch {name}',
   'can-accept': {

@@ -173,6 +173,7 @@ const log: JsonSchema = {
     unit: text,
     stdout: { type: 'boolean' },
     bounded: { type: 'boolean' },
+    reopenedBy: text,
     container: { type: 'string', enum: ['stdout', 'stderr'] },
     parser: { type: 'string', enum: ['plain', 'json', 'logfmt', 'combined', 'nginx-error', 'krakend'] },
     traffic,

@@ -136,6 +136,7 @@ const archive: JsonSchema = {
   group: owner,
   maxBytes: positive,
   maxEntries: positive,
+  normalize: { type: 'boolean' },
   notify,
 };
 
@@ -167,6 +168,11 @@ const systemPackage: JsonSchema = {
     type: 'string',
     pattern: '^(\\d+(\\.\\d+)*$|\\{[{%])',
     expected: 'numbers and dots in quotes, such as "3.10" (or a template)',
+  },
+  belowVersion: {
+    type: 'string',
+    pattern: '^\\d+(\\.\\d+)*$',
+    expected: 'numbers and dots in quotes, such as "3"',
   },
   alternatives: {
     type: 'array',

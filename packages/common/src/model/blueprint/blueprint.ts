@@ -270,6 +270,8 @@ export interface LogSource {
   readonly file?: string;
   /** The agent keeps `file` and its rotated copies within `logFiles.maxBytes`. Older agents ignore it. */
   readonly bounded?: boolean;
+  /** Template; the pid file of a process that reopens `file` on SIGUSR1. A bounded file is then rotated, not trimmed. */
+  readonly reopenedBy?: string;
   /** Template; systemd unit whose journal is read. */
   readonly unit?: string;
   /** The output of the process (process supervisor only). */

@@ -102,8 +102,10 @@ export interface PackageStep extends StepBase {
   readonly name: string;
   /** Template for the exact version. If missing or empty: the installed version, or the newest. */
   readonly version?: string;
-  /** Template for the oldest version that works, such as `3.4`; empty: any. Older agents ignore it and the next two. */
+  /** Template for the oldest version that works, such as `3.4`; empty: any. Older agents ignore it and the next three. */
   readonly minVersion?: string;
+  /** Without `version`, only an older version than this is installed. One that is already installed stays. */
+  readonly belowVersion?: string;
   /** Packages that also satisfy the step. The first suitable one is installed if `name` is missing or too old. */
   readonly alternatives?: readonly string[];
   /** Template for the remedy, if the host's sources have no suitable package. */
@@ -169,6 +171,8 @@ export interface ArchiveStep extends StepBase {
   readonly maxBytes?: number;
   /** Maximum number of files, directories and links. Default: `defaultArchiveEntries`. */
   readonly maxEntries?: number;
+  /** Undo the effects of the packer's umask, of a Mac, and of a fixed time. Older agents ignore it. Default: false. */
+  readonly normalize?: boolean;
   readonly notify?: Notify;
 }
 

@@ -43,8 +43,7 @@ import { orderServices } from '../spec/service-order.js';
 import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
 import { awaitedTasks } from './awaited-tasks.js';
-import { compileSteps } from './compile-steps.js';
-import { withoutIdleOffSite } from './off-site.js';
+import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 
@@ -247,7 +246,7 @@ function compileService(
     ...(blueprint.peers?.quorum && { quorum: blueprint.peers.quorum }),
     ...(voters.length > 0 && { voters }),
     variables: blueprint.variables ?? {},
-    steps: withoutIdleOffSite(compileSteps(blueprint, params), params),
+    steps: withoutUnusedPrograms(compileSteps(blueprint, params), params),
     process: withDuration(blueprint.process, 'stopTimeout', params),
     ...(extraTimeMs > 0 && { extraTimeMs }),
     ...(blueprint.ports === undefined ? {} : { ports: blueprint.ports }),
@@ -257,8 +256,8 @@ function compileService(
       ? withDuration(withDuration(blueprint.health, 'deadline', params), 'timeout', params)
       : null,
     ...(blueprint.drain === undefined ? {} : { drain: withDuration(blueprint.drain, 'grace', params) }),
-    metrics: withoutIdleOffSite(blueprint.metrics ?? [], params),
-    logs: withoutIdleOffSite(blueprint.logs ?? [], params),
+    metrics: withoutUnusedPrograms(blueprint.metrics ?? [], params),
+    logs: withoutUnusedPrograms(blueprint.logs ?? [], params),
     ...(blueprint.reports === undefined ? {} : { reports: blueprint.reports }),
     ...(blueprint.actions === undefined ? {} : { actions: blueprint.actions }),
     ...(service.drift === 'repair' ? { drift: 'repair' } : {}),

@@ -1,3 +1,4 @@
+import { isMapping } from '../../base/config/is-mapping.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { referencedValue } from '../blueprint/parameter-reference.js';
 import type { Step } from '../blueprint/step.js';
@@ -16,4 +17,20 @@ export function compileSteps({ steps, drain }: Pick<Blueprint, 'steps' | 'drain'
     if (!Array.isArray(names)) return step;
     return names.map((name, at) => ({ ...step, id: `${step.id}-${at + 1}`, name: String(name) }));
   });
+}
+
+/** The `when` of parts that bring a whole program, and whether it holds. */
+const optionalPrograms: Readonly<Record<string, (params: Params) => unknown>> = {
+  'params.offSite.url': ({ offSite }) => isMapping(offSite) && offSite['url'],
+  "params.phpRoot != ''": ({ phpRoot }) => phpRoot,
+};
+
+/** Leaves out the parts of such a program unless the service uses it, or it would be in each manifest. */
+export function withoutUnusedPrograms<Part extends { readonly when?: string }>(
+  parts: readonly Part[],
+  params: Params,
+): readonly Part[] {
+  return parts.filter(
+    ({ when = '' }) => !Object.hasOwn(optionalPrograms, when) || optionalPrograms[when]?.(params),
+  );
 }

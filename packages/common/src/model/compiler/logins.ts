@@ -1,14 +1,11 @@
-import { sha256 } from '../../base/files/sha256.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
-import { withImpliedNeeds } from '../references/address-references.js';
-import { needsCycle } from '../spec/service-order.js';
-import type { Params, ServiceSpec, Spec } from '../spec/spec.js';
+import type { Spec } from '../spec/spec.js';
 import { knownService, type LoginUse, loginServices, loginUses } from './login-uses.js';
+import { paramsOf, storedName, withCertificate, withNeed, withParams } from './spec-edits.js';
 
 /**
  * The spec with what its logins imply, or the same object if it has none: the secrets of each `oauth2-proxy` in
- * `create`, its provider and client if it names a Keycloak, and the `needs` of its load balancers. `spec`: as it
- * was written. Stored revisions pass through this too, so a different result would change their manifests.
+ * `create`, its provider and client if it names a Keycloak, and the `needs` of its load balancers.
  */
 export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
   const proxies = loginServices(spec, blueprints);
@@ -23,25 +20,6 @@ export function withLogins(spec: Spec, blueprints: BlueprintSet): Spec {
   }, spec);
 }
 
-/** The name of a secret or certificate of a service. It has at most 63 characters, like a service's. */
-export function storedName(service: string, suffix: string): string {
-  const short = service.slice(0, 40);
-  return `${short === service ? service : `${short}.${sha256(service).slice(0, 8)}`}.${suffix}`;
-}
-
-function paramsOf({ services }: Spec, name: string): Params {
-  return services[name]?.params ?? {};
-}
-
-function withService(spec: Spec, name: string, change: Partial<ServiceSpec>): Spec {
-  const service = spec.services[name];
-  return service ? { ...spec, services: { ...spec.services, [name]: { ...service, ...change } } } : spec;
-}
-
-function withParams(spec: Spec, name: string, more: Params): Spec {
-  return withService(spec, name, { params: { ...paramsOf(spec, name), ...more } });
-}
-
 function withSecret(spec: Spec, name: string, parameter: string, suffix: string): Spec {
   if (paramsOf(spec, name)[parameter]) return spec;
   const secret = storedName(name, `oauth2-${suffix}`);
@@ -52,11 +30,7 @@ function withSecret(spec: Spec, name: string, parameter: string, suffix: string)
 /** Nodes only get the cluster's CA together with a certificate. Keycloak's public one would bring its key along. */
 function withCa(spec: Spec, name: string): Spec {
   if (paramsOf(spec, name)['certificate']) return spec;
-  const certificate = storedName(name, 'oauth2-ca');
-  const certificates = { [certificate]: { hosts: ['oauth2-proxy.internal'] }, ...spec.create?.certificates };
-  return withParams({ ...spec, create: { ...spec.create, certificates } }, name, {
-    certificate: { certificate },
-  });
+  return withCertificate(spec, name, 'oauth2-ca', 'oauth2-proxy.internal');
 }
 
 /** Without a virtual host that uses it, Keycloak gets no client. */
@@ -88,11 +62,4 @@ function withClient(spec: Spec, name: string, uses: readonly LoginUse[], bluepri
   const secret = paramsOf(complete, name)['clientSecret'] ?? '';
   const client = { realm, clientId, secret, redirectUris: [...new Set(callbacks)].sort() };
   return withParams(complete, keycloak, { logins: [...(Array.isArray(logins) ? logins : []), client] });
-}
-
-/** Lets a load balancer need a service. The spec's own order wins, as when a login needs what is behind its route. */
-export function withNeed(spec: Spec, balancer: string, name: string, blueprints: BlueprintSet): Spec {
-  const needs = [...new Set([...(spec.services[balancer]?.needs ?? []), name])];
-  const ordered = withService(spec, balancer, { needs });
-  return needsCycle(withImpliedNeeds(ordered, blueprints).services) === undefined ? ordered : spec;
 }

@@ -4,7 +4,7 @@ import {
   compileManifest,
   loadBlueprints,
   parseSpec,
-  withOffSite,
+  withImplied,
 } from '../../index.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
@@ -20,7 +20,7 @@ const app = (node: string, params = {}) => ({
 });
 const database = (params = {}) => ({ blueprint: 'postgresql', nodes: ['a'], params });
 const completed = (services: object, more = {}) =>
-  withOffSite(
+  withImplied(
     parseSpec(JSON.stringify({ cluster: 'c', services, offSite: { ...offSite, ...more } }), 'x'),
     blueprints,
   );

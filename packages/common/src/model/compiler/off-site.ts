@@ -4,10 +4,7 @@ import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { kindOf } from '../blueprint/kind.js';
 import { paramLayers } from '../manifest/resolve-params.js';
 import type { OffSiteSpec, Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
-import { storedName } from './logins.js';
-
-/** The `when` of a blueprint's parts that only off-site backups need. */
-const onlyOffSite = 'params.offSite.url';
+import { storedName } from './spec-edits.js';
 
 /** The parts of `offSite.url`. `folder` is empty, or ends with a slash. */
 export function offSitePlace({ url }: Pick<OffSiteSpec, 'url'>): {
@@ -29,8 +26,7 @@ export function hasWritableVolumes({ volumes }: Params): boolean {
 
 /**
  * The spec with what `offSite` implies, or the same object without it: each service with data gets its place in the
- * bucket, and an encryption key of its own in `create`. Stored revisions pass through this too, so a different result
- * would change their manifests. `storageKey`: what services get in place of `offSite.secretKey`.
+ * bucket, and an encryption key of its own in `create`. `storageKey`: what services get in place of `offSite.secretKey`.
  */
 export function withOffSite(spec: Spec, blueprints: BlueprintSet, storageKey?: ParamValue): Spec {
   const { offSite } = spec;
@@ -117,12 +113,4 @@ function forFiles(
     offSite: { every, keepDays, exclude: [], ...access, url, region, restore, key: keyOf(name) },
     ...(hasBackups && { restore }),
   };
-}
-
-/** Leaves out what only off-site backups need, unless the service has them. Their program would be in each manifest. */
-export function withoutIdleOffSite<Part extends { readonly when?: string }>(
-  parts: readonly Part[],
-  params: Params,
-): readonly Part[] {
-  return mapping(params['offSite'])['url'] ? parts : parts.filter(({ when }) => when !== onlyOffSite);
 }

@@ -8,7 +8,7 @@ import { type NodePlace, paramLayers, runsOn } from '../manifest/resolve-params.
 import { addressReferences } from '../references/address-references.js';
 import { knownPoolsOf, type Pool } from '../references/pools.js';
 import type { Spec } from '../spec/spec.js';
-import { withNeed } from './logins.js';
+import { withNeed } from './spec-edits.js';
 
 /** A mistake in who may connect to a service. */
 export interface ReachabilityMistake {

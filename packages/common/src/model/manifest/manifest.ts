@@ -111,7 +111,7 @@ export interface ManifestCall extends CallOptions {
 
 /** A task of a service, with its defaults. */
 export interface ManifestTask
-  extends Pick<TaskSpec, 'command' | 'arguments' | 'schedule'>,
+  extends Pick<TaskSpec, 'command' | 'arguments' | 'input' | 'schedule'>,
     Required<Pick<TaskSpec, 'timeZone' | 'nodes' | 'oldVersionWorks'>> {
   readonly name: string;
   readonly timeoutMs: number;

@@ -31,6 +31,7 @@ export function compileTasks(
     return {
       ...{ name, command, timeZone, nodes, oldVersionWorks, timeoutMs: timeoutMs(task) },
       ...(task.arguments && { arguments: true }),
+      ...(task.input && { input: true }),
       ...(schedule !== undefined && { schedule: portableSchedule(schedule) }),
       ...(task.beforeRollout && { version: serviceVersion(service, blueprint, images) }),
     };
@@ -87,6 +88,10 @@ function problems(task: TaskSpec, deadlineMs: number): Record<string, string | f
         : !isTimeZone(timeZone) &&
           `expected a time zone such as Europe/Berlin, found ${JSON.stringify(timeZone)}`),
     nodes: beforeRollout && task.nodes === 'each' && 'with "beforeRollout", it runs on one node',
+    input:
+      task.input &&
+      (beforeRollout || schedule !== undefined || task.nodes === 'each') &&
+      'not possible with "beforeRollout", "schedule" or "nodes: each". Such a task runs by hand, on one node',
     oldVersionWorks: task.oldVersionWorks && !beforeRollout && 'needs "beforeRollout: true"',
     timeout:
       limitMs < 1000

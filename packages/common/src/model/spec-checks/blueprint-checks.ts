@@ -9,6 +9,7 @@ import { adapters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { withOffSite } from '../compiler/off-site.js';
+import { withSharedData } from '../compiler/shared-data.js';
 import { withBackendPort } from '../manifest/backend-ports.js';
 import { type NodePlace, resolveOnNodes } from '../manifest/resolve-params.js';
 import { withReferencesAsText } from '../references/parameters.js';
@@ -73,7 +74,9 @@ export async function runBlueprintChecks(
 ): Promise<void> {
   const problems = [];
   const names = Object.keys(spec.services);
-  for (const [name, service] of Object.entries(withOffSite(spec, blueprints).services)) {
+  // The checks of a login's blueprints are about what the user wrote.
+  const { services } = withOffSite(withSharedData(spec, blueprints), blueprints);
+  for (const [name, service] of Object.entries(services)) {
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined || (blueprint.checks ?? blueprint.adapter) === undefined) continue;
     // Rendering never waits, so hundreds of services would hold up everything else.

@@ -39,6 +39,7 @@ import { createFindings, withCreated } from './check-create.js';
 import { checkCount, checkPeers, checkVoters } from './check-instances.js';
 import { logPolicyMistakes } from './check-log-policy.js';
 import { loginMistakes } from './check-logins.js';
+import { sharedDataMistakes, unsharedDataWarning } from './check-shared-data.js';
 
 /** Secrets and certificates that exist, but are outside the scope of the spec's author. */
 export interface HiddenNames {
@@ -135,10 +136,13 @@ export function checkSpec(
     for (const { path, message } of [
       ...addressMistakes(service, spec, blueprints),
       ...taskMistakes(service, blueprint, spec),
+      ...sharedDataMistakes(name, { spec, blueprints, nodes: context.nodes }),
     ])
       report(['services', name, ...path], message);
     for (const { path, message } of literalReferences(service, referable))
       reportTo(warnings)(['services', name, ...path], message);
+    const unshared = unsharedDataWarning(service, context.nodes);
+    if (unshared) reportTo(warnings)(['services', name, 'params', 'dataPaths'], unshared);
     checkMissing(service, blueprint, ['services', name], context.nodes, report);
     const placed = { name, service, blueprint, nodes: context.nodes };
     for (const { path, message, isWarning } of certificateFindings(placed, context.certificates))

@@ -37,6 +37,9 @@ const inheritances = new Map<BlueprintKind, Inheritance>([
         'prepareTimeout',
         'user',
         'writablePaths',
+        'scratchPaths',
+        'dataPaths',
+        'sharedBy',
       ],
     },
   ],
@@ -178,10 +181,16 @@ function inherit(
   return {
     ...own,
     needs: [...new Set([...(own.needs ?? []), name])],
-    params: layer(base.params, own.params),
+    params: { ...dataOwner(name, base), ...layer(base.params, own.params) },
     ...overrides('perSite'),
     ...overrides('perNode'),
   };
+}
+
+/** A worker needs the same files as its application, and so the same user. */
+function dataOwner(name: string, { params = {} }: ServiceSpec): Params {
+  const { dataPaths } = params;
+  return Array.isArray(dataPaths) && dataPaths.length > 0 ? { dataOf: name, user: `app-${name}` } : {};
 }
 
 function sets(layers: ServiceSpec['perNode'], key: string): boolean {

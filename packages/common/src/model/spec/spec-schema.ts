@@ -67,6 +67,7 @@ const task: JsonSchema = {
       items: { type: 'string', pattern: '^[^\\x00]*$', expected: 'a text; put numbers in quotes' },
     },
     arguments: { type: 'boolean' },
+    input: { type: 'boolean' },
     beforeRollout: { type: 'boolean' },
     oldVersionWorks: { type: 'boolean' },
     schedule: { type: 'string', maxLength: 500 },

@@ -36,6 +36,8 @@ export interface TaskSpec {
   readonly command: readonly string[];
   /** Operators can add arguments to the command when they run it. Default: false. */
   readonly arguments?: boolean;
+  /** Its input and output are those of the operator who runs it, and aren't recorded. Default: false. */
+  readonly input?: boolean;
   /** Run it once in the cluster for each version of the service, before a node restarts with it. Default: false. */
   readonly beforeRollout?: boolean;
   /** The version before still works after it, so a failed rollout can be undone. Default: false. */

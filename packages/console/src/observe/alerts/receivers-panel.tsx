@@ -26,7 +26,7 @@ const kinds: Readonly<
         label: 'Address',
         kind: 'secret',
         required: true,
-        hint: 'Of Slack, Mattermost or your own program.',
+        hint: 'Of Slack, Mattermost, Teams, Google Chat, Discord, PagerDuty or your own program.',
       },
       token,
     ],

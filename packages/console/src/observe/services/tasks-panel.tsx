@@ -37,19 +37,24 @@ export function TasksPanel({ service }: { readonly service: string }): JSX.Eleme
   ];
   const runButton: Column<TaskView> = {
     heading: 'Actions',
-    cell: (task) => (
-      <button
-        type="button"
-        class="button"
-        aria-label={`Run ${task.name}`}
-        onClick={() => {
-          setArgumentLines('');
-          setStarting(task);
-        }}
-      >
-        Run…
-      </button>
-    ),
+    cell: (task) =>
+      task.takesInput ? (
+        <code>
+          shoal task run {service} {task.name}
+        </code>
+      ) : (
+        <button
+          type="button"
+          class="button"
+          aria-label={`Run ${task.name}`}
+          onClick={() => {
+            setArgumentLines('');
+            setStarting(task);
+          }}
+        >
+          Run…
+        </button>
+      ),
   };
   const runColumns: Column<TaskRunView>[] = [
     { heading: 'Task', kind: 'name', cell: ({ task }) => task },

@@ -1,11 +1,4 @@
-import {
-  type BlueprintSet,
-  paramLayers,
-  type RevisionImages,
-  type Spec,
-  withLogins,
-  withOffSite,
-} from '@shoal/common';
+import { type BlueprintSet, paramLayers, type RevisionImages, type Spec, withImplied } from '@shoal/common';
 import { servicesBySecret } from '../../records/manifests/changed-secrets.js';
 import type { RevisionContent, SecretVersions } from '../../records/manifests/manifests.js';
 
@@ -46,7 +39,7 @@ export function keepSecrets(
   exists: (name: string, version: string) => unknown,
   attached: { has(name: string): boolean } = new Set(),
 ): SecretVersions {
-  const users = [...servicesBySecret(withOffSite(withLogins(next.spec, next.blueprints), next.blueprints))];
+  const users = [...servicesBySecret(withImplied(next.spec, next.blueprints))];
   return Object.fromEntries(
     users.flatMap(([name, using]) => {
       const current = Object.hasOwn(base.secrets, name) ? base.secrets[name] : undefined;

@@ -12,8 +12,7 @@ import {
   type Scope,
   type SecretView,
   scopeListHas,
-  withLogins,
-  withOffSite,
+  withImplied,
 } from '@shoal/common';
 import { type Caller, outsideScope } from '../../base/callers/outside-scope.js';
 import { ResolvedScope } from '../../base/callers/resolved-scope.js';
@@ -391,10 +390,7 @@ export class Scopes {
  * bucket's key doesn't become a service's own by that.
  */
 function completed(content: RevisionContent): RevisionContent {
-  return {
-    ...content,
-    spec: withOffSite(withLogins(content.spec, content.blueprints), content.blueprints, ''),
-  };
+  return { ...content, spec: withImplied(content.spec, content.blueprints, '') };
 }
 
 interface Admission {

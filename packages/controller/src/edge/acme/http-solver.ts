@@ -26,6 +26,6 @@ export function httpSolver({ answering, missing }: ChallengeAnswers, report: (te
   return {
     type: 'http-01',
     hint: 'Check that the name points to the balancers, and that the CA can reach them on port 80.',
-    prove: (_proofs, validate) => validate(),
+    prove: (proofs, validate) => validate(proofs),
   };
 }

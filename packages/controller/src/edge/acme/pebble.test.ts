@@ -1,6 +1,6 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import t, { type Test } from 'tap';
@@ -103,6 +103,19 @@ t.test('a refused name and a failed validation leave the existing certificate', 
   });
   t.equal(certificates.require('shop').version, version);
   t.match(acme.viewOf('shop'), { hosts: ['shop.example'], state: 'scheduled' });
+});
+
+t.test('a hook that replaces the record gets a wildcard with its apex too', { skip }, async (t) => {
+  const { provider } = await scriptProvider(t);
+  const command = join(t.testdirName, 'replacing');
+  await writeFile(command, '#!/bin/sh\ncd "$(dirname "$0")" && ./hook cleanup "$2" && exec ./hook "$@"\n', {
+    mode: 0o755,
+  });
+  const dnsProviders = [{ ...provider, hook: { command }, propagationTimeoutMs: 1000 }];
+  const { order, certificates } = await startAcme(t, pebble, { dnsProviders });
+  const hosts = ['*.turns.example', 'turns.example'];
+  await order({ hosts, dnsProvider: 'zone' });
+  t.strictSame(certificates.get('shop')?.hosts.toSorted(), hosts);
 });
 
 t.test(

@@ -18,8 +18,8 @@ export interface Solver {
   readonly type: 'http-01' | 'dns-01';
   /** What to check if the CA's validation fails. */
   readonly hint: string;
-  /** Keeps the proofs in place while `validate` runs. */
-  prove(proofs: readonly Proof[], validate: () => Promise<void>): Promise<void>;
+  /** Passes each proof to `validate`, together or in turns, and keeps it in place meanwhile. */
+  prove(proofs: readonly Proof[], validate: (some: readonly Proof[]) => Promise<void>): Promise<void>;
 }
 
 /** One attempt to get a certificate. */
@@ -46,6 +46,7 @@ interface Order {
 
 /** RFC 8555, section 7.1.4. */
 interface Authorization {
+  readonly url: string;
   readonly status: string;
   readonly identifier: { readonly value: string };
   readonly wildcard?: boolean;
@@ -67,7 +68,9 @@ export async function runOrder(attempt: Attempt): Promise<{ chain: string; key: 
   const { key, csr } = await createSigningRequest(settings);
   report('Waiting for the CA to issue the certificate');
   const finalized = await client.object<Order>(created.finalize, 'authorizations', { csr });
-  const order = await waitWhile(attempt, { ...finalized, url: created.url }, 'processing');
+  const begun = { ...finalized, url: created.url };
+  const order =
+    begun.status === 'processing' ? await waitWhile<Order>(attempt, begun, 'authorizations') : begun;
   if (order.status !== 'valid') throw notIssued(attempt, order);
   return { chain: String((await client.post(order.certificate)).data), key };
 }
@@ -117,16 +120,25 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
       value: solver.type === 'dns-01' ? createHash('sha256').update(answer).digest('base64url') : answer,
     };
   });
-  await solver.prove(proofs, async () => {
+  const waiting = new Set(proofs);
+  await solver.prove(proofs, async (some) => {
+    const isChosen = (_: unknown, index: number) => some.includes(proofs[index] as Proof);
     report(
       pending.length === 0
         ? 'The CA has already validated all names'
-        : `Waiting for the CA to validate ${listed(pending.map(nameOf), 5)}`,
+        : `Waiting for the CA to validate ${listed(pending.filter(isChosen).map(nameOf), 5)}`,
     );
-    for (const { challenge } of challenges) {
+    for (const { challenge } of challenges.filter(isChosen)) {
       if (challenge.status === 'pending') await client.post(challenge.url, {});
     }
-    const validated = await waitWhile(attempt, order, 'pending');
+    for (const proof of some) waiting.delete(proof);
+    for (const { url } of waiting.size > 0 ? pending.filter(isChosen) : []) {
+      const { status } = await waitWhile<Authorization>(attempt, { url, status: 'pending' }, 'challenges');
+      if (status !== 'valid') throw await notValidated(attempt, order);
+    }
+    if (waiting.size > 0) return;
+    const validated =
+      order.status === 'pending' ? await waitWhile<Order>(attempt, order, 'authorizations') : order;
     if (validated.status !== 'ready') throw await notValidated(attempt, validated);
   });
 }
@@ -135,7 +147,7 @@ async function authorize(attempt: Attempt, order: Order): Promise<void> {
 async function authorizationsOf(client: CaClient, order: Order): Promise<Authorization[]> {
   const all: Authorization[] = [];
   for (const url of order.authorizations) {
-    all.push(await client.object<Authorization>(url, 'challenges'));
+    all.push({ ...(await client.object<Authorization>(url, 'challenges')), url });
   }
   return all;
 }
@@ -144,15 +156,15 @@ function nameOf({ identifier, wildcard }: Authorization): string {
   return foreignText(`${wildcard === true ? '*.' : ''}${identifier.value}`);
 }
 
-async function waitWhile(
+/** Fetches an order or an authorization until its status changes. `list`: a field that it must have. */
+async function waitWhile<T extends Order | Authorization>(
   { client, ca, signal }: Attempt,
-  first: Order,
-  status: Order['status'],
-): Promise<Order> {
+  { url, status }: Pick<T, 'url' | 'status'>,
+  list: 'authorizations' | 'challenges',
+): Promise<T> {
   const deadline = performance.now() + longestWorkMs;
-  let order = first;
   let askedMs = 0;
-  for (let looks = 0; order.status === status; looks += 1) {
+  for (let looks = 0; ; looks += 1) {
     const waitMs = Math.max(doubledWait(250, looks, 5000), askedMs > longestPauseMs ? 0 : askedMs);
     if (performance.now() + waitMs > deadline) {
       throw new ShoalError(
@@ -162,10 +174,10 @@ async function waitWhile(
       );
     }
     await delay(waitMs, undefined, { signal });
-    order = { ...(await client.object<Order>(first.url, 'authorizations')), url: first.url };
+    const found = await client.object<T>(url, list as keyof T & string);
+    if (found.status !== status) return { ...found, url };
     askedMs = ca.connection.retryAfterMs;
   }
-  return order;
 }
 
 async function notValidated(attempt: Attempt, order: Order): Promise<ShoalError> {

@@ -32,6 +32,7 @@ const features: readonly [
   ['proxiesCalls', 'database URL', ({ addresses }) => addresses?.some(({ proxy }) => proxy?.tls)],
   ['closesPorts', 'setting "publicPorts"', ({ publicPorts }) => publicPorts],
   ['streamsTasks', 'task with arguments', ({ tasks }) => tasks?.some((task) => task.arguments)],
+  ['streamsActions', 'task with input', ({ tasks }) => tasks?.some((task) => task.input)],
   ['fetchesUploads', 'upload or download headers', needsUploads],
   ['waitsForLongStops', 'stopTimeout above 90s', hasLongStop],
   ['takesLogPolicies', 'setting "logs"', ({ logPolicy }) => logPolicy !== undefined],

@@ -14,11 +14,23 @@ interface Login {
   readonly passwordFile: SecretSource;
 }
 
+/** What a webhook's body looks like. `json` suits Slack, Mattermost and programs. */
+export const webhookFormats = ['json', 'teams', 'google-chat', 'discord', 'pagerduty'] as const;
+export type WebhookFormat = (typeof webhookFormats)[number];
+
+interface Webhook {
+  readonly kind: 'webhook';
+  /** Contains a bearer token, or PagerDuty's integration key. */
+  readonly tokenFile?: SecretSource;
+  /** Default: by the address. */
+  readonly format?: WebhookFormat;
+}
+
 /** Where alerts are sent. Secrets are in files, which are read for each message. */
 export type ReceiverSettings =
-  /** `urlFile`: contains the address, if that is secret. `tokenFile`: contains a bearer token. */
-  | { readonly kind: 'webhook'; readonly url: string; readonly tokenFile?: SecretSource }
-  | { readonly kind: 'webhook'; readonly urlFile: string; readonly tokenFile?: SecretSource }
+  | (Webhook & { readonly url: string })
+  /** `urlFile`: contains the address, if that is secret. */
+  | (Webhook & { readonly urlFile: string })
   | {
       readonly kind: 'alertmanager';
       readonly url: string;
@@ -61,6 +73,7 @@ export interface AlertSettings {
 interface ReceiverFile {
   readonly webhook?: string;
   readonly webhookFile?: string;
+  readonly format?: WebhookFormat;
   readonly alertmanager?: string;
   readonly tokenFile?: SecretSource;
   readonly email?: string;
@@ -101,6 +114,7 @@ const receiver = {
     // Addresses of chats are secret, so errors don't show them.
     webhook: { ...httpUrlSchema, writeOnly: true },
     webhookFile: path,
+    format: { enum: webhookFormats },
     alertmanager: httpUrlSchema,
     tokenFile: path,
     email: mailbox,
@@ -185,10 +199,11 @@ function receiverOf(file: ReceiverFile, where: string): ReceiverSettings {
       'config-invalid',
       `${where}.user: expected email, or alertmanager without tokenFile`,
     );
-  if (webhookFile !== undefined) return { kind: 'webhook', urlFile: webhookFile, ...token };
-  if (webhook !== undefined) {
-    return { kind: 'webhook', url: checkUrl(`${where}.webhook`, webhook), ...token };
-  }
+  const hook = { kind: 'webhook', ...token, ...(file.format && { format: file.format }) } as const;
+  if (webhookFile !== undefined) return { ...hook, urlFile: webhookFile };
+  if (webhook !== undefined) return { ...hook, url: checkUrl(`${where}.webhook`, webhook) };
+  if (file.format !== undefined)
+    throw new ShoalError('config-invalid', `${where}.format: only applies to a webhook`);
   if (alertmanager !== undefined) {
     return { kind: 'alertmanager', url: checkUrl(`${where}.alertmanager`, alertmanager), ...token, ...login };
   }

@@ -1,5 +1,6 @@
 import {
   type BlueprintKind,
+  dataDirectory,
   isApplication,
   kindOfService,
   type ManifestService,
@@ -120,5 +121,7 @@ function databaseVariable({ params }: ManifestService): string | undefined {
 
 /** Where the unit of an `app` may write, except for what ends with its process. */
 function lastingDirectories({ name, params }: ManifestService): string[] {
-  return [`/var/lib/shoal-app/${name}`, ...[params['writablePaths'] ?? []].flat().map(String)];
+  const { writablePaths = [], dataPaths = [], dataOf } = params;
+  const data = [dataPaths].flat().length > 0 ? [dataDirectory(String(dataOf || name))] : [];
+  return [`/var/lib/shoal-app/${name}`, ...data, ...[writablePaths].flat().map(String)];
 }

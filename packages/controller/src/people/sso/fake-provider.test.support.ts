@@ -33,6 +33,8 @@ export class FakeProvider {
   metadata: Claims = {};
   /** A path that answers 503. */
   broken = '';
+  /** How many more requests for user info it answers. The others get a 429. */
+  userInfoLeft: number = Number.POSITIVE_INFINITY;
   /** Replaces the answer to a refresh token, which stays valid. */
   refusal: Answer | undefined;
   /** Like Google: it doesn't decode a basic login, and gives refresh tokens only for `access_type=offline`. */
@@ -93,6 +95,7 @@ export class FakeProvider {
       case '/revocation':
         return [200, this.tokens.delete(form.get('token') ?? '')];
       case '/userinfo': {
+        if (--this.userInfoLeft < 0) return [429, {}];
         const sub = this.tokens.get(credential) ?? '';
         return this.people.has(sub) ? [200, this.#claims(sub, 'userInfo')] : [401, {}];
       }

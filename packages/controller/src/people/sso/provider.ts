@@ -78,6 +78,12 @@ export class Provider {
     this.#publicUrl = publicUrl;
   }
 
+  /** Whether it is Janssen or Gluu, which by default renew the tokens of a person who was disabled. */
+  get mayRenewDisabled(): boolean {
+    const { token_endpoint: endpoint = '' } = this.#config.serverMetadata();
+    return /\/(jans-auth|oxauth)\//.test(endpoint) && !this.#settings.providerChecksUsers;
+  }
+
   /** The provider's login page. */
   async loginUrl({ state, nonce, verifier }: Challenge): Promise<string> {
     const more = Object.entries(this.#settings.loginParameters ?? {});

@@ -5,7 +5,7 @@ import type { Session } from '../access/sessions.js';
 import type { User } from '../access/users.js';
 import type { SsoDeps } from './deps.js';
 import type { Grant, Provider } from './provider.js';
-import { UnclearRefusal } from './provider-error.js';
+import { rateLimited, UnclearRefusal } from './provider-error.js';
 import { requireRights, updateRights } from './provider-users.js';
 import { type Sealed, sealedWith } from './sealed.js';
 
@@ -13,6 +13,8 @@ import { type Sealed, sealedWith } from './sealed.js';
 const concurrency = 16;
 /** With the default pause between checks, the second unclear refusal in a row ends a session. */
 const shortGraceMs = 30_000;
+/** The pause between two requests for a session's user info, once the provider has limited them. Auth0 allows 5 a minute. */
+const limitedPauseMs = 60_000;
 
 /** What `providerTokens` of a browser session holds. */
 export interface ConfirmedTokens {
@@ -68,6 +70,9 @@ export async function endProviderSessions(components: Ending): Promise<void> {
  */
 export class SessionChecks {
   readonly tokens: Sealed<ConfirmedTokens>;
+  /** Whether a session in the last run had no refresh token. */
+  lacksRefreshTokens = false;
+  #isLimited = false;
   readonly #deps: SsoDeps;
   /** Tokens that a full disk didn't take, by session. */
   readonly #unsaved = new Map<string, ConfirmedTokens>();
@@ -84,7 +89,14 @@ export class SessionChecks {
   async run(provider: Provider | ShoalError, stopping: AbortSignal): Promise<ShoalError[]> {
     const problems: ShoalError[] = [];
     const report = (thrown: unknown) => void problems.push(ShoalError.from(thrown));
-    await inParallel(await loggedIn(this.#deps), concurrency, async ({ user, own }) => {
+    const all = await loggedIn(this.#deps);
+    this.lacksRefreshTokens = all.some(({ own }) =>
+      own.some(({ providerTokens }) => {
+        const { grant } = this.tokens.open(providerTokens) ?? {};
+        return grant !== undefined && grant.refreshToken === undefined;
+      }),
+    );
+    await inParallel(all, concurrency, async ({ user, own }) => {
       if (!stopping.aborted) await this.#checkUser(provider, user, own, report).catch(report);
     });
     return problems;
@@ -133,6 +145,9 @@ export class SessionChecks {
         error: new ShoalError('sso-denied', "The issuer or the vault's key has changed"),
       };
     }
+    const isPolled = before.grant.refreshToken === undefined;
+    const pauseMs = Math.min(limitedPauseMs, settings.gracePeriodMs / 2);
+    if (isPolled && this.#isLimited && now() < before.at + pauseMs) return { lasts: true };
     let after = before;
     try {
       if (ShoalError.is(provider)) throw provider;
@@ -144,6 +159,7 @@ export class SessionChecks {
       return { lasts: true, rights };
     } catch (thrown) {
       const error = ShoalError.from(thrown);
+      this.#isLimited ||= isPolled && error.message.endsWith(rateLimited);
       const graceMs = error instanceof UnclearRefusal ? shortGraceMs : settings.gracePeriodMs;
       return { error, lasts: error.reason !== 'sso-denied' && now() < before.at + graceMs };
     } finally {

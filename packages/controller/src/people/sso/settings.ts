@@ -38,6 +38,8 @@ export interface SsoSettings {
   readonly gracePeriodMs: number;
   /** The pause between two checks of the sessions. Absent by default, so that its digest equals that of earlier versions. */
   readonly checkEveryMs?: number;
+  /** The operator has made the provider refuse disabled people, which its default doesn't. Absent: no. */
+  readonly providerChecksUsers?: boolean;
 }
 
 /** `sso` in `controller.yaml`. */
@@ -86,6 +88,7 @@ const ssoSchema: JsonSchema = {
     defaultRole: role,
     gracePeriod: durationSchema,
     checkEvery: durationSchema,
+    providerChecksUsers: { type: 'boolean' },
   },
 };
 

@@ -31,6 +31,7 @@ export class SingleSignOn {
   readonly #stopping = new AbortController();
   #connecting: Promise<Provider> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #mayRenewDisabled = false;
   #problem: { readonly since: number; readonly message: string } | undefined;
 
   constructor(deps: SsoDeps) {
@@ -61,7 +62,9 @@ export class SingleSignOn {
       const { signal } = this.#stopping;
       const provider = await this.#connect().catch(ShoalError.from);
       const [problem] = await this.#checks.run(provider, signal).catch((thrown) => [ShoalError.from(thrown)]);
-      if (!ShoalError.is(provider)) this.#report(problem);
+      if (ShoalError.is(provider)) return;
+      this.#mayRenewDisabled = provider.mayRenewDisabled;
+      this.#report(problem);
     });
   }
 
@@ -100,19 +103,19 @@ export class SingleSignOn {
   }
 
   notices(): Notice[] {
-    if (this.#problem === undefined) return [];
+    const about = {
+      subject: { kind: 'controller', name: '' },
+      actions: [seeAction('shoal settings show sso', '/single-sign-on')],
+    } as const;
+    const remedy = this.#mayRenewDisabled
+      ? 'Turn on checkUserPresenceOnRefreshToken there, and then set sso.providerChecksUsers'
+      : this.#checks.lacksRefreshTokens && 'It sends no refresh tokens; add offline_access to sso.scopes';
+    const unchecked = `People who are disabled at the identity provider may keep their sessions. ${remedy}`;
+    const notices = remedy ? [createNotice({ ...about, code: 'sso-unchecked', text: unchecked })] : [];
+    if (this.#problem === undefined) return notices;
     const { since, message } = this.#problem;
     const text = `Single sign-on has been failing since ${utcTime(since)}: ${message}. Local users can still log in`;
-    const actions = [seeAction('shoal settings show sso', '/single-sign-on')];
-    return [
-      createNotice({
-        code: 'sso-failing',
-        subject: { kind: 'controller', name: '' },
-        text,
-        at: since,
-        actions,
-      }),
-    ];
+    return [createNotice({ ...about, code: 'sso-failing', text, at: since }), ...notices];
   }
 
   /** Callers share one request, so a flood of logins doesn't multiply at the provider. */

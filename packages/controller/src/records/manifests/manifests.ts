@@ -19,8 +19,7 @@ import {
   signPayload,
   withBackendsFirst,
   withImpliedNeeds,
-  withLogins,
-  withOffSite,
+  withImplied,
   withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
@@ -58,7 +57,7 @@ export function withDecisions(
   { placement, images, dormant }: Pick<RevisionContent, 'placement' | 'images' | 'dormant'>,
 ): RevisionContent {
   const { spec: written, blueprints } = content;
-  const complete = withOffSite(withLogins(withPlacement(written, placement), blueprints), blueprints);
+  const complete = withImplied(withPlacement(written, placement), blueprints);
   const spec = withImpliedNeeds(withBackendsFirst(complete, blueprints), blueprints);
   return {
     ...content,

@@ -1,4 +1,4 @@
-import { builtinBlueprintsDir, loadBlueprints, parseSpec, withOffSite } from '@shoal/common';
+import { builtinBlueprintsDir, loadBlueprints, parseSpec, withImplied } from '@shoal/common';
 import t from 'tap';
 import { faultNotices } from '../../records/blueprints/known-faults.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
@@ -63,7 +63,7 @@ t.test('data is good once a current backup has left its host', async (t) => {
   const offSite = { url: 'https://s3.example/b', accessKeyId: 'id', secretKey: { secret: 'key' } };
   const judge = (blueprint: string, byNode: Record<string, number>[], more = {}) => {
     const text = JSON.stringify({ cluster: 'c', services: { s: { blueprint, nodes: 'all' } }, ...more });
-    const spec = withOffSite(parseSpec(text, 'cluster.yaml'), blueprints);
+    const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
     const nodes = byNode.map((_, at) => ({ name: `n${at}`, site: 'default', services: [{ service: 's' }] }));
     const samples = byNode.map((values, at) => ({
       node: `n${at}`,

@@ -5,8 +5,10 @@ import type { Destination } from './destination.js';
 import { openToRead } from './disk.js';
 import { parseBackupName } from './names.js';
 
-/** NFS, CIFS, SMB2, Ceph, FUSE and 9P, as statfs(2) reports them. */
-const networkTypes = [0x6969, 0xff534d42, 0xfe534d42, 0xc36400, 0x65735546, 0x1021997];
+/** NFS, CIFS, SMB2, Ceph, FUSE, 9P, Lustre, GFS2 and OCFS2, as statfs(2) reports them. Nodes have them in kit_storage.py. */
+const networkTypes = [
+  0x6969, 0xff534d42, 0xfe534d42, 0xc36400, 0x65735546, 0x1021997, 0xbd00bd0, 0x1161970, 0x7461636f,
+];
 
 /** Removes what a crash left of this cluster's unfinished backups. */
 async function removeUnfinished(folder: string, name: string): Promise<void> {

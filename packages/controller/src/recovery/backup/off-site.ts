@@ -59,6 +59,7 @@ async function usedFiles({ revisionsInUse, uploadReplicas, archives }: OffSiteDe
   const pinned = new Set<string>();
   for (const content of await revisionsInUse()) {
     for (const sha256 of uploadUses(content).flatMap((use) => use.sha256 ?? [])) {
+      if (files.has(sha256)) continue;
       const read = async (offset: number) =>
         Buffer.from((await uploadReplicas.read(sha256, offset))?.data ?? '', 'base64');
       const found = await uploadReplicas.read(sha256, 0);

@@ -47,7 +47,8 @@ export const fakeMaintenance: Pick<
     ],
     runs: async () => [taskRun],
     get: async () => ({ run: taskRun, output: 'done' }),
-    run: async () => [taskRun],
+    run: async () => ({ runs: [taskRun] }),
+    stream: async () => ({ result: { run: taskRun, errors: '' } }),
     resolve: async () => taskRun,
   },
   serviceControl: {

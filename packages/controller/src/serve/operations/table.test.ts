@@ -133,6 +133,7 @@ const inputs: Readonly<Record<string, Record<string, unknown>>> = {
   'task.runs': { service: 'web' },
   'task.get': { service: 'web', id: '0123456789ab' },
   'task.run': { service: 'web', task: 'clean' },
+  'task.stream': { service: 'web', id: '0123456789ab', stream: 'a' },
   'task.resolve': { service: 'web', id: '0123456789ab', result: 'failed' },
   'stat.query': { metrics: ['cpu.used', 'load.1m'], since: 1, until: 2, points: 10 },
 };

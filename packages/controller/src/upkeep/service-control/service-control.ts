@@ -26,6 +26,7 @@ import { unhealthyService } from '../maintenance/conditions.js';
 import type { MaintenanceKind, MaintenanceRequest } from '../maintenance/kind.js';
 import type { Maintenance } from '../maintenance/maintenance.js';
 import { chooseNode } from './choose-node.js';
+import { exchangePart, partMs } from './exchange-part.js';
 
 /** The agent drains the one service itself. An unhealthy one is what people restart, so it takes part. */
 const kind: MaintenanceKind = {
@@ -41,9 +42,6 @@ const titles = { restart: 'Restart', reload: 'Reload', stop: 'Stop', start: 'Sta
 const stageMs = 20 * 60_000;
 /** Time for the way to the node and back, and for ending an action's command, ms. */
 const marginMs = 10_000;
-
-/** An agent answers a part of a stream within 10 s, and the part may cross a slow link, ms. */
-const partMs = 25_000;
 
 /** An error must fit into the trailers of gRPC, with this many bytes of output as JSON. */
 const failureBytes = 4096;
@@ -130,15 +128,10 @@ export class ServiceControl {
     actor: Actor,
     scope?: ResolvedScope,
   ): Promise<OperationOutput<'service.stream'>> {
-    const { name: service, action, node, stream, input = '', ...offsets } = request;
+    const { name: service, action, node, ...part } = request;
     await this.#findAction(request, actor, scope);
-    const agent = this.#deps.nodes.ask(node);
-    agent.require('streamsActions');
-    const part = { ...offsets, input: Buffer.from(input, 'base64') };
-    const response = await agent.action({ service, action, stream, part }, partMs);
-    const { progress } = response;
-    if (!progress) return { result: resultOf(`Action ${action} of ${service} on ${node}`, node, response) };
-    return { inputOffset: progress.inputOffset, output: progress.output.toString('base64') };
+    const { progress, end } = await exchangePart(this.#deps.nodes.ask(node), { service, action }, part);
+    return progress ?? { result: resultOf(`Action ${action} of ${service} on ${node}`, node, end) };
   }
 
   /** @throws ShoalError `not_found`, `permission_denied`, `failed_precondition` */

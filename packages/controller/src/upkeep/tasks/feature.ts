@@ -6,7 +6,7 @@ import { alertCodes } from './task-conditions.js';
 import { Tasks, type TasksDeps } from './tasks.js';
 
 export interface OperationDeps {
-  readonly tasks: Pick<Tasks, 'list' | 'runs' | 'get' | 'run' | 'resolve'>;
+  readonly tasks: Pick<Tasks, 'list' | 'runs' | 'get' | 'run' | 'stream' | 'resolve'>;
 }
 
 const operations: Rows<TaskOperations, OperationDeps> = {
@@ -37,7 +37,19 @@ const operations: Rows<TaskOperations, OperationDeps> = {
     scope: 'checked',
     http: { method: 'POST', path: '/services/:service/tasks/:task/run' },
     audit: { input: (input) => input },
-    run: async (input, { parts }) => ({ runs: await parts.tasks.run(input) }),
+    run: (input, { parts }) => parts.tasks.run(input),
+  },
+  'task.stream': {
+    summary: "Send the next part of a running task's input, and receive the next of its output",
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/services/:service/task-runs/:id/stream' },
+    // Only the end of a run is recorded, and so are failures.
+    audit: {
+      input: ({ service, id, cancel }) => ({ service, id, cancel }),
+      writtenByPart: ({ result }) => result === undefined,
+    },
+    run: (input, { parts }) => parts.tasks.stream(input),
   },
   'task.resolve': {
     summary: 'Record whether a run of a task succeeded, if Shoal could not find out',
@@ -64,6 +76,7 @@ export const tasks = feature({
       runs: (input) => tasks.runs(input, reach),
       get: (input) => tasks.get(input, reach),
       run: (input) => tasks.run(input, reach),
+      stream: (input) => tasks.stream(input, reach),
       resolve: (input, actor) => tasks.resolve(input, actor, reach),
     },
   }),

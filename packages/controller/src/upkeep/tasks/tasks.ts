@@ -1,10 +1,11 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import {
   meantOrKnown,
   messageOf,
   type NodeView,
   type OperationInput,
   type OperationOutput,
+  type RequestBody,
   runsOn,
   ShoalError,
   scopeListHas,
@@ -22,6 +23,8 @@ import { begunRun, mayBeRunning, type RunRecord, runView } from '../../fleet/tas
 import type { TaskRuns } from '../../fleet/tasks/task-runs.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import { chooseNode } from '../service-control/choose-node.js';
+import { exchangePart } from '../service-control/exchange-part.js';
+import { checkRequest } from './check-request.js';
 import { doubledRuns, scheduledTimes } from './missed-runs.js';
 import { openProblems, type TaskCondition, taskConditions } from './task-conditions.js';
 
@@ -38,7 +41,6 @@ export interface TasksDeps {
 const longestPauseMs = 8 * 366 * 24 * 3_600_000;
 const startTimeoutMs = 20_000;
 const outputTimeoutMs = 5000;
-const mostArgumentBytes = 8192;
 
 /** Shows tasks and their runs, and runs them for operators. `reach`: the caller's scope. */
 export class Tasks {
@@ -65,6 +67,7 @@ export class Tasks {
         nextAt,
         lastRun,
         ...(task.arguments && { takesArguments: true }),
+        ...(task.input && { takesInput: true }),
       };
     });
   }
@@ -114,15 +117,13 @@ export class Tasks {
   }
 
   /** @throws ShoalError `invalid_input`, `not_found`, `conflict`, `failed_precondition` */
-  async run(
-    { service, task: name, node, arguments: args = [] }: OperationInput<'task.run'>,
-    scope?: ResolvedScope,
-  ): Promise<TaskRunView[]> {
+  async run(input: OperationInput<'task.run'>, scope?: ResolvedScope): Promise<OperationOutput<'task.run'>> {
+    const { service, task: name, node, arguments: args = [], terminal } = input;
     const { taskRuns, rollouts, now } = this.#deps;
     const { tasks, content } = await this.#find(service, scope);
     const placed = this.#placed(service, content, scope);
     const task = named(tasks, service, name);
-    checkArguments(task, args);
+    checkRequest(task, input);
     if (node !== undefined && !placed.some((one) => one.name === node))
       throw new ShoalError('node-service-unknown', `Node "${node}" doesn't run the service "${service}"`);
     const isOnEach = task.nodes === 'each';
@@ -161,11 +162,35 @@ export class Tasks {
       for (const run of runs) await taskRuns.put(run);
       return runs;
     });
-    return Promise.all(begun.map(async (run) => this.#view(await this.#start(run))));
+    const stream = task.input ? { stream: randomUUID() } : {};
+    const started = await Promise.all(
+      begun.map((run) => this.#start(run, { ...stream, ...(terminal && { terminal }) })),
+    );
+    return { runs: started.map((run) => this.#view(run)), ...stream };
+  }
+
+  /** Each part is checked like the start, so a caller who loses the right loses the task. @throws ShoalError like `run` */
+  async stream(
+    { service, id, ...part }: OperationInput<'task.stream'>,
+    scope?: ResolvedScope,
+  ): Promise<OperationOutput<'task.stream'>> {
+    this.#placed(service, (await this.#find(service, scope)).content, scope);
+    const { node, task } = this.#record({ service, id }, scope);
+    const { progress, end } = await exchangePart(this.#deps.nodes.ask(node), { service, action: task }, part);
+    if (progress) return progress;
+    const run = this.#view(this.#record({ service, id }, scope));
+    const unknown = {
+      result: 'unknown',
+      detail: end.error || "its node hasn't reported the end yet",
+    } as const;
+    return { result: { run: run.result === 'running' ? { ...run, ...unknown } : run, errors: end.output } };
   }
 
   /** Without an answer the node may have started it, so the run stays open. */
-  async #start(run: RunRecord): Promise<RunRecord> {
+  async #start(
+    run: RunRecord,
+    attachment: Pick<RequestBody<'action'>, 'stream' | 'terminal'>,
+  ): Promise<RunRecord> {
     const { taskRuns, nodes } = this.#deps;
     let refusal: string;
     try {
@@ -175,6 +200,7 @@ export class Tasks {
           action: run.task,
           taskRun: run.id,
           taskArguments: [...(run.arguments ?? [])],
+          ...attachment,
         },
         startTimeoutMs,
       );
@@ -219,14 +245,19 @@ export class Tasks {
     const { taskRuns, nodes, now } = this.#deps;
     const { tasks, content } = await this.#find(undefined, undefined);
     return taskConditions(
-      tasks.flatMap(({ service, name, nodes: on }) => {
-        const runs = taskRuns.of(service, name).map((run) => ({ ...this.#view(run), notedAt: run.notedAt }));
-        const isThere = ({ node }: TaskRunView) => {
-          const [place, spec] = [nodes.place(node), content?.spec.services[service]];
-          return on === 'one' || (place !== undefined && spec !== undefined && runsOn(spec, place));
-        };
-        return openProblems(runs.filter(isThere), on === 'each', now());
-      }),
+      // Whoever ran a task with input has seen how it ended.
+      tasks
+        .filter(({ input }) => !input)
+        .flatMap(({ service, name, nodes: on }) => {
+          const runs = taskRuns
+            .of(service, name)
+            .map((run) => ({ ...this.#view(run), notedAt: run.notedAt }));
+          const isThere = ({ node }: TaskRunView) => {
+            const [place, spec] = [nodes.place(node), content?.spec.services[service]];
+            return on === 'one' || (place !== undefined && spec !== undefined && runsOn(spec, place));
+          };
+          return openProblems(runs.filter(isThere), on === 'each', now());
+        }),
     );
   }
 
@@ -287,20 +318,6 @@ export class Tasks {
       .filter((run) => isVisible(run, scope))
       .map((run) => ({ ...this.#view(run), ...(doubled.has(run.id) && { doubled: true }) }));
   }
-}
-
-function checkArguments(task: ServiceTask, args: readonly string[]): void {
-  const refused = (text: string, hint: string) =>
-    new ShoalError('task-arguments-invalid', `Task ${task.name} of ${task.service} ${text}`, { hint });
-  const bytes = Buffer.from(args.join(''));
-  if (args.length > 0 && !task.arguments)
-    throw refused('takes no arguments', 'To allow them, give the task "arguments: true" in the spec.');
-  if (bytes.length > mostArgumentBytes)
-    throw refused(
-      `takes up to ${mostArgumentBytes} bytes of arguments, found ${bytes.length}`,
-      'Put long texts into the parameter "files".',
-    );
-  if (bytes.includes(0)) throw refused("can't take an argument with a NUL character", 'Remove it.');
 }
 
 function isVisible({ node, service }: RunRecord, scope: ResolvedScope | undefined): boolean {

@@ -101,14 +101,14 @@ async function startWitness({
   logs,
 }: Gateway): Promise<() => Promise<{ lines: number; requests: number }>> {
   const host = cluster.lab.host(node);
-  const follow = `tail -c +1 -f ---disable-inotify -s 0.05 ${logs}/access.log & echo $! > /run/witness.pid`;
+  const follow = `tail -c +1 -F ---disable-inotify -s 0.05 ${logs}/access.log & echo $! > /run/witness.pid`;
   const count = `awk '/"status":"?[1-5]/ && !/${rehearsalAddress}"/ { requests++ } END { printf "[%d,%d]", NR, requests }'`;
   await host.write('/run/witness.sh', `(${follow}) | ${count} > /run/witness.json`);
   await host.exec('systemd-run sh /run/witness.sh');
   return async () => {
     const pid = (await host.exec('cat /run/witness.pid')).stdout.trim();
     await until('the witness to reach the end', () =>
-      host.exec(`grep -qx "pos:.$(stat -c %s ${logs}/access.log)" /proc/${pid}/fdinfo/3`),
+      host.exec(`grep -qx "pos:.$(stat -c %s ${logs}/access.log)" /proc/${pid}/fdinfo/*`),
     );
     await host.exec(`kill ${pid}`);
     const [lines, requests] = await until('its count', async () =>

@@ -530,6 +530,8 @@ export const controllerReasons = {
   'task-run-unknown': 'not_found',
   /** A task only takes arguments with `arguments: true`, and at most 8 KiB of text. */
   'task-arguments-invalid': 'invalid_input',
+  /** Only a task with `input: true` takes input, and it only runs with `shoal task run`. */
+  'task-input-invalid': 'invalid_input',
   /** The task, or a rollout that it is part of, is in progress. Wait for it. */
   'task-in-progress': 'conflict',
   /** Only a run that has ended with an unknown result can be resolved. */

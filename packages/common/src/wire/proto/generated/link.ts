@@ -121,6 +121,7 @@ import type { TaskRun as _shoal_v1_TaskRun, TaskRun__Output as _shoal_v1_TaskRun
 import type { TaskRunStored as _shoal_v1_TaskRunStored, TaskRunStored__Output as _shoal_v1_TaskRunStored__Output } from './shoal/v1/TaskRunStored.js';
 import type { TaskVerdict as _shoal_v1_TaskVerdict, TaskVerdict__Output as _shoal_v1_TaskVerdict__Output } from './shoal/v1/TaskVerdict.js';
 import type { Tasks as _shoal_v1_Tasks, Tasks__Output as _shoal_v1_Tasks__Output } from './shoal/v1/Tasks.js';
+import type { Terminal as _shoal_v1_Terminal, Terminal__Output as _shoal_v1_Terminal__Output } from './shoal/v1/Terminal.js';
 import type { TrafficCounts as _shoal_v1_TrafficCounts, TrafficCounts__Output as _shoal_v1_TrafficCounts__Output } from './shoal/v1/TrafficCounts.js';
 import type { TrafficSlot as _shoal_v1_TrafficSlot, TrafficSlot__Output as _shoal_v1_TrafficSlot__Output } from './shoal/v1/TrafficSlot.js';
 import type { TunnelFailure as _shoal_v1_TunnelFailure, TunnelFailure__Output as _shoal_v1_TunnelFailure__Output } from './shoal/v1/TunnelFailure.js';
@@ -269,6 +270,7 @@ export interface ProtoGrpcType {
       TaskRunStored: MessageTypeDefinition<_shoal_v1_TaskRunStored, _shoal_v1_TaskRunStored__Output>
       TaskVerdict: MessageTypeDefinition<_shoal_v1_TaskVerdict, _shoal_v1_TaskVerdict__Output>
       Tasks: MessageTypeDefinition<_shoal_v1_Tasks, _shoal_v1_Tasks__Output>
+      Terminal: MessageTypeDefinition<_shoal_v1_Terminal, _shoal_v1_Terminal__Output>
       TrafficCounts: MessageTypeDefinition<_shoal_v1_TrafficCounts, _shoal_v1_TrafficCounts__Output>
       TrafficSlot: MessageTypeDefinition<_shoal_v1_TrafficSlot, _shoal_v1_TrafficSlot__Output>
       TunnelFailure: MessageTypeDefinition<_shoal_v1_TunnelFailure, _shoal_v1_TunnelFailure__Output>

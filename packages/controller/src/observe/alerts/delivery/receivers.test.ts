@@ -7,6 +7,7 @@ import { createReceivers } from './create-receiver.js';
 import { messageText, messageTitle } from './message-text.js';
 import type { AlertMessage, Receiver, SentAlert } from './receiver.js';
 import { closedAddress, startMailServer, startWebServer } from './servers.test.support.js';
+import { formatOf } from './webhook-bodies.js';
 
 const since = Date.UTC(2026, 0, 2, 3, 4, 5);
 
@@ -52,6 +53,51 @@ t.test('a webhook gets text for chats, and the notices', async (t) => {
       },
     },
   ]);
+});
+
+t.test('services with a format of their own are recognized, and get it', async (t) => {
+  const formats = {
+    'https://prod-7.westeurope.logic.azure.com:443/workflows/a': 'teams',
+    'https://default1.2.environment.api.powerplatform.com/powerautomate/a': 'teams',
+    'https://chat.googleapis.com/v1/spaces/a/messages?key=b': 'google-chat',
+    'https://discord.com/api/webhooks/1/a': 'discord',
+    'https://discord.com/api/webhooks/1/a/slack': 'json',
+    'https://events.eu.pagerduty.com/v2/enqueue': 'pagerduty',
+    'https://chat.googleapis.com.example/': 'json',
+  };
+  t.same(Object.keys(formats).map(formatOf), Object.values(formats));
+  const server = await startWebServer(t);
+  const hook = { kind: 'webhook', url: `http://${server.address}` } as const;
+  for (const format of ['teams', 'google-chat', 'discord'] as const)
+    await receiver({ ...hook, format }).send(message, timeout());
+  const [teams, google, discord] = server.requests.map(({ body }) => body as object);
+  const content = {
+    type: 'AdaptiveCard',
+    body: [{ text: /^Shoal cluster/ }, { type: 'TextBlock', text: /9 % of requests/ }],
+  };
+  t.match(teams, {
+    type: 'message',
+    attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }],
+  });
+  t.same(Object.keys(google ?? {}), ['text']);
+  t.match(discord, { content: /9 % of requests/, allowed_mentions: { parse: [] } });
+});
+
+t.test('PagerDuty gets an event for each alert, and its end resolves it', async (t) => {
+  const server = await startWebServer(t);
+  const hook = { kind: 'webhook', url: `http://${server.address}`, format: 'pagerduty' } as const;
+  await t.rejects(receiver(hook).send(message, timeout()), /needs its integration key/);
+  const other = alertWith('other', { subject: { kind: 'service', name: 'api' } });
+  const alerts = [failing, other, { ...failing, endedAt: since + 1 }];
+  await receiver({ ...hook, tokenFile: join(t.testdir({ key: 'R0UT\n' }), 'key') }).send(
+    { ...message, alerts },
+    timeout(),
+  );
+  const [first, second, end] = server.requests.map(({ body }) => body as { dedup_key: string });
+  const payload = { summary: /9 % of requests/, severity: 'critical', source: 'shop' };
+  t.match(first, { routing_key: 'R0UT', event_action: 'trigger', payload });
+  t.not(second?.dedup_key, first?.dedup_key);
+  t.same(end, { routing_key: 'R0UT', dedup_key: first?.dedup_key, event_action: 'resolve' });
 });
 
 t.test('text from nodes can neither mention people nor add links or lines to a chat', async (t) => {

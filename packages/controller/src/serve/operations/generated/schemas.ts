@@ -2146,6 +2146,10 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       },
       lastRun: { anyOf: [{ $ref: '#/components/schemas/TaskRun' }, { type: 'null' }] },
       takesArguments: { type: 'boolean', description: 'A run can be given arguments. Absent: no.' },
+      takesInput: {
+        type: 'boolean',
+        description: "It only runs with its caller's input and output. Absent: no.",
+      },
     },
     required: ['service', 'name', 'beforeRollout', 'schedule', 'timeZone', 'nodes', 'nextAt', 'lastRun'],
     additionalProperties: false,
@@ -6760,14 +6764,10 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     input: {
       type: 'object',
       properties: {
-        name: { type: 'string', minLength: 1, maxLength: 200 },
-        action: { type: 'string', minLength: 1, maxLength: 200 },
-        node: { type: 'string', minLength: 1, maxLength: 200 },
-        stream: { type: 'string', description: 'From `service.run`.', maxLength: 100 },
         input: {
           type: 'string',
           contentEncoding: 'base64',
-          description: "The next part of the action's input, at most 1 MiB, as base64.",
+          description: 'The next part of the input, at most 1 MiB, as base64.',
           maxLength: 1398104,
         },
         inputOffset: {
@@ -6779,11 +6779,15 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
         inputEnds: { type: 'boolean', description: 'The input ends after this part.', default: false },
         outputOffset: {
           type: 'integer',
-          description: 'How many bytes of output the caller has.',
+          description:
+            'How many bytes of output the caller has. Without it, the call only sends input, and gets neither output nor a result.',
           minimum: 0,
-          default: 0,
         },
-        cancel: { type: 'boolean', description: 'Terminate the action.', default: false },
+        cancel: { type: 'boolean', description: 'Terminate the command.', default: false },
+        name: { type: 'string', minLength: 1, maxLength: 200 },
+        action: { type: 'string', minLength: 1, maxLength: 200 },
+        node: { type: 'string', minLength: 1, maxLength: 200 },
+        stream: { type: 'string', description: 'From `service.run`.', maxLength: 100 },
       },
       required: ['name', 'action', 'node', 'stream'],
       additionalProperties: false,
@@ -6791,10 +6795,7 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     output: {
       type: 'object',
       properties: {
-        inputOffset: {
-          type: 'integer',
-          description: 'How many bytes of input the action has got. Absent with `result`.',
-        },
+        inputOffset: { type: 'integer', description: 'How many bytes of input the command has got.' },
         output: {
           type: 'string',
           contentEncoding: 'base64',
@@ -6967,14 +6968,93 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           description: 'Added to the command of a task with `arguments: true`; up to 8 KiB in all.',
           maxItems: 100,
         },
+        stream: {
+          type: 'boolean',
+          description: 'Required for a task with `input: true`. Continue with `task.stream`.',
+          default: false,
+        },
+        terminal: {
+          type: 'object',
+          properties: {
+            rows: { type: 'integer', minimum: 0, maximum: 10000 },
+            columns: { type: 'integer', minimum: 0, maximum: 10000 },
+            type: { type: 'string', description: 'The value of TERM.', pattern: '^[\\w.+-]{1,64}$' },
+          },
+          required: ['rows', 'columns', 'type'],
+          additionalProperties: false,
+          description:
+            'With `stream`: the task gets a terminal, which also shows its errors. Default: it gets pipes.',
+        },
       },
       required: ['service', 'task'],
       additionalProperties: false,
     },
     output: {
       type: 'object',
-      properties: { runs: { type: 'array', items: { $ref: '#/components/schemas/TaskRun' } } },
+      properties: {
+        runs: { type: 'array', items: { $ref: '#/components/schemas/TaskRun' } },
+        stream: { type: 'string', description: 'Pass this to `task.stream`, and to nobody else.' },
+      },
       required: ['runs'],
+      additionalProperties: false,
+    },
+  },
+  'task.stream': {
+    description:
+      "Call it until `result` comes. Each call waits up to 10 s for progress, and can be repeated. A task that gets no call for a minute is terminated, and doesn't see the end of its input.",
+    input: {
+      type: 'object',
+      properties: {
+        input: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'The next part of the input, at most 1 MiB, as base64.',
+          maxLength: 1398104,
+        },
+        inputOffset: {
+          type: 'integer',
+          description: 'Where `input` belongs. Input for another offset than the expected one is ignored.',
+          minimum: 0,
+          default: 0,
+        },
+        inputEnds: { type: 'boolean', description: 'The input ends after this part.', default: false },
+        outputOffset: {
+          type: 'integer',
+          description:
+            'How many bytes of output the caller has. Without it, the call only sends input, and gets neither output nor a result.',
+          minimum: 0,
+        },
+        cancel: { type: 'boolean', description: 'Terminate the command.', default: false },
+        service: { type: 'string', minLength: 1, maxLength: 200 },
+        id: { type: 'string', minLength: 1, maxLength: 200 },
+        stream: { type: 'string', description: 'From `task.run`.', maxLength: 100 },
+      },
+      required: ['service', 'id', 'stream'],
+      additionalProperties: false,
+    },
+    output: {
+      type: 'object',
+      properties: {
+        inputOffset: { type: 'integer', description: 'How many bytes of input the command has got.' },
+        output: {
+          type: 'string',
+          contentEncoding: 'base64',
+          description: 'What follows `outputOffset`, as base64.',
+        },
+        result: {
+          type: 'object',
+          properties: {
+            run: { $ref: '#/components/schemas/TaskRun' },
+            errors: {
+              type: 'string',
+              description: 'The last 64 KiB of its error output, unless it had a terminal.',
+            },
+          },
+          required: ['run', 'errors'],
+          additionalProperties: false,
+          description: 'The task has ended, and the caller has all its output.',
+        },
+      },
       additionalProperties: false,
     },
   },

@@ -130,7 +130,7 @@ export interface Hello {
    */
   'closesPorts'?: (boolean);
   /**
-   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions.
+   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions, and `input` of tasks.
    */
   'streamsActions'?: (boolean);
   '_probes'?: "probes";
@@ -287,7 +287,7 @@ export interface Hello__Output {
    */
   'closesPorts'?: (boolean);
   /**
-   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions.
+   * The agent understands `ActionRequest.stream`, and `input`, `output` and `previewExitCode` of actions, and `input` of tasks.
    */
   'streamsActions'?: (boolean);
   '_probes'?: "probes";

@@ -16,13 +16,14 @@ export interface StreamPart {
    */
   'inputEnds'?: (boolean);
   /**
-   * Bytes of output that the caller has.
+   * Bytes of output that the caller has. Absent: the part only sends input, and another call receives the output.
    */
   'outputOffset'?: (number | string | Long);
   /**
    * Terminate the action.
    */
   'cancel'?: (boolean);
+  '_outputOffset'?: "outputOffset";
 }
 
 /**
@@ -39,11 +40,12 @@ export interface StreamPart__Output {
    */
   'inputEnds': (boolean);
   /**
-   * Bytes of output that the caller has.
+   * Bytes of output that the caller has. Absent: the part only sends input, and another call receives the output.
    */
-  'outputOffset': (number);
+  'outputOffset'?: (number);
   /**
    * Terminate the action.
    */
   'cancel': (boolean);
+  '_outputOffset'?: "outputOffset";
 }
