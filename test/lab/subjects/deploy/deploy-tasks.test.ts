@@ -119,7 +119,7 @@ for (const service of ['jobs', 'web']) {
   t.test(`${service}: after Ctrl-C, the task ends without seeing the end of its input`, async (t) => {
     const reader = `-c 'cat > /srv/gate/part; touch /srv/gate/whole'`;
     await shell('rm -f /srv/gate/part');
-    const running = inShell(`{ echo begun; sleep 20; } | ${run} ${reader} & echo $! > pid; wait $!`);
+    const running = inShell(`{ while echo begun; do sleep 1; done; } | ${run} ${reader} & echo $! > pid; wait $!`);
     await until('the input', async () => (await shell('cat /srv/gate/part')).includes('begun'));
     await inShell('kill $(cat pid)');
     t.match(await running, /Cancelled/);
@@ -162,7 +162,7 @@ t.test('it needs the right to deploy the service, and ends when that is revoked'
   for (const name of ['viewer', 'other'])
     t.match(await inShell(`${as(name)} task run jobs shell -- -c true`), /^3: /, name);
   const { output } = await startReader(as('own'));
-  await cluster.shoal(['api-token', 'revoke', 'own', '--yes']);
+  await cluster.shoal(['api-token', 'revoke', 'own']);
   const began = Date.now();
   t.match(await output, /^3: /);
   const refusedMs = Date.now() - began;

@@ -87,13 +87,10 @@ t.test(
 t.test('a write that the sandbox refuses later is named in the status', { timeout }, async (t) => {
   await scene.curl('web-1', '/public.txt?write=x');
   await scene.curl('web-2', '/%2Fsrv/other?write=x');
-  const status = await scene.until('the warnings', async () => {
-    const { text } = await scene.run('shoal status');
-    return text.includes('scratchPaths') && text.includes('writablePaths') ? text : undefined;
-  });
-  t.comment(status);
-  t.match(status, "can't write to public.txt in its release");
-  t.match(status, "can't write to /srv/other,");
+  const shows = (command: string, text: string) =>
+    scene.until(text, async () => (await scene.run(command)).text.includes(text));
+  t.ok(await shows('shoal status', "can't write to public.txt in its release"));
+  t.ok(await shows('shoal node show web-2', "can't write to /srv/other,"));
 });
 
 t.test('a node that is added later starts with all files', { timeout }, async (t) => {

@@ -33,7 +33,7 @@ export function taskCommand(
  */
 export function inputHeader(args: readonly string[], terminal: Terminal | null | undefined): string {
   const words = `set -- "\${@/#${terminalOption}/--tty=${!!terminal}}" ${args.map(shellWord).join(' ')}`;
-  if (!terminal) return `${words}; exec "$@" < <(command -p cat)\0`;
+  if (!terminal) return `${words}; exec "$@" < <(command -p cat 2> /dev/null)\0`;
   const { rows, columns, type } = terminal;
   const command = `"/bin/stty rows ${rows} cols ${columns}; exec \${*@Q}"`;
   return `${words}; TERM=${shellWord(type)} SHELL=/bin/bash exec /usr/bin/script -qefc ${command} /dev/null\0`;

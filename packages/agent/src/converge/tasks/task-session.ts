@@ -1,4 +1,4 @@
-import { constants, openSync } from 'node:fs';
+import { constants, openSync, rmSync, symlinkSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
@@ -48,6 +48,9 @@ export async function withSession(
     errors = Buffer.concat([errors, chunk]).subarray(-keptErrorBytes);
   });
   output.once('data', (ready: Buffer) => {
+    // The unit's later commands would wait for a writer.
+    rmSync(join(directory, 'in'));
+    symlinkSync('/dev/null', join(directory, 'in'));
     output.pause().unshift(ready.subarray(1));
     output.pipe(ends.output, { end: false });
     input.write(header);
