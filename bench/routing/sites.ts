@@ -49,6 +49,11 @@ export function paramsOf({ outside, more }: Job): Params {
     tcp: tcp.map((entry) => ({ ...entry, listenPort: tcpPort })),
     listenPort,
     listenOn: 'node',
+    // The one client stands for many that are within their limits.
+    protection: {
+      client: { requestsPerSecond: 100_000, burst: 100_000 },
+      network: { requestsPerSecond: 100_000, burst: 100_000 },
+    },
   };
 }
 

@@ -373,7 +373,7 @@ steps:
         trap 'rm -f "$config.judged" "$config.members" "$config.list" "$config.sed"' EXIT
         {
           echo "s|crt-list '$list'|crt-list '$config.list'|"
-          while [ $# -gt 0 ]; do [ -z "$1" ] || [ -z "$2" ] || printf 's|%s\\([ "\047]\\)|%s\\1|\n' "$1" "$2"; shift 2; done
+          while [ $# -gt 0 ]; do [ -z "$1" ] || [ -z "$2" ] || printf 's|%s\\([ "\047]\\)|%s\\1|g\n' "$1" "$2"; shift 2; done
           [ ! -f "$versions" ] || awk -v links="$links" 'NF { print "s|" links "/" $1 "\\([ \047]\\)|" $2 "\\1|" }' "$versions"
         } > "$config.sed"
         [ ! -f "$stagedList" ] || sed -f "$config.sed" "$stagedList" > "$config.list"

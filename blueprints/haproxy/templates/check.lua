@@ -7,9 +7,9 @@ for name in ("connection content-length expect te transfer-encoding upgrade x-fo
     dropped[name] = true
 end
 
-local function question(txn, pool, path)
+local function question(txn, pool)
     local lines = {
-        "GET " .. path .. " HTTP/1.1",
+        "GET " .. txn:get_var("txn.question") .. " HTTP/1.1",
         "Shoal-Pool: " .. pool,
         "X-Forwarded-Method: " .. txn.sf:method(),
         "X-Forwarded-Uri: " .. txn.sf:pathq(),
@@ -41,12 +41,12 @@ end
 
 -- `copies` has pairs such as Answer-Header=Request-Header. Of two with the same target, the later one wins.
 -- With "-" as its source, a header is only removed.
-core.register_action("shoal_check", { "http-req" }, function(txn, address, pool, path, copies)
+core.register_action("shoal_check", { "http-req" }, function(txn, address, pool, copies)
     local socket = core.tcp()
     txn:set_priv(socket)
     socket:settimeout(5)
     local status, headers
-    if socket:connect(address) and socket:send(question(txn, pool, path)) then status, headers = answer(socket) end
+    if socket:connect(address) and socket:send(question(txn, pool)) then status, headers = answer(socket) end
     socket:close()
     if not status then return end
 
@@ -68,4 +68,4 @@ core.register_action("shoal_check", { "http-req" }, function(txn, address, pool,
     if first("WWW-Authenticate") then txn:set_var("txn.challenge", first("WWW-Authenticate")) end
     for index, cookie in ipairs(headers["set-cookie"] or {}) do txn:set_var("txn.cookie" .. index, cookie, true) end
     txn:set_var("txn.checked", status)
-end, 4)
+end, 3)

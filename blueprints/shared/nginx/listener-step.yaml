@@ -43,7 +43,7 @@
         $1 == "worker_processes" { print "worker_processes 1;"; next }
         $1 != "listen" { print; next }
         {
-          line = $0; sub(/; *$/, "", line); sub(/^ *listen +/, "", line)
+          line = $0; sub(/;.*/, "", line); sub(/^[ \t]*listen[ \t]+/, "", line)
           address = line; sub(/ .*/, "", address); flags = substr(line, length(address) + 1)
           port = address; sub(/.*:/, "", port)
           if (!(port in used)) { print; next }
@@ -66,7 +66,7 @@
       done
       mv "$config.shoal-before" "$config"
       [ "$action" = undo ] && { kill -HUP "$pid"; exit; }
-      has "$wanted" || { echo "nginx can't listen on port $ports of other addresses than before: see its error log"; exit 1; }
+      has "$wanted" || { echo "nginx can't listen on other addresses than before: see its error log"; exit 1; }
     - listener
     - check
     - &config "{{ config }}"

@@ -18,6 +18,7 @@ t.test('a long stack trace does not push its error out', async (t) => {
     "\tfrom /app/error.rb:1:in `load'",
     '    at next (/app/a.js:1:1)',
     '#1 /app/a.php(3): fail()',
+    "  severity: 'ERROR',",
   ]) {
     const excerpt = failureExcerpt(['cannot load such file', ...numbered(60, () => frame)], 20);
     t.same(excerpt, ['cannot load such file', frame, frame, '  (56 more lines)', frame, frame]);

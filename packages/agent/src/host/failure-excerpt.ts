@@ -1,5 +1,6 @@
-/** A frame of a stack trace in Ruby, PHP, Node.js, Java or Python, also after Rails' tags. */
-const frame = /^(?:\[[^\]]*\] +)*(?:\s+(?:at|from) \S|#\d+ \S|\S+:\d+:in [`'][^']*'$| {2}File "| {4}\S)/;
+/** A frame of a stack trace in Ruby, PHP, Node.js, Java or Python, also after Rails' tags, or a property of a Node.js error. */
+const frame =
+  /^(?:\[[^\]]*\] +)*(?:\s+(?:at|from) \S|#\d+ \S|\S+:\d+:in [`'][^']*'$| {2}File "| {4}\S| {2}\w+: .*,$)/;
 const error = /\b(?:error|fatal|exception|aborted|failed|panic)\b|[a-z](?:Error|Exception)\b/i;
 
 /** Shortens each stack trace to its first two and last two lines. */

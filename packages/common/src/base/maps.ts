@@ -23,3 +23,10 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
 export function firstOfEach<T>(items: Iterable<T>, keyOf: (item: T) => unknown = (item) => item): T[] {
   return [...groupBy(items, keyOf).values()].map(([first]) => first);
 }
+
+/** The items in groups of `size`. The last may be smaller. */
+export function chunks<T>(items: readonly T[], size: number): T[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
+    items.slice(at * size, (at + 1) * size),
+  );
+}

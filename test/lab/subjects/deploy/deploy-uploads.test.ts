@@ -112,7 +112,7 @@ t.test('a static site gets new ETags, keeps its previous assets, and can be undo
   t.equal((await get(8000)).headers['cache-control'], 'no-cache');
   t.equal((await get(8000, '/assets/v4.js')).headers['cache-control'], undefined);
   t.has((await get(8000, '/module.mjs')).headers, {
-    'content-type': 'application/javascript',
+    'content-type': 'application/javascript; charset=utf-8',
     'cache-control': 'no-cache',
   });
   const assets = () =>

@@ -189,7 +189,6 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
     cp -a ../doku/usr/share/dokuwiki/. .; rm .htaccess lib/plugins lib/tpl inc/preload.php
     cp -a ../doku/var/lib/dokuwiki/lib ../doku/var/lib/dokuwiki/data .; cp -a ../doku/etc/dokuwiki conf; find conf -type l -delete
     sed -i 's,/var/lib/dokuwiki/data,./data,' conf/dokuwiki.php`);
-  const inData = (names: string) => names.split(' ').map((name) => `data/${name}`);
   const params = {
     ...{ phpRoot: '.', port: 8080, healthPath: '/doku.php', sharedBy: 'uploads' },
     packages: [
@@ -201,8 +200,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
       'php-phpseclib',
       'php-xml',
     ],
-    scratchPaths: inData('cache index locks log tmp'),
-    dataPaths: ['conf', ...inData('pages meta attic media media_meta media_attic')],
+    dataPaths: ['conf', 'data'],
   };
   const { site: _site, ...others } = services;
   services = others;

@@ -48,12 +48,17 @@ function usedRules(levels: readonly Rules[]): string[] {
   return levels.some(hasAccessRule) ? [...used, 'access'] : used;
 }
 
+/** Whether it matters how a request spells this route's path, in a virtual host with access rules. */
+export function isSpelled(route: CompiledRoute): boolean {
+  return Boolean((route.public || hasAccessRule(route)) && (route.path !== '/' || route.exact));
+}
+
 /** In the order of the parameter `sites`. */
 export function nameSites({ sites = [], tlsCertificate, tlsRedirect }: BalancerParams): NamedSite[] {
   return sites.map((site, number) => {
     const uses = usedRules(levelsOf(site));
     const spellings = (uses.includes('access') ? compileRoutes(site) : [])
-      .filter((route) => (route.public || hasAccessRule(route)) && (route.path !== '/' || route.exact))
+      .filter(isSpelled)
       .map(otherSpellingPattern);
     const redirectsToHttps = Boolean((site.tls || tlsCertificate) && (site.tlsRedirect ?? tlsRedirect));
     return { site, number, uses, redirectsToHttps, spellings, routes: nameRoutes(site, number) };

@@ -117,7 +117,7 @@ export interface HealthCheck {
   readonly healthyFor?: Duration;
   /**
    * After a reload, enough good requests end `healthyFor` early. Only for services whose old workers stop answering at
-   * once, and whose log isn't buffered. Default: false.
+   * once, and whose log is written within 10 ms. Default: false.
    */
   readonly provedByTraffic?: boolean;
   /** The gate fails if the service isn't healthy within this time. Default: `30s`. */

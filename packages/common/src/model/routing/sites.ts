@@ -35,6 +35,7 @@ export interface Rules {
   readonly cors?: {
     readonly origins: readonly string[];
     readonly methods?: readonly string[];
+    readonly headers?: readonly string[];
     readonly exposeHeaders?: readonly string[];
     readonly credentials?: boolean;
   };
