@@ -19,9 +19,15 @@ import { reconnect } from './propagation/reconnect.js';
 import { compareCalls } from './routing/calls.js';
 import { largePlans } from './routing/large-plans.js';
 import { streamModule } from './routing/nginx-by-hand.js';
-import { compareRouting } from './routing/routing.js';
+import { compareRouting, routingParts } from './routing/routing.js';
 import { oauth2Proxy } from './routing/rule-servers.js';
-import { type BenchFlags, type BenchOptions, readArguments, UsageError } from './shared/arguments.js';
+import {
+  type BenchFlags,
+  type BenchOptions,
+  partsOf,
+  readArguments,
+  UsageError,
+} from './shared/arguments.js';
 import {
   checkNeeds,
   debian,
@@ -89,8 +95,9 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   change: {
     summary:
-      'a changed configuration on five real hosts, beside Ansible and Salt (10 minutes, root; --trials N)',
-    options: ['trials'],
+      "a changed configuration on five real hosts, beside Ansible and Salt (10 minutes, root; --trials N, --part default: only Shoal's default and Ansible on busy hosts)",
+    options: ['trials', 'part'],
+    validate: (flags) => partsOf(flags, ['default']),
     // It installs the lab's packages itself.
     needs: () => [rootUser, debian, networkNamespaces],
     run: compareChange,
@@ -169,12 +176,14 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   },
   routing: {
     summary:
-      'the load balancers beside hand-written configurations, and the cost of each rule (10 minutes; --trials N rounds, --seconds N each)',
-    options: ['trials', 'seconds'],
+      'the load balancers beside hand-written configurations, and the cost of each rule (12 minutes; --trials N rounds, --seconds N each, --part sites|https|hosts|rules)',
+    options: ['trials', 'seconds', 'part'],
+    validate: (flags) => partsOf(flags, routingParts),
     needs: () => [
       ...balancerNeeds,
       program('wrk'),
       program('taskset', 'util-linux'),
+      program('h2load', 'nghttp2-client'),
       file(streamModule, 'libnginx-mod-stream'),
       program('openssl'),
       {

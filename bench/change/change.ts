@@ -18,8 +18,9 @@ const gateHistoryMs = 60_000;
 /** One value of nginx's configuration changed and nginx reloaded on five real hosts: by Shoal, by Ansible and by Salt. */
 export async function compareChange(options: BenchOptions): Promise<Measurement> {
   const { trials: rounds = 7, progress } = options;
+  const isWhole = options.part === undefined;
   await prepareLab(progress);
-  let salt = findSalt(progress);
+  let salt: FoundSalt = isWhole ? findSalt(progress) : { binds: {}, version: '', problem: 'left out' };
   progress('a controller and five nodes ...');
   const cluster = await createCluster({ nodes: nodeNames, binds: salt.binds });
   const { lab, controller, nodes } = cluster;
@@ -32,29 +33,31 @@ export async function compareChange(options: BenchOptions): Promise<Measurement>
   const trials = new Trials({ rounds, watch, startLoad: () => new Load(lab, urls), progress });
   try {
     const shoal = async (gate: 'off' | 'default'): Promise<void> => {
-      for (const strategy of ['all-at-once', 'one-by-one'] as const) {
+      for (const strategy of isWhole ? (['all-at-once', 'one-by-one'] as const) : (['one-by-one'] as const))
         await trials.using(new ShoalTool(cluster, strategy, gate), (tool) => trials.measure(tool));
-      }
     };
-    await shoal('off');
-    await shoal('default');
+    if (isWhole) {
+      await shoal('off');
+      await shoal('default');
+    } else await new ShoalTool(cluster, 'all-at-once', 'off').begin();
     await trials.busy(async () => {
       const busySince = Date.now();
-      await shoal('off');
+      if (isWhole) await shoal('off');
       await delay(Math.max(0, busySince + gateHistoryMs - Date.now()));
       await shoal('default');
     });
     const template = await templateOf(cluster);
     await stopShoal(cluster);
     const idleAndBusy = async (tool: Tool): Promise<void> => {
-      await trials.measure(tool);
+      if (isWhole) await trials.measure(tool);
       await trials.busy(() => trials.measure(tool));
     };
     const ansible = await installAnsible(controller, nodes);
     await trials.using(new AnsibleTool({ controller, nodes, template }, false), idleAndBusy);
-    await trials.using(new AnsibleTool({ controller, nodes, template }, true), (tool) =>
-      trials.measure(tool),
-    );
+    if (isWhole)
+      await trials.using(new AnsibleTool({ controller, nodes, template }, true), (tool) =>
+        trials.measure(tool),
+      );
     if (salt.problem === '') {
       await trials.using(new SaltTool({ lab, controller, nodes, template }), idleAndBusy).catch((error) => {
         salt = { ...salt, problem: `didn't run (${problemOf(error)})` };

@@ -44,6 +44,11 @@ export function figuresOf(nodes: number, shoal: MeasuredShoal, etcd: Measured, f
       perNode(floor.signingCpuSeconds),
       perNode(etcd.cpuSecondsPerCommit),
     ),
+    ...[...shoal.beside].map(([others, seconds]) => ({
+      name: `processor time per commit beside ${others} other services`,
+      value: seconds * 1000,
+      unit: 'ms',
+    })),
     compared('processor time per commit, all clients', 'ms', (m) => m.clientCpuSecondsPerCommit * 1000),
     { ...compared('memory per link (RSS)', 'KiB', (m) => m.residentPerConnection / kibibyte), ...aim(60) },
     compared('memory after the commits (RSS)', 'MiB', (m) => m.residentBytes / mebibyte),

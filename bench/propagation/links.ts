@@ -80,7 +80,7 @@ export class Links {
         instanceId: node,
         facts: {},
         site: 'default',
-        gossipAddress: '',
+        gossipAddress: `${addressOf(node)}:9896`,
       }),
       report: () => ({ ...report, host: hostState() }),
       handlers: { answers: () => ({}), check: () => ({}), members: () => ({ membersJson: '[]' }) },
@@ -118,6 +118,12 @@ export class Links {
     });
     return { link, minIntervalMs: () => minIntervalMs };
   }
+}
+
+/** A loopback address for `node-WORKER-INDEX`. */
+function addressOf(node: string): string {
+  const [worker = 0, index = 0] = node.split('-').slice(1).map(Number);
+  return `127.${200 + worker}.${Math.floor(index / 250)}.${(index % 250) + 1}`;
 }
 
 /** ms since the epoch, with fractions. */

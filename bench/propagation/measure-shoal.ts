@@ -50,6 +50,8 @@ export interface MeasuredShoal extends Measured {
   readonly questions: ReadonlyMap<string, number>;
   /** The highest resident memory until then. */
   readonly peakBytes: number;
+  /** Processor seconds for the same change, by the number of other services. */
+  readonly beside: ReadonlyMap<number, number>;
 }
 
 /** Connects the nodes to a new controller, commits changes, and then leaves it idle. */
@@ -79,6 +81,7 @@ export async function measureShoal(input: ShoalInput): Promise<MeasuredShoal> {
     const samplesConfirmed = (await workers.total('samplesConfirmed')) - samplesBefore;
     const questions = await askQuestions(cluster);
     const peakBytes = controller.peakBytes();
+    const beside = await besideOthers(cluster);
     const mean = (of: (commit: Commit) => number): number =>
       commits.reduce((sum, commit) => sum + of(commit), 0) / commits.length;
     return {
@@ -97,6 +100,7 @@ export async function measureShoal(input: ShoalInput): Promise<MeasuredShoal> {
       samplesConfirmed,
       questions,
       peakBytes,
+      beside,
     };
   } finally {
     await workers.stop();
@@ -152,12 +156,29 @@ async function commitAll(cluster: Cluster, count: number): Promise<Commit[]> {
   return commits;
 }
 
-async function commitOnce({ controller, workers, nodes }: Cluster, body: string): Promise<Commit> {
+async function besideOthers(cluster: Cluster): Promise<Map<number, number>> {
+  const costs = new Map<number, number>();
+  for (const others of [10, 100].filter((count) => count <= shareOf(cluster.nodes, 1))) {
+    cluster.progress(`beside ${others} other services ...`);
+    const seconds: number[] = [];
+    for (const round of [0, 1, 2, 3])
+      seconds.push((await commitOnce(cluster, `page ${round} of ${others}`, others)).cpuSeconds);
+    // The first one has added them.
+    costs.set(others, percentile(seconds.slice(1), 0.5));
+  }
+  return costs;
+}
+
+async function commitOnce(
+  { controller, workers, nodes }: Cluster,
+  body: string,
+  others = 0,
+): Promise<Commit> {
   const bytesBefore = workers.bytesRead();
   const cpuBefore = controller.sample().cpuSeconds;
   const clientCpuBefore = workers.cpuSeconds();
   const begun = now();
-  const revision = await controller.commit(body);
+  const revision = await controller.commit(body, others);
   await controller.rolledOut(revision);
   const succeeded = now() - begun;
   const cpuSeconds = controller.sample().cpuSeconds - cpuBefore;

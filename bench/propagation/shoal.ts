@@ -22,16 +22,21 @@ type Credentials = Parameters<typeof connect>[0];
 /** A loopback address that no demo listens at. */
 const address = '127.97.1.1';
 
-/** A page and a gateway on every node, all of them changed at once; only the page's text differs from commit to commit. */
-function specOf(body: string, endpoints: number): string {
+/** A page and a gateway on every node, all of them changed at once; only the page's text differs from commit to commit. `others`: more services, on two nodes each. */
+function specOf(body: string, endpoints: number, others: number): string {
   const paths = Array.from(
     { length: endpoints },
     (_, index) =>
       `        - { path: "/api/v1/resource-${index}/{id}", inputHeaders: [Authorization, X-Request-Id], backends: [{ urlPattern: "/internal/resource-${index}/{id}", hosts: ["http://10.20.${index % 250}.10:8080", "http://10.20.${index % 250}.11:8080"] }] }`,
   );
+  const services = Array.from(
+    { length: others },
+    (_, index) =>
+      `  app-${index}: { blueprint: app, nodes: [node-0-${index}, node-1-${index}], params: { packages: [dash], command: [dash], port: 9000 } }\n`,
+  );
   return `cluster: bench
 services:
-  page:
+${services.join('')}  page:
     blueprint: nginx
     nodes: all
     params: { port: 8000, body: "${body}" }
@@ -155,8 +160,8 @@ export class ControllerProcess {
   }
 
   /** Commits a page; the revision's number. */
-  async commit(body: string): Promise<number> {
-    const spec = specOf(body, this.#endpoints);
+  async commit(body: string, others = 0): Promise<number> {
+    const spec = specOf(body, this.#endpoints, others);
     return (await this.client.call('spec.apply', { spec })).revision;
   }
 

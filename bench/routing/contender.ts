@@ -8,9 +8,10 @@ import { promisify } from 'node:util';
 import type { Manifest, Params } from '@shoal/common';
 import { type HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 import { childrenOf, exactProcessorSeconds } from '../shared/processes.js';
-import { listenPort, type Probe } from './sites.js';
+import { listenPort, type Probe, tlsPort } from './sites.js';
 
 const run = promisify(execFile);
+const userAgent = 'User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0';
 
 /** The result of one run of wrk. */
 export interface Round {
@@ -90,7 +91,6 @@ export async function measure(
   core: string,
 ): Promise<Round> {
   const script = join(host.directory, 'requests.lua');
-  const log = join(host.directory, 'services/lb/access.log');
   writeFileSync(script, wrkScript(probes));
   const url = `http://${host.address}:${probes[0]?.port ?? listenPort}`;
   const before = processorSeconds(host);
@@ -108,15 +108,35 @@ export async function measure(
   // wrk's own limit is in whole seconds. Shorter rounds follow the changes of a machine's speed more closely.
   running.child.stderr?.once('data', () => setTimeout(() => running.child.kill('SIGINT'), seconds * 1000));
   const { stdout } = await running;
-  const used = processorSeconds(host) - before;
   const requests = Number(/(\d+) requests in/.exec(stdout)?.[1]);
   if (!(requests > 0) || /Socket errors|Non-2xx/.test(stdout)) throw new Error(`requests failed:\n${stdout}`);
+  return roundOf(host, before, requests, Number(/Requests\/sec: +([\d.]+)/.exec(stdout)?.[1]));
+}
+
+/** Like `measure`, by HTTP/2. `isNew`: each request has its own connection, with a full handshake. */
+export async function measureHttps(
+  host: HostUnderTrial,
+  isNew: boolean,
+  seconds: number,
+  core: string,
+): Promise<Round> {
+  const count = Math.ceil(seconds * 1000);
+  const load = isNew ? [`-c${count}`, `-n${count}`] : [`-c${connections / 4}`, '-m4', `-D${count}ms`];
+  const target = [`--connect-to=${host.address}:${tlsPort}`, 'https://shop.example/app/page?id=1'];
+  const before = processorSeconds(host);
+  const { stdout } = await run('taskset', ['-c', core, 'h2load', ...load, '-H', userAgent, ...target]);
+  const requests = Number(/(\d+) succeeded, 0 failed/.exec(stdout)?.[1]);
+  if (!(requests > 0) || !stdout.includes('protocol: h2')) throw new Error(`requests failed:\n${stdout}`);
+  return roundOf(host, before, requests, Number(/([\d.]+) req\/s/.exec(stdout)?.[1]));
+}
+
+/** `before`: the processor time at its start. */
+function roundOf(host: HostUnderTrial, before: number, requests: number, requestsPerSecond: number): Round {
+  const microseconds = ((processorSeconds(host) - before) / requests) * 1e6;
+  const log = join(host.directory, 'services/lb/access.log');
   if (statSync(log).size < requests * 50) throw new Error(`${host.address} didn't log its requests`);
   truncateSync(log);
-  return {
-    requestsPerSecond: Number(/Requests\/sec: +([\d.]+)/.exec(stdout)?.[1]),
-    microseconds: (used / requests) * 1e6,
-  };
+  return { requestsPerSecond, microseconds };
 }
 
 /** Of the host's service and its workers. */
@@ -129,8 +149,7 @@ function processorSeconds({ directory }: HostUnderTrial): number {
 
 /** It writes to standard error when the first answers have arrived, which starts the round's time. */
 function wrkScript(probes: readonly Probe[]): string {
-  const headers =
-    'User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0\r\nAccept: */*';
+  const headers = `${userAgent}\r\nAccept: */*`;
   const requests = probes.map(({ host, path, headers: own }) => {
     const lines = Object.entries({ Host: host, ...own }).map(([name, value]) => `${name}: ${value}\r\n`);
     return JSON.stringify(`GET ${path} HTTP/1.1\r\n${lines.join('')}${headers}\r\n\r\n`);

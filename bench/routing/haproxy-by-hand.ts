@@ -1,4 +1,4 @@
-import { type Job, listenPort, ports, tcpPort } from './sites.js';
+import { type Job, listenPort, ports, tcpPort, tlsPort } from './sites.js';
 
 /** What the blueprint also does for each request. */
 const extras = `
@@ -16,7 +16,7 @@ const extras = `
  * What an operator would write for the job, following HAProxy's manual. `withExtras`: also a JSON log, request
  * IDs, X-Real-IP, a limit for bodies, room for large headers, and no Forwarded or X-Forwarded-Prefix from clients.
  */
-export function haproxyByHand({ address, nodes, outside, more }: Job, withExtras: boolean): string {
+export function haproxyByHand({ address, nodes, outside, more, pem }: Job, withExtras: boolean): string {
   const servers = (port: number, options = (_name: string): string => ''): string =>
     nodes.map((node, index) => `    server s${index} ${node}:${port} ${options(`s${index}`)}`).join('\n');
   const web = ['shop', 'blog', 'docs', ...more];
@@ -44,6 +44,7 @@ defaults
 
 frontend web
     bind ${address}:${listenPort}
+    ${pem ? `bind ${address}:${tlsPort} ssl crt ${pem} alpn h2,http/1.1` : ''}
     capture request header Host len 200
     capture request header User-Agent len 200
     capture request header Referer len 200

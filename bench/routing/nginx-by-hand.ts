@@ -1,4 +1,4 @@
-import { type Job, listenPort, ports, tcpPort } from './sites.js';
+import { type Job, listenPort, ports, tcpPort, tlsPort } from './sites.js';
 
 /** Where Debian has nginx's module for TCP. */
 export const streamModule = '/usr/lib/nginx/modules/ngx_stream_module.so';
@@ -38,15 +38,16 @@ const extras = `
  * What an operator would write for the job, following nginx's manual. Its own checks are passive. `withExtras`:
  * also a JSON log, request IDs, X-Real-IP, room for large headers, and no Forwarded or X-Forwarded-Prefix from clients.
  */
-export function nginxByHand({ address, nodes, outside, more }: Job, withExtras: boolean): string {
+export function nginxByHand({ address, nodes, outside, more, pem }: Job, withExtras: boolean): string {
   const upstream = (
     name: string,
     port: number,
     { hosts = nodes, first = '', last = 'keepalive 64;' } = {},
   ): string =>
     `upstream ${name} { ${first} ${hosts.map((host) => `server ${host}:${port} max_fails=2;`).join(' ')} ${last} }`;
+  const secure = pem ? `listen ${address}:${tlsPort} ssl http2;` : '';
   const server = (name: string, body: string): string =>
-    `server { listen ${address}:${listenPort}; server_name ${name}.example; ${body} }`;
+    `server { listen ${address}:${listenPort}; ${secure} server_name ${name}.example; ${body} }`;
   const web = ['shop', 'blog', 'docs', ...more];
   return `load_module ${streamModule};
 ${start}
@@ -57,6 +58,7 @@ http {
     keepalive_requests 100000;
     ${withExtras ? extras : plainLog}
     access_log access.log main;
+    ${pem ? `ssl_certificate ${pem}; ssl_certificate_key ${pem}; ssl_protocols TLSv1.2 TLSv1.3;` : ''}
 
     map $http_upgrade $connection_upgrade { default upgrade; "" ""; }
     proxy_http_version 1.1;

@@ -1,7 +1,7 @@
 import type { Manifest } from '@shoal/common';
 import { type Balancer, balancers } from '../balancers/trial.js';
 import { balancerVersions } from '../balancers/versions.js';
-import type { BenchOptions } from '../shared/arguments.js';
+import { type BenchOptions, partsOf } from '../shared/arguments.js';
 import { HostUnderTrial, manifestOf } from '../shared/host-under-trial.js';
 import type { Figure, Measurement } from '../shared/report.js';
 import {
@@ -11,6 +11,7 @@ import {
   connections,
   generated,
   measure,
+  measureHttps,
   type Plan,
   type Round,
 } from './contender.js';
@@ -18,13 +19,16 @@ import { haproxyByHand } from './haproxy-by-hand.js';
 import { nginxAsBackends, nginxByHand } from './nginx-by-hand.js';
 import { figuresOf, interleaved } from './rounds.js';
 import { ruleCosts } from './rule-costs.js';
-import { ruleBackend } from './rule-servers.js';
+import { ruleBackend, writeCertificate } from './rule-servers.js';
 import { type Job, listenPort, type Probe, paramsOf, ports, probesOf, services } from './sites.js';
 
 const network = `127.97.${process.pid % 250}`;
 const nodes = [`${network}.1`, `${network}.2`];
 const outside = `${network}.3`;
 const nginx = 'nginx -e error.log -p "$PWD/" -c';
+
+/** What `--part` can name. */
+export const routingParts = ['sites', 'https', 'hosts', 'rules'] as const;
 
 /** Whether the blueprints' configurations are as fast as hand-written ones, and what virtual hosts and rules cost. */
 export async function compareRouting(options: BenchOptions): Promise<Measurement> {
@@ -39,17 +43,20 @@ export async function compareRouting(options: BenchOptions): Promise<Measurement
     const config = nginxAsBackends([...nodes, outside], ruleBackend(outside));
     const params = { config, command: nginx, healthUrl: `http://${outside}:${ports.web}/` };
     await backends.converge(confined(await manifestOf('by-hand', params), plan.cores.others));
-    for (const sites of [10, 100]) {
+    const parts = {
+      sites: async (balancer: Balancer) => [
+        ...(await compare(balancer, 10, plan)),
+        ...(await compare(balancer, 100, plan)),
+      ],
+      https: (balancer: Balancer) => compareHttps(balancer, writeCertificate(backends.directory), plan),
+      hosts: (balancer: Balancer) => virtualHostCosts(balancer, plan),
+      rules: (balancer: Balancer) => ruleCosts(balancer, { network, outside }, plan),
+    };
+    for (const part of partsOf(options, routingParts)) {
       for (const balancer of balancers) {
-        options.progress(`${balancer}, ${sites} sites ...`);
-        figures.push(...(await compare(balancer, sites, plan)));
+        options.progress(`${balancer}, ${part} ...`);
+        figures.push(...(await parts[part](balancer)));
       }
-    }
-    for (const balancer of balancers) {
-      options.progress(`${balancer}, virtual hosts ...`);
-      figures.push(...(await virtualHostCosts(balancer, plan)));
-      options.progress(`${balancer}, rules ...`);
-      figures.push(...(await ruleCosts(balancer, { network, outside }, plan)));
     }
   } finally {
     await backends.stop();
@@ -71,10 +78,10 @@ type Configure = (balancer: Balancer, job: Job) => Promise<Manifest>;
 /** The contenders, by the names in ratios. The first is compared with the others, and most closely with its neighbor. */
 const configurations: Readonly<Record<string, Configure>> = {
   now: (balancer, job) => generated(balancer, paramsOf(job)),
-  'without counting clients': (balancer, job) =>
-    generated(balancer, { ...paramsOf(job), protection: { mode: 'off' } }),
   'by hand with the same features': byHand(true),
   'by hand': byHand(false),
+  'without counting clients': (balancer, job) =>
+    generated(balancer, { ...paramsOf(job), protection: { mode: 'off' } }),
 };
 
 function byHand(withExtras: boolean): Configure {
@@ -99,6 +106,24 @@ async function compare(balancer: Balancer, sites: number, plan: Plan): Promise<F
     .slice(1)
     .map((name, index) => [name, others[index]]);
   return figuresOf(`${balancer}, ${sites} sites`, ours, Object.fromEntries(peers));
+}
+
+/** What browsers send: HTTP/2 on open connections, and new connections. */
+async function compareHttps(balancer: Balancer, pem: string, plan: Plan): Promise<Figure[]> {
+  const figures: Figure[] = [];
+  for (const isNew of [false, true]) {
+    const contenders = Object.values(configurations)
+      .slice(0, 2)
+      .map((configure) => ({
+        manifest: (address: string) => configure(balancer, { address, nodes, outside, more: [], pem }),
+        probes: probesOf([]),
+        load: (host: HostUnderTrial) => measureHttps(host, isNew, plan.seconds, plan.cores.others),
+      }));
+    const [own = [], peer = []] = await measureAll(contenders, plan);
+    const name = isNew ? 'new TLS connections' : 'HTTPS with HTTP/2';
+    figures.push(...figuresOf(`${balancer}, ${name}`, own, { 'by hand with the same features': peer }));
+  }
+  return figures;
 }
 
 /** Compares 100 virtual hosts with 10, for the same kind of request. This separates the cost of names from that of backends. */
@@ -132,6 +157,8 @@ async function virtualHostCosts(balancer: Balancer, plan: Plan): Promise<Figure[
 interface Contender {
   manifest(address: string): Promise<Manifest>;
   readonly probes: readonly Probe[];
+  /** Default: the probes, by HTTP/1.1. */
+  readonly load?: (host: HostUnderTrial) => Promise<Round>;
 }
 
 /** Runs the load balancers side by side, and returns the rounds of each. */
@@ -152,11 +179,14 @@ async function measureAll(
         await checkAnswers(host, probes);
       }),
     );
-    const measurements = running.map(({ host, probes }) => async () => {
-      // While the others were measured, it closed its idle connections to the backends. This opens them again.
-      await measure(host, probes, seconds, cores.others);
-      return measure(host, probes, seconds, cores.others);
-    });
+    const measurements = running.map(
+      ({ host, probes, load = () => measure(host, probes, seconds, cores.others) }) =>
+        async () => {
+          // While the others were measured, it closed its idle connections to the backends. This opens them again.
+          await load(host);
+          return load(host);
+        },
+    );
     // These ratios are close to 1, so they need more rounds than those of rules.
     return await interleaved(measurements, rounds * 2);
   } finally {

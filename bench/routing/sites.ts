@@ -12,6 +12,8 @@ export const ports: typeof lab.ports = lab.ports;
 export const listenPort = 18510;
 /** The load balancers' port for the TCP service. */
 export const tcpPort = 18511;
+/** The load balancers' port for HTTPS. */
+export const tlsPort = 18512;
 /** The services that each backend runs. */
 export const services: readonly string[] = ['shop', 'blog', 'docs', 'app'];
 
@@ -25,6 +27,8 @@ export interface Job {
   readonly outside: string;
   /** Further web applications, each with the host name NAME.example and its own backend. */
   readonly more: readonly string[];
+  /** A file with a certificate and its key. Default: no HTTPS. */
+  readonly pem?: string;
 }
 
 /** A request of the load, and what its answer must match: status and headers on one line, then location or body. */
@@ -40,14 +44,18 @@ export interface Probe {
 }
 
 /** The routing parameters of the blueprints for a job. */
-export function paramsOf({ outside, more }: Job): Params {
+export function paramsOf({ outside, more, pem }: Job): Params {
   const { backends, sites, tcp } = lab.routing(0, outside);
   const further = more.map((name) => [name, { service: 'shop', port: ports.web }]);
   return {
     backends: { ...backends, ...Object.fromEntries(further) },
-    sites: [...sites, ...more.map((name) => ({ hosts: [`${name}.example`], backend: name }))],
+    sites: [
+      ...sites.map((site) => ({ ...site, ...(pem && { tls: pem, tlsRedirect: false }) })),
+      ...more.map((name) => ({ hosts: [`${name}.example`], backend: name })),
+    ],
     tcp: tcp.map((entry) => ({ ...entry, listenPort: tcpPort })),
     listenPort,
+    tlsPort,
     listenOn: 'node',
     // The one client stands for many that are within their limits.
     protection: {

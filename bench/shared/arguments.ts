@@ -26,6 +26,8 @@ export interface BenchFlags {
   /** Of `busy`: a directory with other packages to measure, and one to write CPU profiles to. */
   readonly packages: string | undefined;
   readonly 'cpu-prof': string | undefined;
+  /** Of `change` and `routing`: the only part to run. */
+  readonly part: string | undefined;
   /** Of those that leave something to chance: what determines it. */
   readonly seed: number | undefined;
 }
@@ -52,6 +54,7 @@ const settings = {
     packages: { type: 'string' },
     'cpu-prof': { type: 'string' },
     sizes: { type: 'string' },
+    part: { type: 'string' },
   },
 } as const;
 
@@ -79,9 +82,17 @@ export function readArguments(
     links: values.links?.split(',').flatMap((text) => wholeAbove0('links', text) ?? []),
     sizes: values.sizes?.split(',').flatMap((text) => above0('sizes', text) ?? []),
     packages: values.packages,
+    part: values.part,
     'cpu-prof': values['cpu-prof'],
   };
   return { name: help ? undefined : name, flags, json };
+}
+
+/** The parts that `--part` leaves. Throws UsageError if it names another. */
+export function partsOf<Part extends string>({ part }: BenchFlags, all: readonly Part[]): readonly Part[] {
+  const chosen = all.filter((name) => part === undefined || name === part);
+  if (chosen.length > 0) return chosen;
+  throw new UsageError(`--part is "${part}", expected one of ${all.join(', ')}`);
 }
 
 function parse(args: string[]): ReturnType<typeof parseArgs<typeof settings>> {

@@ -54,7 +54,8 @@ class OnNode(unittest.TestCase):
 
     def specify(self, name: str = "f", **spec: object) -> None:
         folders = {name: {"path": str(self.path), "owner": getpass.getuser()} | spec}
-        (self.root / "current.json").write_text(json.dumps({"folders": folders, "backupsKept": 2, "restore": "ask"}))
+        current = {"folders": folders, "backupsKept": 2, "restore": "ask", "createUsers": []}
+        (self.root / "current.json").write_text(json.dumps(current))
 
     def apply(self, fails: bool = False, **spec: object) -> str:
         self.specify(**spec)

@@ -118,6 +118,7 @@ export * from './logs/traffic/intended.js';
 export * from './logs/traffic/judge.js';
 export * from './logs/traffic/judge-caller.js';
 export { persistentFaults } from './logs/traffic/judge-persistent.js';
+export { leastBad, leastRise, pairsOf } from './logs/traffic/judge-routes.js';
 export * from './logs/traffic/new-answers.js';
 export * from './logs/traffic/rehearsal.js';
 export * from './logs/traffic/static-files.js';

@@ -52,7 +52,7 @@ export interface CommitsDeps {
   readonly losses: Pick<LossDetector, 'check'>;
   readonly scopes: Pick<Scopes, 'admit' | 'checkOwned'>;
   readonly revisions: Pick<Revisions, 'head' | 'record' | 'list'>;
-  readonly manifests: Pick<Manifests, 'content' | 'parsed'>;
+  readonly manifests: Pick<Manifests, 'content' | 'parsed' | 'compiled'>;
   readonly rollouts: Pick<Rollouts, 'wanted' | 'commit'>;
   readonly keySetStore: Pick<KeySetStore, 'stage'>;
   readonly nodes: NetworkNodes;
@@ -220,6 +220,7 @@ export class Commits {
     ];
     const compare = [...created.compare, ...(together?.compare ?? [])];
     this.#deps.manifests.parsed(input.spec, spec);
+    this.#deps.manifests.compiled(record, decided);
     await rollouts.commit(rollout, decided, head, {
       writes,
       compare,

@@ -1,4 +1,4 @@
-import { parseSpec } from '@shoal/common';
+import { canonicalJson, parseSpec } from '@shoal/common';
 import t from 'tap';
 import {
   agents,
@@ -10,6 +10,7 @@ import {
   start,
   twoServices,
 } from '../controller.test.support.js';
+import type { CompiledManifest } from '../records/manifests/compiler.js';
 import type { FakeAgent } from '../serve/link/fake-agent.test.support.js';
 
 /** The nodes that the head of an agent's last offer is signed for. */
@@ -54,6 +55,20 @@ t.test(
     t.strictSame(all.map(signedFor), ['a', 'b', 'old', 'other', 'z'], 'nothing is signed before its turn');
   },
 );
+
+t.test('nodes with different manifests share the services that they have in common', async (t) => {
+  const controller = await start(t, fixture(t, ['web', 'api']));
+  await agents(t, controller, ['a', 'b']);
+  const spec = twoServices('one', 'one').replace('api, ', 'api, perNode: { b: { body: other } }, ');
+  await ended(controller, (await apply(controller, spec)).revision);
+  const entryOn = (name: string, service: string) => {
+    const compiled = controller.parts.manifests.at({ name, site: 'default' }, 1) as CompiledManifest;
+    t.equal(compiled.content.toString(), canonicalJson({ format: 1, services: compiled.manifest.services }));
+    return compiled.manifest.services.find((one) => one.name === service);
+  };
+  t.equal(entryOn('a', 'web'), entryOn('b', 'web'), 'the same object');
+  t.same([entryOn('a', 'api')?.params['body'], entryOn('b', 'api')?.params['body']], ['one', 'other']);
+});
 
 t.test('a spec that was parsed for a commit is used for that text only', async (t) => {
   const controller = await start(t, fixture(t));

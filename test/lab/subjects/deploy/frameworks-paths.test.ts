@@ -228,6 +228,7 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
     '/doku.php?id=plan',
     `-F sectok=${token} -F 'do[save]=1' -F wikitext=Confidential`,
   );
+  t.match(await scene.curl('web-1', '/doku.php?id=plan'), 'Confidential');
   await arrives('web-2', '/doku.php?id=plan', 'Confidential');
   for (const path of ['/data/pages/plan.txt', '/conf/users.auth.php'])
     t.match(await scene.curl('web-2', path), /^403/, path);

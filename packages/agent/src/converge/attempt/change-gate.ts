@@ -122,7 +122,7 @@ export class ChangeGate implements BetweenChecks {
     }
     const rules = gateRules(this.#attempt.journal.begin.gate);
     await this.#evidence.wait(ms, rules);
-    return this.#evidence.proof(rules) !== undefined;
+    return (await this.#evidence.proof(rules)) !== undefined;
   }
 
   async #rehearseEarly(healthySince: number): Promise<void> {

@@ -41,6 +41,8 @@ export function gateSummaryOf(
     traffic: servesHttp || health === null ? watched : 'none',
     restarted: isRestarted,
     lastingSteps: journal.lastingSteps(name),
+    ...(observed?.isEnough &&
+      !observed.warning && { requests: observed.requests ?? 0, errors: observed.errors ?? 0 }),
     ...(needsReview && { reviewMs: observed?.ms ?? 0 }),
     ...(isPooled && preparedMs && { preparedMs }),
   };

@@ -13,6 +13,7 @@ import {
 import { StepError } from '../../host/step-error.js';
 import type { HostAccess } from '../context/host-access.js';
 import { throwIfStopped } from '../context/signals.js';
+import { leastShare } from '../gate/proof.js';
 import { together } from '../gate/rolled-back-intervals.js';
 import type { RenderedService } from '../model/rendered.js';
 import type { ServiceInForce } from '../model/state.js';
@@ -25,10 +26,10 @@ import type { TrafficEvidence } from './traffic-evidence.js';
 /** Name of the traffic comparison in events and failures. */
 export const gateStep = 'gate';
 
+type Counts = Pick<TrafficWindow, 'requests' | 'errors'>;
+
 /** How often to check a service while its traffic is watched, in milliseconds. */
 const lookMs = 500;
-/** This share of the time is watched whatever the evidence: requests that run into a timeout fail late. */
-const leastShare = 0.3;
 
 /**
  * The service's traffic until now, without rolled-back attempts; without any requests if it is new. Undefined if
@@ -87,12 +88,12 @@ function judgeSince(
   before: TrafficWindow,
   { journal, host, traffic }: Pick<AttemptContext, 'journal' | 'host' | 'traffic'>,
   rules: GateRules,
-): Judgment & { readonly requests: number } {
+): Judgment & Counts {
   const ms = host.clock.elapsed() - since;
   const now = host.clock.now();
   const logged = traffic.window(name, now - ms, now) ?? noRequests;
   const after = journal.begin.gate?.pooled?.includes(name) ? withoutMissingFiles(logged) : logged;
-  return { ...judge(before, { ...after, ms }, rules), requests: after.requests };
+  return { ...judge(before, { ...after, ms }, rules), requests: after.requests, errors: after.errors };
 }
 
 /** A service's change, when it has passed its health check. */
@@ -107,7 +108,7 @@ export interface HealthyChange {
 }
 
 /** The traffic of a change that passed. */
-export interface ObservedTraffic {
+export interface ObservedTraffic extends Partial<Counts> {
   /** The figures, as a sentence. */
   readonly text: string;
   readonly isEnough: boolean;
@@ -167,19 +168,21 @@ export async function observe(
     if (unhealthyChecks > 1) throw new StepError(coded('no-longer-healthy', { detail: health.detail }));
     const judgment = judgeSince(since, name, before, attempt, rules);
     if (judgment.verdict === 'fail') throw new StepError(judgment.failure);
-    const passed = (text: string, requests: number): ObservedTraffic => {
+    const passed = (text: string, { requests, errors }: Counts): ObservedTraffic => {
       progress.event(name, gateStep, 'done', text);
       const ms = Math.round(clock.elapsed() - since);
-      return { text, ms, isEnough: requests >= Math.max(1, rules.minRequests), warning: judgment.warning };
+      const isEnough = requests >= Math.max(1, rules.minRequests);
+      return { text, ms, isEnough, requests, errors, warning: judgment.warning };
     };
-    if (judgment.verdict === 'pass') return passed(judgment.reason, judgment.requests);
-    const tooEarlyMs = health.healthy ? since + leastShare * rules.observeMs - clock.elapsed() : lookMs;
-    if (tooEarlyMs > 0) {
-      await clock.sleep(Math.min(lookMs, Math.ceil(tooEarlyMs)), signals.wakes);
+    if (judgment.verdict === 'pass') return passed(judgment.reason, judgment);
+    if (!health.healthy) {
+      await clock.sleep(lookMs, signals.wakes);
       continue;
     }
-    const proof = evidence.proof(rules);
-    if (proof !== undefined) return passed(described(before, proof, rules), proof.requests);
-    await evidence.wait(lookMs, rules);
+    const tooEarlyMs = Math.ceil(since + leastShare * rules.observeMs - clock.elapsed());
+    const isEarly = tooEarlyMs > 0;
+    const proof = await evidence.proof(rules, isEarly);
+    if (proof !== undefined) return passed(described(before, proof, rules), proof);
+    await evidence.wait(isEarly ? Math.min(lookMs, tooEarlyMs) : lookMs, rules, isEarly);
   }
 }

@@ -1,9 +1,9 @@
-import type { TrafficWindow } from '@shoal/common';
+import type { RouteAnswers, TrafficWindow } from '@shoal/common';
 import { gateRules } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import { seededRandom } from '@shoal/gossip/sim';
 import { t } from 'tap';
-import { provesWithinLimits } from './proof.js';
+import { type OtherEvidence, provesAtOnce, provesWithinLimits } from './proof.js';
 
 /** Requests of 2 ms, of which `slow` took 200 ms. */
 function traffic(ms: number, requests: number, { errors = 0, slow = 0 } = {}): TrafficWindow {
@@ -83,5 +83,51 @@ t.test('however often the gate looks, it hardly ever proves a change beyond the 
   t.ok(provedOf1000(0.01) <= 20);
   t.ok(provedOf1000(0.015) <= 2);
   t.equal(provedOf1000(0.03), 0);
+  t.end();
+});
+
+t.test('after earlier nodes, 160 good requests are enough, but no error', (t) => {
+  const earlier = { requests: 500, errors: 0 };
+  t.ok(provesWithinLimits(minute, traffic(200, 200), usual, { earlier }));
+  t.ok(provesWithinLimits(undefined, traffic(1600, 160), usual, { earlier }));
+  t.notOk(provesWithinLimits(undefined, traffic(1400, 140), usual, { earlier }));
+  t.notOk(provesWithinLimits(minute, traffic(499, 499, { errors: 1 }), usual, { earlier }));
+  for (const weak of [
+    { requests: 200, errors: 0 },
+    { requests: 500, errors: 4 },
+  ])
+    t.notOk(provesWithinLimits(minute, traffic(200, 200), usual, { earlier: weak }));
+  t.end();
+});
+
+t.test('each open request may be one that fails late', (t) => {
+  t.ok(provesAtOnce(minute, traffic(600, 500), usual, { open: 0 }), 'none are missing');
+  t.notOk(provesAtOnce(minute, traffic(500, 500), usual, { open: 2 }));
+  t.ok(provesAtOnce(minute, traffic(2000, 2000), usual, { open: 2 }));
+  t.notOk(provesAtOnce(minute, traffic(2900, 2850), usual, { open: 50 }));
+  t.end();
+});
+
+t.test('a gate only ends at once when the rarer routes have been answered as before', (t) => {
+  const first = gateRules({ observeMs: 10_000, adapts: true });
+  const withOrders = (window: TrafficWindow, counts: Partial<RouteAnswers>): TrafficWindow => ({
+    ...window,
+    routes: [{ name: 'POST /orders', served: 0, refused: 0, failed: 0, status: 0, ...counts }],
+  });
+  const proves = (perMinute: number, counts: Partial<RouteAnswers>, other: OtherEvidence = {}) =>
+    provesAtOnce(withOrders(minute, { served: perMinute }), withOrders(traffic(600, 600), counts), first, {
+      ...other,
+      open: 0,
+    });
+  t.notOk(proves(60, {}), 'three requests were to come');
+  t.ok(proves(60, { served: 1 }));
+  t.ok(proves(6, {}), 'waiting would hardly show it');
+  t.notOk(proves(6, { refused: 1 }));
+  t.notOk(proves(1200, { served: 12 }), 'a fifth of its requests may fail');
+  t.ok(proves(1200, { served: 21 }));
+  t.notOk(proves(1200, { served: 21, bodies: { empty: 21 } }));
+  const earlier = { requests: 500, errors: 0 };
+  t.ok(proves(1200, { served: 2 }, { earlier }));
+  t.notOk(proves(1200, { served: 2, refused: 1 }, { earlier }));
   t.end();
 });

@@ -1,9 +1,15 @@
-import type { TrafficWindow } from '@shoal/common';
+import { getOrAdd, outcomeOf, routeName, type TrafficWindow } from '@shoal/common';
 import { bucketCount, bucketOf } from '@shoal/common/latency-buckets';
 import { isBroken, type LoggedRequest } from './request-of-line.js';
+import { routeOfPath } from './route-of-path.js';
 
 /** Many logs only have whole seconds. */
 const stampMs = 1000;
+
+interface RouteCounts extends Record<'served' | 'refused' | 'failed' | 'status', number> {
+  readonly name: string;
+  readonly bodies: Record<string, number>;
+}
 
 /**
  * Counts the requests that were certainly made after a moment. Unlike the counts by second, it is exact within
@@ -12,6 +18,7 @@ const stampMs = 1000;
 export class Tally {
   readonly #since: number;
   readonly #latency = new Array<number>(bucketCount).fill(0);
+  readonly #routes = new Map<string, RouteCounts>();
   #requests = 0;
   #errors = 0;
   #period: { readonly from: number; until: number } | undefined;
@@ -26,7 +33,8 @@ export class Tally {
   /** The period for which the count is complete, and its requests. */
   get counted(): TrafficWindow {
     const ms = this.#period === undefined ? 0 : this.#period.until - this.#period.from;
-    return { ms, requests: this.#requests, errors: this.#errors, latency: this.#latency };
+    const routes = this.#routes.size > 0 && { routes: [...this.#routes.values()] };
+    return { ms, requests: this.#requests, errors: this.#errors, latency: this.#latency, ...routes };
   }
 
   /** `writtenAfter`: the earliest time at which its line may have been written, milliseconds since the epoch. */
@@ -47,8 +55,22 @@ export class Tally {
     const { status, seconds } = request;
     this.#requests += 1;
     if (status >= 500 || isBroken(request)) this.#errors += 1;
+    this.#addToRoute(request);
     if (seconds === undefined) return;
     const bucket = bucketOf(seconds);
     this.#latency[bucket] = (this.#latency[bucket] ?? 0) + 1;
+  }
+
+  #addToRoute({ method = '', host = '', path, status, body }: LoggedRequest): void {
+    const [route, outcome] = [path && routeOfPath(path), outcomeOf(status)];
+    if (!route || outcome === undefined) return;
+    const name = routeName(method, host, route);
+    const counts = getOrAdd(
+      this.#routes,
+      name,
+      (): RouteCounts => ({ name, served: 0, refused: 0, failed: 0, status: 0, bodies: {} }),
+    );
+    counts[outcome] += 1;
+    if (body !== undefined) counts.bodies[body] = (counts.bodies[body] ?? 0) + 1;
   }
 }

@@ -60,12 +60,16 @@ export interface ManifestSources {
   readonly images?: RevisionImages;
 }
 
+/** Compiled services, by all that distinguishes them between nodes. */
+export type ServiceEntries = Map<string, ManifestService>;
+
 /**
  * Compiles the manifest of one node at one revision: its services with parameters and inlined template files,
  * ordered so that each follows the services that it needs. Throws `invalid_input` for problems that
- * `checkSpec` would have found, without positions.
+ * `checkSpec` would have found, without positions. `known`: the entries of other nodes, from the same sources. It gets
+ * this node's too.
  */
-export function compileManifest(sources: ManifestSources): Manifest {
+export function compileManifest(sources: ManifestSources, known: ServiceEntries = new Map()): Manifest {
   const { spec, blueprints, clusterId, node, revision, secrets = {} } = sources;
   const problems: Problem[] = [];
   const services: ManifestService[] = [];
@@ -84,6 +88,13 @@ export function compileManifest(sources: ManifestSources): Manifest {
       problems.push({ message: `services.${name}: unknown blueprint "${service.blueprint}"` });
       continue;
     }
+    // Whether it awaits another service's tasks depends on more of the node.
+    const key = `${placementOf({ services: { [name]: service } }, node)} ${users?.has(name)} ${service.extends && node.name}`;
+    const entry = known.get(key);
+    if (entry !== undefined) {
+      services.push(entry);
+      continue;
+    }
     const resolved = resolveParams(blueprint, withBackendPort(service, spec, blueprints), node);
     const databases = databasesAmong(parameterPlaces(blueprint, resolved));
     const userOf = (reference: DatabaseReference) => databaseLogin(reference, spec, blueprints)?.user;
@@ -99,7 +110,7 @@ export function compileManifest(sources: ManifestSources): Manifest {
     // Without a path, the check only connects, and the manifest needn't change with the names.
     const forwarded =
       blueprint.health?.host === undefined || params['healthPath'] === '' ? [] : forwardedTo(name);
-    services.push({
+    const compiled = {
       ...compileService(name, service, blueprint, { params, secrets: placed, proxies }),
       ...placeTexts(parameterPlaces(blueprint, params), databases, sources, isBridged(blueprint, params)),
       ...(images === undefined ? {} : { images }),
@@ -109,10 +120,14 @@ export function compileManifest(sources: ManifestSources): Manifest {
       ...(forwarded.length > 0 && { forwarded }),
       ...(tasks.length > 0 && { tasks, ...(blueprint.tasks && { taskRunner: blueprint.tasks }) }),
       ...(proxies === undefined && users?.has(name) ? { pooled: true as const } : {}),
-    });
+    };
+    if (problems.length > 0) continue;
+    const complete = withModel(compiled);
+    known.set(key, complete);
+    services.push(complete);
   }
   if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
-  return { format: 1, clusterId, node: node.name, revision, services: services.map(withModel) };
+  return { format: 1, clusterId, node: node.name, revision, services };
 }
 
 /**

@@ -4,10 +4,13 @@ import type { Manifest, ManifestService } from './manifest.js';
 
 /**
  * The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and
- * revision.
+ * revision. `textOf` must return an entry's canonical JSON.
  */
-export function manifestContent({ format, services }: Manifest): string {
-  return canonicalJson({ format, services });
+export function manifestContent(
+  { format, services }: Manifest,
+  textOf: (entry: ManifestService) => string = canonicalJson,
+): string {
+  return `{"format":${canonicalJson(format)},"services":[${services.map((entry) => textOf(entry)).join()}]}`;
 }
 
 /** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */

@@ -19,6 +19,7 @@ export type { ControllerMessage, ControllerMessage__Output } from './generated/s
 export type { ConvergeState, ConvergeState__Output } from './generated/shoal/v1/ConvergeState.js';
 export type { Drain, Drain__Output } from './generated/shoal/v1/Drain.js';
 export type { Drift, Drift__Output } from './generated/shoal/v1/Drift.js';
+export type { EarlierRequests } from './generated/shoal/v1/EarlierRequests.js';
 export type { EnrollmentClient, EnrollmentHandlers } from './generated/shoal/v1/Enrollment.js';
 export type { EnrollRequest, EnrollRequest__Output } from './generated/shoal/v1/EnrollRequest.js';
 export type { FullOfferRequest, FullOfferRequest__Output } from './generated/shoal/v1/FullOfferRequest.js';

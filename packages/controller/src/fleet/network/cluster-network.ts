@@ -189,8 +189,9 @@ export class ClusterNetwork {
       contents.length === this.#contents.length &&
       contents.every(({ spec }, at) => spec === this.#contents[at]?.spec);
     if (isSame && !this.#isOutdated) return;
+    if (this.#isOutdated) this.#nodes = networkNodes(nodes);
     this.#isOutdated = isPaused();
-    [this.#contents, this.#nodes] = [contents, networkNodes(nodes)];
+    this.#contents = contents;
     const before = this.#stored;
     const settings = contents.map(({ spec }) => spec.network?.encryption);
     this.#isWanted = wantsTunnel(settings, before.phase);

@@ -1,6 +1,7 @@
 import {
   type Capability,
   type ErrorReason,
+  getOrAdd,
   hasLongStop,
   kindOfService,
   type ManifestService,
@@ -41,6 +42,9 @@ const features: readonly [
   ['fetchesUploads', 'healthHost', ({ health, params }) => health?.host && params['healthHost'] !== ''],
 ];
 
+/** An agent names its capabilities once for each connection. */
+const lackingFeatures = new WeakMap<Session, typeof features>();
+
 /**
  * Why the connected agent must not get this manifest: it would render a reference as text,
  * ignore a container, or cut a secret. Undefined if it can, or if no agent is connected.
@@ -51,7 +55,9 @@ export function agentTooOld(
   vault: Pick<Vault, 'sealedBytes'>,
 ): ShoalError | undefined {
   if (!session?.begun) return undefined;
-  const lacking = features.filter(([capability]) => !session.can(capability));
+  const lacking = getOrAdd(lackingFeatures, session, () =>
+    features.filter(([capability]) => !session.can(capability)),
+  );
   if (lacking.length === 0 && session.can('takesLongSecrets')) return undefined;
   if (compiled === undefined || ShoalError.is(compiled)) return undefined;
   const text = (what: string, service: string): string =>

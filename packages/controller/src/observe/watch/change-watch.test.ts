@@ -46,6 +46,32 @@ t.test('a node was serving well if it had requests and no errors just before its
   t.equal(await wasServingWell({ shop: {} }, startedAt - 90_000), false, 'only an earlier minute is known');
 });
 
+t.test('a node gets the requests of those that passed before it, unless it is the last', async (t) => {
+  const evidence = [{ service: 'shop', requests: 600, errors: 1 }];
+  const deps = {
+    nodes: { place: () => ({}), connection: () => null, measured: () => ({ evidence, services: [] }) },
+    questions: { atBalancers: async () => undefined, atNodes: async () => ({ windows: new Map() }) },
+    topology: { content: { spec: {} }, httpPools: () => [], needs: () => [], pools: [] },
+    ...{ changed: [], rehearsals: [], intended: [], strictness: {}, goodUntil: new Map() },
+    rollouts: { newest: { revision: 2 } },
+    now: () => startedAt,
+  };
+  const watch = new ChangeWatch(2, deps as unknown as ChangeWatchDeps);
+  const earlierWith = async (...statuses: RolloutNode['status'][]) => {
+    const nodes = statuses.map(
+      (status, at) => ({ node: `n${at}`, batch: at + 1, status, startedAt }) as RolloutNode,
+    );
+    const state = { ...beginRollout({ revision: 2, from: 1, at: 0, policy: policyOf() }), nodes };
+    await watch.look(state);
+    return watch.gate(state, 'n2', 3, ['shop']).earlier;
+  };
+  t.equal(await earlierWith('offered', 'pending'), undefined);
+  t.same(await earlierWith('succeeded', 'succeeded', 'offered', 'pending'), [
+    { service: 'shop', requests: 1200, errors: 2 },
+  ]);
+  t.equal(await earlierWith('succeeded', 'succeeded', 'offered'), undefined);
+});
+
 /** The only instance of `api` gets its new version at second 100. From then on, this many of ten calls fail `shop`. */
 function release(
   failing: number,

@@ -3,11 +3,13 @@ import {
   type ChangedBalancer,
   type CodedText,
   coded,
+  type EarlierRequests,
   type EvidenceView,
   type FailureView,
   type GatePolicy,
   gateRules,
   getOrAdd,
+  groupBy,
   intendedAnswers,
   isRolloutEnded,
   type ManifestService,
@@ -81,11 +83,12 @@ export class ChangeWatch {
 
   /** The gate for the offer to a node that runs these services. */
   gate(
-    { policy, services: owned }: RolloutState,
+    state: RolloutState,
     node: string,
     batch: number | undefined,
     services: readonly string[] = [],
   ): GatePolicy {
+    const { policy, services: owned } = state;
     if (policy.isUndo) return { observeMs: 0 };
     const { topology, rehearsals, strictness } = this.#deps;
     const intended = this.#deps.intended.filter(({ nodes }) => nodes.includes(node));
@@ -96,8 +99,10 @@ export class ChangeWatch {
     const rollout = rolloutSettings(topology.content.spec, owned);
     const gate = gateOf(rollout, strictness, batch);
     const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
+    const earlier = gate.adapts && mayDrain && services.length > 0 ? this.#earlierRequests(state) : [];
     return {
       ...gate,
+      ...(earlier.length > 0 && { earlier }),
       keepsAvailable: policy.strategy !== 'all-at-once',
       accepted: [...(gate.accepted ?? []), ...(policy.accept ?? [])],
       intended: intended.map(intendedAnswers),
@@ -106,6 +111,17 @@ export class ChangeWatch {
         .filter(({ service }) => services.includes(service))
         .map((one) => ({ ...one, drains: one.drains && mayDrain })),
     };
+  }
+
+  /** The last nodes get no help: nobody waits for them, and only the watch would find their faults later. */
+  #earlierRequests({ nodes }: RolloutState): EarlierRequests[] {
+    if (!nodes.some(({ status }) => status === 'pending')) return [];
+    const passed = this.#instances().filter(({ isFresh, own }) => !isFresh && own?.requests);
+    return [...groupBy(passed, ({ service }) => service)].map(([service, all]) => ({
+      service,
+      requests: all.reduce((sum, { own }) => sum + (own?.requests ?? 0), 0),
+      errors: all.reduce((sum, { own }) => sum + (own?.errors ?? 0), 0),
+    }));
   }
 
   /** Whether a node is waiting for its result, or the rollout for a suspicion to be cleared. */

@@ -1,10 +1,14 @@
 import {
+  canonicalJson,
   compileManifest,
   contentHash,
   formerNameAt,
+  getOrAdd,
   type Manifest,
+  type ManifestService,
   manifestContent,
   placementOf,
+  type ServiceEntries,
   ShoalError,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from './manifests.js';
@@ -18,20 +22,32 @@ export interface CompiledManifest {
   readonly content: Buffer;
 }
 
-/**
- * Compiles the manifests of a spec. Nodes with the same content are compiled once; most differ only by name.
- */
+/** What the compilers of one content share, whatever their revisions' numbers are. */
+export class CompiledServices {
+  readonly entries: ServiceEntries = new Map();
+  /** Their canonical JSON. */
+  readonly texts: Map<ManifestService, string> = new Map();
+}
+
+/** Compiles the manifests of a spec. Equal services are compiled once, and so are equal nodes; most differ only by name. */
 export class SpecCompiler {
   readonly #source: RevisionContent;
   readonly #clusterId: string;
   readonly #revision: number;
+  readonly #services: CompiledServices;
   readonly #groups = new Map<string, CompiledManifest | ShoalError>();
   /** By site, then by name. */
   readonly #nodes = new Map<string, Map<string, CompiledManifest | ShoalError>>();
   #bytes = 0;
 
   /** `revision`: the number in the manifests. */
-  constructor(source: RevisionContent, clusterId: string, revision: number) {
+  constructor(
+    source: RevisionContent,
+    clusterId: string,
+    revision: number,
+    services: CompiledServices = new CompiledServices(),
+  ) {
+    this.#services = services;
     this.#source = source;
     this.#clusterId = clusterId;
     this.#revision = revision;
@@ -73,8 +89,10 @@ export class SpecCompiler {
   #make(node: NodePlace): CompiledManifest | ShoalError {
     try {
       const [clusterId, revision] = [this.#clusterId, this.#revision];
-      const manifest = compileManifest({ ...this.#source, clusterId, node, revision });
-      const content = Buffer.from(manifestContent(manifest));
+      const { entries, texts } = this.#services;
+      const manifest = compileManifest({ ...this.#source, clusterId, node, revision }, entries);
+      const textOf = (entry: ManifestService): string => getOrAdd(texts, entry, () => canonicalJson(entry));
+      const content = Buffer.from(manifestContent(manifest, textOf));
       return { manifest, hash: contentHash(content), content };
     } catch (error) {
       return ShoalError.from(error);

@@ -10,6 +10,7 @@ import type {
 } from '@shoal/common';
 import {
   blueprintHash,
+  getOrAdd,
   manifestHead,
   manifestPayload,
   parseSpecAsync,
@@ -25,10 +26,10 @@ import {
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import { type CompiledManifest, SpecCompiler } from './compiler.js';
+import { type CompiledManifest, CompiledServices, SpecCompiler } from './compiler.js';
 import type { ServiceRevisions } from './mixed-manifests.js';
 import { MixedManifests } from './mixed-manifests.js';
-import type { Revisions } from './revisions.js';
+import type { RevisionRecord, Revisions } from './revisions.js';
 
 /** A node's name and site. */
 export interface NodePlace extends NamedNode {
@@ -125,6 +126,9 @@ export class Manifests {
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
   #parsed: { readonly text: string; readonly spec: Spec } | undefined;
+  /** Of contents that weren't committed when they were compiled. */
+  readonly #previews = new WeakMap<RevisionContent, CompiledServices>();
+  #committed: { readonly record: RevisionRecord; readonly services: CompiledServices } | undefined;
 
   constructor(store: Store, revisions: Revisions, cluster: { id: string; privateKeyPem: string }) {
     this.#store = store;
@@ -136,6 +140,12 @@ export class Manifests {
   /** Call this before a commit with its text and what that was parsed to, so that `prepare` needn't parse it. */
   parsed(text: string, spec: Spec): void {
     this.#parsed = { text, spec };
+  }
+
+  /** Call this before a commit, so that the revision needn't compile again what `compiler(content)` has. */
+  compiled(record: RevisionRecord, content: RevisionContent): void {
+    const services = this.#previews.get(content);
+    this.#committed = services && { record, services };
   }
 
   /** Reads a revision's content, which `at` needs. It stays prepared until `evict` drops it. */
@@ -152,7 +162,11 @@ export class Manifests {
     const known = this.#parsed?.text === record.spec ? this.#parsed.spec : undefined;
     const spec = known ?? (await parseSpecAsync(record.spec, record.file));
     const { secrets = {} } = record;
-    this.#contents.set(revision, withDecisions({ spec, blueprints: setOf(byName), secrets }, record));
+    const content = withDecisions({ spec, blueprints: setOf(byName), secrets }, record);
+    this.#contents.set(revision, content);
+    const committed = this.#committed;
+    if (committed?.record.number === revision && committed.record.createdAt === record.createdAt)
+      this.#previews.set(content, committed.services);
   }
 
   /** Marks a revision as just prepared; false if it isn't prepared. */
@@ -227,7 +241,8 @@ export class Manifests {
     }
     const content = this.#contents.get(revision);
     if (content === undefined) throw new ShoalError('internal', `Revision ${revision} was not prepared`);
-    const compiler = new SpecCompiler(content, this.#clusterId, revision);
+    const compiler = new SpecCompiler(content, this.#clusterId, revision, this.#previews.get(content));
+    this.#previews.delete(content);
     this.#makeRoom();
     this.#compilers.set(revision, { compiler, lastUse: this.#uses });
     return compiler;
@@ -255,7 +270,12 @@ export class Manifests {
 
   /** Compiles a spec that may not be committed. Its manifests have revision 0. */
   compiler(content: RevisionContent): SpecCompiler {
-    return new SpecCompiler(content, this.#clusterId, 0);
+    return new SpecCompiler(
+      content,
+      this.#clusterId,
+      0,
+      getOrAdd(this.#previews, content, () => new CompiledServices()),
+    );
   }
 
   /** The spec of a prepared revision. */

@@ -120,6 +120,9 @@ for (const [index, balancer] of balancers.entries()) {
       ])
         t.equal(await status('http://a.example/', { headers: { authorization } }), 401, authorization);
       t.equal(await status('http://a.example/ops', { headers: basic('ann', 'first') }), 401);
+      // The second header is the key of ann's password in HAProxy's private map.
+      const twice = { authorization: ['Basic x', `0_2:${token}`] } as unknown as Record<string, string>;
+      t.match(await status('http://a.example/ops', { headers: twice }), /^40[01]$/);
 
       await edge.apply({ backends, sites: [site('a.example', { passwords: { ann: 'changed' } })] });
       await edge.answers(401, 'http://a.example/', { headers: basic('ann', 'first') });

@@ -29,6 +29,7 @@ import type { DrainQuestion as _shoal_v1_DrainQuestion, DrainQuestion__Output as
 import type { DrainedBalancer as _shoal_v1_DrainedBalancer, DrainedBalancer__Output as _shoal_v1_DrainedBalancer__Output } from './shoal/v1/DrainedBalancer.js';
 import type { Drift as _shoal_v1_Drift, Drift__Output as _shoal_v1_Drift__Output } from './shoal/v1/Drift.js';
 import type { Drifts as _shoal_v1_Drifts, Drifts__Output as _shoal_v1_Drifts__Output } from './shoal/v1/Drifts.js';
+import type { EarlierRequests as _shoal_v1_EarlierRequests, EarlierRequests__Output as _shoal_v1_EarlierRequests__Output } from './shoal/v1/EarlierRequests.js';
 import type { EnrollRequest as _shoal_v1_EnrollRequest, EnrollRequest__Output as _shoal_v1_EnrollRequest__Output } from './shoal/v1/EnrollRequest.js';
 import type { EnrollmentClient as _shoal_v1_EnrollmentClient, EnrollmentDefinition as _shoal_v1_EnrollmentDefinition } from './shoal/v1/Enrollment.js';
 import type { FailurePart as _shoal_v1_FailurePart, FailurePart__Output as _shoal_v1_FailurePart__Output } from './shoal/v1/FailurePart.js';
@@ -167,6 +168,7 @@ export interface ProtoGrpcType {
       DrainedBalancer: MessageTypeDefinition<_shoal_v1_DrainedBalancer, _shoal_v1_DrainedBalancer__Output>
       Drift: MessageTypeDefinition<_shoal_v1_Drift, _shoal_v1_Drift__Output>
       Drifts: MessageTypeDefinition<_shoal_v1_Drifts, _shoal_v1_Drifts__Output>
+      EarlierRequests: MessageTypeDefinition<_shoal_v1_EarlierRequests, _shoal_v1_EarlierRequests__Output>
       EnrollRequest: MessageTypeDefinition<_shoal_v1_EnrollRequest, _shoal_v1_EnrollRequest__Output>
       /**
        * How a host becomes a node of the cluster, and how it stays one.

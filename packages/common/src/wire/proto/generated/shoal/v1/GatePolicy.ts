@@ -3,6 +3,7 @@
 import type { Rehearsal as _shoal_v1_Rehearsal, Rehearsal__Output as _shoal_v1_Rehearsal__Output } from '../../shoal/v1/Rehearsal.js';
 import type { IntendedAnswers as _shoal_v1_IntendedAnswers, IntendedAnswers__Output as _shoal_v1_IntendedAnswers__Output } from '../../shoal/v1/IntendedAnswers.js';
 import type { RefusedChange as _shoal_v1_RefusedChange, RefusedChange__Output as _shoal_v1_RefusedChange__Output } from '../../shoal/v1/RefusedChange.js';
+import type { EarlierRequests as _shoal_v1_EarlierRequests, EarlierRequests__Output as _shoal_v1_EarlierRequests__Output } from '../../shoal/v1/EarlierRequests.js';
 
 /**
  * What the traffic of a changed service may look like, compared with that before the change.
@@ -69,6 +70,10 @@ export interface GatePolicy {
    * Services whose entry in the manifest is unchanged are neither checked nor touched.
    */
   'onlyChanged'?: (boolean);
+  /**
+   * With `adapts`: what earlier nodes of the rollout have answered since their change. This node then needs fewer requests.
+   */
+  'earlier'?: (_shoal_v1_EarlierRequests)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";
@@ -143,6 +148,10 @@ export interface GatePolicy__Output {
    * Services whose entry in the manifest is unchanged are neither checked nor touched.
    */
   'onlyChanged'?: (boolean);
+  /**
+   * With `adapts`: what earlier nodes of the rollout have answered since their change. This node then needs fewer requests.
+   */
+  'earlier': (_shoal_v1_EarlierRequests__Output)[];
   '_observeMs'?: "observeMs";
   '_maxErrorRateIncrease'?: "maxErrorRateIncrease";
   '_maxLatencyIncrease'?: "maxLatencyIncrease";

@@ -39,8 +39,15 @@ export interface ServiceEvidence {
    * For at least this long after the offer, downloads and builds left the old version alone. Only for a service in a pool.
    */
   'preparedMs'?: (number);
+  /**
+   * The requests that passed its gate, and how many of them failed. Only if that gave no warning.
+   */
+  'requests'?: (number);
+  'errors'?: (number);
   '_reviewMs'?: "reviewMs";
   '_preparedMs'?: "preparedMs";
+  '_requests'?: "requests";
+  '_errors'?: "errors";
 }
 
 /**
@@ -81,6 +88,13 @@ export interface ServiceEvidence__Output {
    * For at least this long after the offer, downloads and builds left the old version alone. Only for a service in a pool.
    */
   'preparedMs'?: (number);
+  /**
+   * The requests that passed its gate, and how many of them failed. Only if that gave no warning.
+   */
+  'requests'?: (number);
+  'errors'?: (number);
   '_reviewMs'?: "reviewMs";
   '_preparedMs'?: "preparedMs";
+  '_requests'?: "requests";
+  '_errors'?: "errors";
 }
