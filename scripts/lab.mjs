@@ -33,7 +33,7 @@ const lab = (name) => import(`../test/dist/lab/${name}`);
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|guards-upgrade|together-password|outage-|together-policy|locations-(database|minority)':
+  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|/upgrade-|together-password|outage-|together-policy|locations-(database|minority)':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
   'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory|locations-nat':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
@@ -109,12 +109,16 @@ const slowParts = {
     await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
   },
   'teams-git': async () => (await lab('subjects/git/git-server.js')).ensureGitLayers(),
-  'git-|guards-upgrade': async () => {
+  'git-|/upgrade-': async () => {
     script('programs/sops.mjs', '--install');
     await (await lab('subjects/git/git-server.js')).ensureGitLayers();
   },
-  'apps-miniflux|guards-upgrade': () => script('programs/miniflux.mjs'),
-  '(guards|requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
+  'apps-miniflux|/upgrade-': () => script('programs/miniflux.mjs'),
+  'upgrade-skipping': async () => {
+    const { releasedPackages, releaseBeforeLast } = await lab('cluster/released-packages.js');
+    await releasedPackages(releaseBeforeLast);
+  },
+  'upgrade-last|(requests|teams|engine)-upgrade|requests-drain|engine-idle': async () =>
     (await lab('cluster/released-packages.js')).releasedPackages(),
   'operate-export|busy-collector': () => script('programs/otel-collector.mjs', '--install'),
 };

@@ -144,6 +144,10 @@ export const cases: Readonly<Record<string, Case>> = {
     },
   },
   'release.list': { aim: ({ service }) => ({ service }), names: 'service' },
+  ...each('release.list-updates release.plan-update release.update', {
+    aim: ({ service }) => ({ services: [service] }),
+    names: 'whole service',
+  }),
   'release.deploy': {
     aim: ({ service }) => ({ service, upload: 'none' }),
     names: 'service',
@@ -282,6 +286,8 @@ export const cases: Readonly<Record<string, Case>> = {
   ...each('recovery.adopt recovery.apply', failing(/^recovery-/)),
   'controller.token': failing(/store-not-etcd/),
   'controller.remove': failing(/store-not-etcd/, nobody),
+  'setting.list-defaults': plain,
+  'setting.enable-defaults': { input: { names: ['apply.unconfirmed'] } },
   'setting.get': { input: { name: 'backup' } },
   'setting.set': { input: { name: 'backup', settings: {} } },
   'alert.test': failing(/^alert/),

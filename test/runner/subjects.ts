@@ -336,7 +336,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('operate/operate-upgrade- operate/alone/operate-upgrade. operate/operate-system-update.'),
-      lab('controllers/controllers-upgrade. console/console-upgrade.'),
+      lab('controllers/controllers-upgrade. console/console-upgrade. upgrade/'),
       integration('mixed-versions.'),
       cli('tasks/upgrade/sign-packages.'),
     ],

@@ -1,6 +1,8 @@
 #!/bin/sh
 # Shoal brings the Node.js that it was tested with: the host needs none, and what is installed there isn't touched.
 library=/usr/lib/shoal
+# A package that is only unpacked can run too, for the checks before an upgrade.
+case $0 in */usr/bin/shoal) library=${0%/bin/shoal}/lib/shoal ;; esac
 case "$1 $2" in
   'agent run')
     if [ -e "$library/agent.cjs" ]; then

@@ -9,6 +9,7 @@ import { addRouteCommands } from './commands/changes/route.js';
 import { addServiceCommands } from './commands/changes/service.js';
 import { addSpecCommands } from './commands/changes/spec.js';
 import { addUndoCommand } from './commands/changes/undo.js';
+import { addBlueprintUpdateCommand } from './commands/changes/update-blueprints.js';
 import { addUploadCommands } from './commands/changes/upload.js';
 import { addBanCommands } from './commands/edge/ban.js';
 import { addCertificateCommands } from './commands/edge/certificate.js';
@@ -104,7 +105,7 @@ export function createProgram(): Command {
   addBanCommands(program);
   addCertificateCommands(program);
   addSigningKeyCommands(program);
-  addBlueprintCommands(program);
+  addBlueprintUpdateCommand(addBlueprintCommands(program));
   addRevisionCommands(program);
   addRolloutCommands(program);
   addGitCommands(program);

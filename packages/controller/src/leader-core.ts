@@ -53,6 +53,7 @@ import { Tokens } from './people/enroll/tokens.js';
 import { createAuditLog } from './records/audit/audit.js';
 import { BlueprintLibrary } from './records/blueprints/blueprint-library.js';
 import { CertificateStore } from './records/certificates/certificate-store.js';
+import { ClusterDefaults } from './records/cluster/cluster-defaults.js';
 import { asWritten, Manifests } from './records/manifests/manifests.js';
 import { Revisions } from './records/manifests/revisions.js';
 import { KeySetStore } from './records/signing-keys/key-set-store.js';
@@ -76,6 +77,7 @@ export interface CoreDeps extends GossipDeps, LeaderGossip {
 
 /** Nodes, revisions and rollouts. They need each other, so they are wired by hand. */
 export interface CoreModules {
+  readonly defaults: ClusterDefaults;
   readonly events: EventBus;
   readonly revisions: Revisions;
   readonly manifests: Manifests;
@@ -102,6 +104,7 @@ export interface CoreModules {
   readonly watcher: Watcher;
   readonly maintenance: Maintenance;
   readonly placer: Placer;
+  readonly resolver: SpecResolver;
   readonly checker: SpecChecker;
   readonly planner: SpecPlanner;
   readonly specChanges: SpecChanges;
@@ -177,6 +180,8 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   stops.add('step events', () => stepEvents.stop());
   stops.add('gossip keys', () => gossipKeys.stop());
   const queue = new SerialQueue();
+  const defaults = new ClusterDefaults(store, config.apply);
+  await defaults.load();
   const rollouts = new Rollouts({
     store,
     revisions,
@@ -187,7 +192,9 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     stepEvents,
     events,
     queue,
-    limit: config.apply.parallelRollouts ?? cluster.parallelRollouts ?? 1,
+    get limit() {
+      return defaults.get('parallelRollouts');
+    },
     checkStart: (state) => maintenance.checkRollout(state),
     logger,
   });
@@ -202,8 +209,12 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     manifests,
   });
   const strictness = {
-    changedAnswers: config.apply.changedAnswers ?? cluster.changedAnswers ?? 'warn',
-    brokenAnswers: config.apply.brokenAnswers ?? cluster.brokenAnswers ?? 'warn',
+    get changedAnswers() {
+      return defaults.get('changedAnswers');
+    },
+    get brokenAnswers() {
+      return defaults.get('brokenAnswers');
+    },
   };
   const maintenance: Maintenance = new Maintenance({
     ...deps,
@@ -221,8 +232,12 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     rollouts,
     queue,
     strictness,
-    brokenCallers: config.apply.brokenCallers ?? cluster.brokenCallers ?? 'warn',
-    restoresApplications: config.apply.restoreApplications ?? cluster.restoreApplications ?? false,
+    get brokenCallers() {
+      return defaults.get('brokenCallers');
+    },
+    get restoresApplications() {
+      return defaults.get('restoreApplications');
+    },
     restore: (undo) => specChanges.undo(undo),
     wake: () => driver.wake(),
     logger,
@@ -264,8 +279,14 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     queue,
     now,
   });
-  const unconfirmed = config.apply.unconfirmed ?? cluster.unconfirmed ?? 'warn';
-  const losses = new LossDetector({ revisions, manifests, nodes, unconfirmed });
+  const losses = new LossDetector({
+    revisions,
+    manifests,
+    nodes,
+    get unconfirmed() {
+      return defaults.get('unconfirmed');
+    },
+  });
   const secretsInUse = (): Promise<SecretsInUse> => {
     const inUse = [rollouts.wanted, rollouts.head.active].filter((revision) => revision > 0);
     return Promise.all(inUse.map(async (revision) => (await manifests.content(revision)).secrets));
@@ -298,6 +319,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     license,
     releases,
     blueprints: () => library.current(),
+    isKept: (blueprint) => defaults.get('keepBlueprints') && library.isBuiltin(blueprint),
   });
   const serviceEdits = new ServiceEdits({ taskRuns, revisions, manifests, rollouts, nodes });
   const planner = new SpecPlanner({
@@ -363,6 +385,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
   gossipKeys.start();
   await tokens.prune().catch(ignoreDiskFull);
   return {
+    defaults,
     events,
     revisions,
     manifests,
@@ -388,6 +411,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     watcher,
     maintenance,
     placer,
+    resolver,
     checker,
     planner,
     specChanges,

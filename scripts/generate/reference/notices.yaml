@@ -165,11 +165,11 @@ Services:
   changes-pending:
     shows: ["Not rolled out yet: …"]
     means: A secret has a new value, or a blueprint has a newer version. Commands about other services don't roll that out.
-    remedy: Apply the spec again at a time when these services may restart. If the cluster follows Git, run `shoal git retry`.
+    remedy: At a time when these services may restart, run `shoal blueprint update` for a blueprint. For a secret, apply the spec again, or run `shoal git retry` if the cluster follows Git.
   blueprint-faulty:
     shows: ["… uses …, in which …"]
     means: The service runs an old version of a built-in blueprint, which has the known fault that the message describes.
-    remedy: If the spec pins the version, as in `nginx@1.1.0`, remove the `@` and the number. Then apply the spec again.
+    remedy: Run `shoal blueprint update SERVICE`. If the spec pins the version, as in `nginx@1.1.0`, remove the `@` and the number instead, and apply it.
 
 Nodes:
   node-down:

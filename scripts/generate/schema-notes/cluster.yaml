@@ -11,7 +11,8 @@ create.certificates.*.hosts:
   description: Host names and IP addresses that the certificate is valid for. Each node's own name and address are added.
   examples: [[postgresql.internal]]
 services: The services that the cluster runs. You choose their names.
-services.*.blueprint: The blueprint that defines the service. NAME selects the newest version, and NAME@VERSION a specific one.
+services.*.blueprint: The blueprint that defines the service. With NAME, it starts with the newest version, and `shoal blueprint update` brings later ones. NAME@VERSION pins a version.
+services.*.blueprintVersion: Set by the controller while services that name the same blueprint have different versions of it. Your own value is ignored.
 services.*.count:
   description: Number of nodes that run the service. The controller chooses them, and replaces those that fail.
   examples: [3]

@@ -38,6 +38,7 @@ blueprints:
   examples: [[/etc/shoal/blueprints]]
 apply: How strictly the controller treats risky changes of the spec.
 apply.unconfirmed: "What happens if a change removes running services or reverts other people's changes, and nobody has confirmed it. `stop` refuses the change, and `warn` applies it with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."
+apply.keepBlueprints: "Whether a service keeps its version of a built-in blueprint until `shoal blueprint update`. With `false`, applying a whole spec updates all services. Default: `true`, but `false` in clusters that were created before this setting existed."
 apply.parallelRollouts: "How many rollouts of different services change nodes at once. Others wait in a queue. Default: 20 in clusters created with version 0.4 or later, otherwise 1."
 apply.restoreApplications: "Whether Shoal looks for the data of an `app` or `container` that goes bad after its rollout, and restores the previous version if there is none. With `false`, every `app` counts as having data, and a `container` only if it has a volume. Default: `true`, but `false` in clusters that were created before this setting existed."
 apply.brokenAnswers: "What happens if a change makes responses unusable although their status is 2xx, as with an empty page. `stop` fails the rollout, and `warn` continues with a warning. Default: `stop`, but `warn` in clusters that were created before this setting existed."

@@ -5,6 +5,8 @@ import { cacheDirectory, cached } from '../machine/base.js';
 
 /** 0.3.0. */
 export const lastRelease = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
+/** 0.2.0. */
+export const releaseBeforeLast = '46fb25b166a3fb0abcc5a68c2228b861a3ea1a9c';
 const repository = join(import.meta.dirname, '../../../..');
 
 /**

@@ -6,6 +6,6 @@ setup: |
   END
   shoal apply cluster.yaml
 skip:
-  Upgrade the controller and the agents: needs a cluster of 0.3.0, as in the lab's guards-upgrade
-  Update the services: needs a cluster of 0.3.0, as in the lab's guards-upgrade
-  Check the result: needs a cluster of 0.3.0, as in the lab's guards-upgrade
+  Upgrade the controller and the agents: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
+  Update the services: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
+  Check the result: needs a cluster of 0.3.0, as in the lab's upgrade-last-release

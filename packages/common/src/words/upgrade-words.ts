@@ -1,4 +1,5 @@
-import type { UpgradeView, VersionsView } from '../api/views/upgrade-views.js';
+import type { KnownFault, UpgradeStep, UpgradeView, VersionsView } from '../api/views/upgrade-views.js';
+import { listed } from '../base/text/listed.js';
 
 const statusWords: Readonly<Record<UpgradeView['status'], string>> = {
   controller: 'is in progress on the controller',
@@ -25,4 +26,15 @@ export function agentVersionsText({ agents }: Pick<VersionsView, 'agents'>): str
       .map(([version, count]) => `${count} on ${version}`)
       .join(', ') || 'none'
   );
+}
+
+/** The serious ones among the faults that an update fixes: `a loss of data`. Empty: none. */
+export function fixedRisks(faults: readonly KnownFault[]): string {
+  const has = (risk: KnownFault['risk']): boolean => faults.some((fault) => fault.risk === risk);
+  return [has('data') ? 'a loss of data' : [], has('security') ? 'a security hole' : []].flat().join(' and ');
+}
+
+/** A step with the services that it concerns. */
+export function stepText({ services, text }: UpgradeStep): string {
+  return `${services.length === 0 ? '' : `${listed(services, 8)}: `}${text}.`;
 }

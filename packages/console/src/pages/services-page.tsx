@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { BlueprintUpdates } from '../changes/releases/blueprint-updates.js';
 import { may } from '../data/state/roles.js';
 import type { PageProps } from '../data/state/session.js';
 import { ServiceTable } from '../observe/services/service-table.js';
@@ -40,6 +41,7 @@ export function ServicesPage({ user }: PageProps): JSX.Element {
       {found.length > 0 && <ServiceTable services={found} />}
       {found.length === 0 && search !== '' && <p class="empty">No such services.</p>}
       <DataBackupLines />
+      <BlueprintUpdates />
     </Page>
   );
 }

@@ -152,6 +152,7 @@ export class Commits {
       ...decisions,
       ...(input.commit && { commit: input.commit }),
       ...(input.isCorrection && { isCorrection: true }),
+      ...(input.updates && { isUpdate: true }),
     };
     const keySets = await this.#deps.keySetStore.stage(spec, actor.name);
     const isComplete = creation.missing === undefined && keySets.writes.length === 0;

@@ -156,7 +156,8 @@ t.test('secrets and blueprints are renewed and restored only if no other service
   t.same((await c.done(c.set('a.drift', 'repair'))).services, ['a']);
   t.same((await c.done(c.set('db.drift', 'repair'))).services, ['db']);
   t.same(await pending(), [
-    'Not rolled out yet: the new value of secret shared for a, b; blueprint web@1.1.0 for a, b',
+    'Not rolled out yet: the new value of secret shared for a, b',
+    'Not rolled out yet: blueprint web@1.1.0 for a, b',
   ]);
   await c.done(apply(c.controller, (await c.revisions.get()).spec));
   t.same(await pending(), []);

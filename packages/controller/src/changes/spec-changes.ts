@@ -107,6 +107,7 @@ export class SpecChanges {
       };
       return { request, subset: request.subset, ...(await checker.check(request, hidden, attached)) };
     };
+    const { base } = serviceEdits;
     const first = await check(input);
     const pins = await this.#pin(
       { ...first.request, document: first.document },
@@ -118,8 +119,8 @@ export class SpecChanges {
     return queue.run(async () => {
       // Other changes may have been committed or undone meanwhile.
       const editOf = input.editOf ?? first.subset?.revision;
-      const isCurrent = editOf === undefined || first.subset?.revision === serviceEdits.base;
-      const checked = isCurrent ? first : await check({ ...input, editOf });
+      const isCurrent = (editOf === undefined ? base : first.subset?.revision) === serviceEdits.base;
+      const checked = isCurrent ? first : await check({ ...input, ...(editOf !== undefined && { editOf }) });
       const { spec, blueprints, document, text, subset } = checked;
       checker.checkAgain(checked, hidden, attached);
       await releases.check(checked, actor);

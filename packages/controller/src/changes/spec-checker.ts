@@ -34,6 +34,7 @@ import {
   specValidator,
   swallowedKeyWarnings,
   validate,
+  withInheritedDefaults,
   type YamlDocument,
 } from '@shoal/common';
 import type { LicenseKeeper } from '../fleet/license/license-keeper.js';
@@ -44,11 +45,13 @@ import type { CertificateStore } from '../records/certificates/certificate-store
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
-import { blueprintChanges, type SpecWithBlueprints } from './blueprint-changes.js';
+import type { SpecWithBlueprints } from './blueprint-changes.js';
+import { type BlueprintChoice, chooseBlueprints } from './choose-blueprints.js';
 import { forceEdits } from './edits/restore-services.js';
-import type { MergedEdit } from './edits/service-edits.js';
-import { keepBlueprints } from './edits/subset.js';
+import type { EditRequest, MergedEdit } from './edits/service-edits.js';
+import { pendingUpdates } from './pending-updates.js';
 import { portChanges } from './port-changes.js';
+import { noContent } from './scopes/spec-effect.js';
 import type { ReleaseRequest, Releases } from './uploads/releases.js';
 
 /** Longest spec, in bytes: a revision is stored as one value. */
@@ -67,6 +70,8 @@ export interface SpecText {
   /** The parsed text. Default: it is parsed when needed. */
   readonly document?: YamlDocument;
 }
+
+type CheckRequest = ReleaseRequest & Pick<MergedEdit, 'edits'> & Pick<EditRequest, 'updates'>;
 
 /** A spec without problems. */
 export interface CheckedSpec {
@@ -90,6 +95,7 @@ export interface SpecCheckerDeps {
   readonly license: Pick<LicenseKeeper, 'name' | 'effective'>;
   /** The blueprints that specs can use now. */
   readonly blueprints: () => Promise<BlueprintSet>;
+  readonly isKept: BlueprintChoice['isKept'];
 }
 
 /** Checks specs against the cluster: its blueprints, nodes, secrets, certificates and license. */
@@ -110,7 +116,7 @@ export class SpecChecker {
    * @throws ShoalError `invalid_input` with all problems, `resource_exhausted` for an unlicensed feature
    */
   async check(
-    { spec: text, file, ...request }: SpecText & ReleaseRequest & Pick<MergedEdit, 'edits'>,
+    { spec: text, file, ...request }: SpecText & CheckRequest,
     hidden?: HiddenNames,
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
@@ -136,7 +142,7 @@ export class SpecChecker {
     try {
       warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
     } catch (thrown) {
-      throw await this.#withBlueprintHint(ShoalError.from(thrown), { spec, blueprints }, request);
+      throw await this.#withBlueprintHint(ShoalError.from(thrown), { spec, blueprints });
     }
     await runBlueprintChecks(spec, blueprints, nodes.places(), document);
     const withSystemd = nodes.places().filter(({ name }) => nodes.facts(name)['supervisor'] === 'systemd');
@@ -159,26 +165,24 @@ export class SpecChecker {
     return { spec, blueprints, warnings: all, document, text: completed.text };
   }
 
-  /** Forms and the manual describe the newest blueprint, but an edit keeps the version of a shared one. */
-  async #withBlueprintHint(
-    error: ShoalError,
-    kept: SpecWithBlueprints,
-    { subset }: ReleaseRequest,
-  ): Promise<ShoalError> {
-    if (subset === undefined || error.reason !== 'spec-invalid') return error;
-    const newer = blueprintChanges(kept, { ...kept, blueprints: await this.#deps.blueprints() });
-    const older = newer.find(({ service }) => subset.services.includes(service));
+  /** Forms and the manual describe the newest blueprint, but a service may have an older one. */
+  async #withBlueprintHint(error: ShoalError, kept: SpecWithBlueprints): Promise<ShoalError> {
+    if (error.reason !== 'spec-invalid') return error;
+    const older = pendingUpdates(kept, await this.#deps.blueprints()).find(
+      ({ service, isPinned }) =>
+        !isPinned && error.problems.some(({ path }) => path?.startsWith(`/services/${service}/`)),
+    );
     if (older === undefined) return error;
-    const renew = subset.held ? 'run shoal git retry' : 'apply the whole spec first';
+    const { service, blueprint, from, to } = older;
     return new ShoalError('spec-invalid', error.message, {
       problems: error.problems,
-      hint: `${older.service} keeps ${older.before}, because other services use it too. For ${older.after}, ${renew}, or name that version as its blueprint.`,
+      hint: `${service} keeps ${blueprint}@${from}. For ${to}, first run "shoal blueprint update ${service}", or write "blueprint: ${blueprint}@${to}".`,
     });
   }
 
   async #parse(
     { spec: text, file }: SpecText,
-    request: ReleaseRequest & Pick<MergedEdit, 'edits'>,
+    request: CheckRequest,
     attached?: OpenedAttachments,
   ): Promise<CheckedSpec> {
     const limit = await this.#expansionLimit();
@@ -187,10 +191,21 @@ export class SpecChecker {
       return completeSpec(validate(document, specValidator), document, budget);
     };
     const sent = await parseYamlAsync(text, file);
-    const edited = request.edits ? { ...sent, ...(await forceEdits(text, file, request.edits)) } : sent;
-    const spec = specOf(edited);
-    const newest = withAttached(await this.#deps.blueprints(), attached);
-    const blueprints = request.subset ? keepBlueprints(request.subset, newest) : newest;
+    const withEdits = async (
+      document: YamlDocument,
+      edits: MergedEdit['edits'] = [],
+    ): Promise<YamlDocument> =>
+      edits.length === 0 ? document : { ...document, ...(await forceEdits(document.text, file, edits)) };
+    const selected = await withEdits(sent, request.edits);
+    const written = specOf(selected);
+    const { subset, updates = [] } = request;
+    const { blueprints, edits } = chooseBlueprints(withInheritedDefaults(selected.value as Spec).services, {
+      base: subset?.base ?? (await this.#wanted()),
+      newest: withAttached(await this.#deps.blueprints(), attached),
+      ...{ subset, isScoped: request.scope !== undefined, updates, isKept: this.#deps.isKept },
+    });
+    const edited = await withEdits(selected, edits);
+    const spec = edited === selected ? written : specOf(edited);
     const { document, warnings } = await this.#deps.releases.complete(
       { document: edited, spec, blueprints },
       request,
@@ -300,6 +315,11 @@ export class SpecChecker {
     const hasCertificates = uses.every(({ name }) => certificateStore.get(name) !== undefined);
     if (hasCertificates && [...namedNodes(spec)].every((name) => nodes.has(name))) return;
     checkSpec(spec, blueprints, this.#context([{ spec, blueprints }], hidden, attached), document);
+  }
+
+  async #wanted(): Promise<RevisionContent> {
+    const { manifests, rollouts } = this.#deps;
+    return rollouts.wanted === 0 ? noContent : manifests.content(rollouts.wanted);
   }
 
   /** The running revision, and the one that is being rolled out. */

@@ -74,6 +74,8 @@ export interface Reach {
   readonly downgrades?: readonly string[] | 'all';
   /** References, by service. */
   readonly uploads?: Readonly<Record<string, string>>;
+  /** See `EditRequest`. */
+  readonly updates?: readonly string[];
 }
 
 /** The services that a rollout would own. */
@@ -176,7 +178,7 @@ export class SpecResolver {
    */
   async ownership(content: RevisionContent, scope: Scope | undefined, reach: Reach): Promise<Ownership> {
     const { rollouts } = this.#deps;
-    const { subset, only = subset?.held ? undefined : subset?.services } = reach;
+    const { subset, updates, only = updates ?? (subset?.held ? undefined : subset?.services) } = reach;
     const all = await rollouts.ownership(content, only);
     const downgrades = await this.#downgrades(content, all, reach);
     const foreign = this.foreign(asWritten(content), scope);

@@ -229,7 +229,8 @@ t.test("Debian's DokuWiki, for which there is no guide", { timeout }, async (t) 
     `-F sectok=${token} -F 'do[save]=1' -F wikitext=Confidential`,
   );
   t.match(await scene.curl('web-1', '/doku.php?id=plan'), 'Confidential');
-  await arrives('web-2', '/doku.php?id=plan', 'Confidential');
+  // A node that doesn't have the user yet ends the login, so each request logs in.
+  await arrives('web-2', '/doku.php?id=plan&u=ann&p=sesame', 'Confidential');
   for (const path of ['/data/pages/plan.txt', '/conf/users.auth.php'])
     t.match(await scene.curl('web-2', path), /^403/, path);
   t.match(await scene.curl('web-2', '/lib/exe/css.php?t=dokuwiki'), /^200.*dokuwiki__site/s);

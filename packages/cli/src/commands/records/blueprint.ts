@@ -88,8 +88,8 @@ async function add(context: CommandContext, path: string): Promise<void> {
     );
 }
 
-/** `shoal blueprint ls|show|lint|new|add|rm`. */
-export function addBlueprintCommands(program: Command): void {
+/** `shoal blueprint ls|show|lint|new|add|rm`. Returns the group. */
+export function addBlueprintCommands(program: Command): Command {
   const blueprint = program
     .command('blueprint')
     .description('Manage blueprints, the reusable definitions of services');
@@ -136,4 +136,5 @@ export function addBlueprintCommands(program: Command): void {
         context.show(removed, (b) => `removed ${b.name}@${b.version}\n`);
       }),
     );
+  return blueprint;
 }

@@ -8,6 +8,7 @@ import {
 } from '@shoal/common';
 import { Argument, type Command } from 'commander';
 import { readSpec } from '../../tasks/blueprint/read-spec.js';
+import { defaultsText } from '../../tasks/upgrade/text.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { printable } from '../../terminal/output/text.js';
 
@@ -31,11 +32,25 @@ async function set(context: CommandContext, name: SettingsName, settings: unknow
   await show(context, await context.withClient((client) => client.call('setting.set', { name, settings })));
 }
 
-/** `shoal settings show|set|reset`. */
+async function enable(context: CommandContext, given: string[], { all }: { all?: true }): Promise<void> {
+  if (given.length > 0 === (all ?? false))
+    throw new ShoalError('argument-invalid', 'Expected either names or --all', {
+      hint: 'List them: shoal settings defaults',
+    });
+  const answer = await context.withClient(async (client) => {
+    const names = all
+      ? (await client.call('setting.list-defaults', {})).defaults.map(({ name }) => name)
+      : given;
+    return client.call('setting.enable-defaults', { names });
+  });
+  context.show(answer, defaultsText);
+}
+
+/** `shoal settings show|set|reset|defaults|enable`. */
 export function addSettingsCommands(program: Command): void {
   const settings = program
     .command('settings')
-    .description('Set up alerts, backups and single sign-on without a restart')
+    .description('Set up alerts, backups, single sign-on and safer defaults without a restart')
     .addHelpText('after', note);
   settings
     .command('show')
@@ -62,4 +77,21 @@ export function addSettingsCommands(program: Command): void {
     .description("Remove a section's stored settings, including their secrets")
     .addArgument(section())
     .action(action((context, name: SettingsName) => set(context, name, {})));
+  settings
+    .command('defaults')
+    .description("List the safer defaults of new clusters, and show which of them this cluster doesn't have")
+    .action(
+      action(async (context) =>
+        context.show(
+          await context.withClient((client) => client.call('setting.list-defaults', {})),
+          defaultsText,
+        ),
+      ),
+    );
+  settings
+    .command('enable')
+    .description('Turn on safer defaults in an older cluster')
+    .argument('[name...]', 'From "shoal settings defaults"')
+    .option('--all', 'Turn on all of them')
+    .action(action(enable));
 }

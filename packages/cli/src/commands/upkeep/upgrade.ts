@@ -1,5 +1,7 @@
 import { hostname } from 'node:os';
 import {
+  checkAccepted,
+  compareVersions,
   noPackageKeyWarning,
   packageFileName,
   packageKeysFile,
@@ -8,15 +10,17 @@ import {
   ShoalError,
   type StagedPackageView,
   stagedDirectory,
+  type UpgradePlanView,
   upgradeSummary,
   version,
 } from '@shoal/common';
 import type { Command } from 'commander';
 import type { ControllerClient } from '../../client/client.js';
+import { checkCluster } from '../../tasks/upgrade/check-cluster.js';
 import { followUpgrade } from '../../tasks/upgrade/follow-upgrade.js';
 import { receivePackages } from '../../tasks/upgrade/receive-packages.js';
 import { stagePackages } from '../../tasks/upgrade/stage-packages.js';
-import { planText, versionsText } from '../../tasks/upgrade/text.js';
+import { planText, stepsText, updatesText, versionsText } from '../../tasks/upgrade/text.js';
 import { uploadPackages } from '../../tasks/upgrade/upload-packages.js';
 import { action, type CommandContext } from '../../terminal/context.js';
 import { confirm } from '../../terminal/output/confirm.js';
@@ -27,6 +31,7 @@ interface UpgradeFlags {
   readonly batch?: number | string;
   /** Seconds. */
   readonly timeout?: number;
+  readonly accept?: readonly string[];
   readonly dryRun?: boolean;
   readonly detach?: boolean;
   readonly yes?: boolean;
@@ -90,11 +95,35 @@ async function show(context: CommandContext, client: ControllerClient, hasFailed
   );
 }
 
+async function showNextSteps(context: CommandContext, client: ControllerClient): Promise<void> {
+  if (context.json) return;
+  // The upgrade has succeeded, also if the caller may not ask these.
+  const { updates = [] } = (await client.call('release.list-updates', {}).catch(() => undefined)) ?? {};
+  const { defaults = [] } = (await client.call('setting.list-defaults', {}).catch(() => undefined)) ?? {};
+  const off = defaults.filter(({ state }) => state === 'off').length;
+  if (updates.length > 0)
+    context.print(
+      `\nThese services still have their old blueprints:\n${updatesText(updates)}\nTo update them: shoal blueprint update\n`,
+    );
+  if (off > 0)
+    context.print(
+      `To see ${off} safer defaults that this cluster doesn't have yet: shoal settings defaults\n`,
+    );
+}
+
+/** Older controllers don't run the checks of the staged version. */
+const runsChecks = ({ from }: UpgradePlanView): boolean => compareVersions(from, '0.4.0') >= 0;
+
+async function planWithSteps(client: ControllerClient): Promise<UpgradePlanView> {
+  const plan = await client.call('upgrade.plan', {});
+  return runsChecks(plan) || plan.from === plan.to ? plan : { ...plan, steps: await checkCluster(client) };
+}
+
 async function follow(context: CommandContext, client: ControllerClient): Promise<void> {
   const ended = await followUpgrade(context, client);
   context.progress(() => '\n');
   await show(context, client, ended.status !== 'succeeded');
-  if (ended.status === 'succeeded') return;
+  if (ended.status === 'succeeded') return showNextSteps(context, client);
   if (ended.status === 'aborted') {
     throw new ShoalError('maintenance-aborted', upgradeSummary(ended), {
       hint: 'To continue: shoal upgrade',
@@ -106,30 +135,35 @@ async function follow(context: CommandContext, client: ControllerClient): Promis
 }
 
 async function upgrade(context: CommandContext, files: string[], flags: UpgradeFlags): Promise<void> {
-  const { batch, timeout, dryRun, detach, yes } = flags;
+  const { batch, timeout, accept = [], dryRun, detach, yes } = flags;
   if (dryRun && files.length > 0) {
     throw new ShoalError('argument-invalid', '--dry-run only works with packages that are already staged', {
       hint: 'Stage them first: shoal upgrade add FILE...',
     });
   }
   if (files.length > 0) await stage(context, files);
-  await context.withClient(async (client) => {
-    const plan = await client.call('upgrade.plan', {});
-    for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
-    if (dryRun) return context.show(plan, planText);
-    context.progress(() => `${planText(plan)}\n`);
-    if (plan.from === plan.to && plan.nodes.every(({ status }) => status !== 'pending')) {
-      return context.json ? await show(context, client) : context.print('Nothing to upgrade.\n');
-    }
-    if (!yes) await confirm(`Upgrade the cluster to version ${plan.to}?`);
-    const started = await client.call('upgrade.start', {
-      version: plan.to,
-      ...(batch === undefined ? {} : { batch: String(batch) }),
-      ...(timeout === undefined ? {} : { timeoutSeconds: timeout }),
-    });
-    if (detach) context.show(started, () => 'Started. To watch it: shoal upgrade show --follow\n');
-    else await follow(context, client);
-  });
+  await context.withClient(
+    async (client) => {
+      const plan = await planWithSteps(client);
+      for (const warning of plan.warnings ?? []) context.progress(() => `warning: ${warning}\n`);
+      if (dryRun) return context.show(plan, planText);
+      context.progress(() => `${planText(plan)}\n`);
+      if (plan.from === plan.to && plan.nodes.every(({ status }) => status !== 'pending')) {
+        return context.json ? await show(context, client) : context.print('Nothing to upgrade.\n');
+      }
+      checkAccepted(plan.steps ?? [], accept);
+      if (!yes) await confirm(`Upgrade the cluster to version ${plan.to}?`);
+      const started = await client.call('upgrade.start', {
+        version: plan.to,
+        ...(batch === undefined ? {} : { batch: String(batch) }),
+        ...(timeout === undefined ? {} : { timeoutSeconds: timeout }),
+        ...(accept.length > 0 && runsChecks(plan) && { accept }),
+      });
+      if (detach) context.show(started, () => 'Started. To watch it: shoal upgrade show --follow\n');
+      else await follow(context, client);
+    },
+    { timeoutMs: 150_000 },
+  );
 }
 
 /** `shoal upgrade`. */
@@ -148,7 +182,12 @@ export function addUpgradeCommands(program: Command): void {
       "Roll back a host if the new version doesn't work within this time (default: 2m)",
       trialSeconds,
     )
-    .option('--dry-run', 'Show which hosts would be upgraded, and change nothing')
+    .option(
+      '--accept <step>',
+      'Upgrade although this step risks data; can be repeated',
+      (name: string, earlier: string[] = []) => [...earlier, name],
+    )
+    .option('--dry-run', 'Show the steps, and which hosts would be upgraded, and change nothing')
     .option('--detach', "Don't wait for the upgrade")
     .option('-y, --yes', "Don't ask for confirmation")
     .addHelpText('after', note)
@@ -166,6 +205,15 @@ export function addUpgradeCommands(program: Command): void {
         context.show(packages, () => lines.join(''));
         if (!isVerified) context.progress(() => `warning: ${noPackageKeyWarning}\n`);
         context.progress(() => 'Staged. To upgrade the cluster, run "shoal upgrade" or use the console.\n');
+      }),
+    );
+  command
+    .command('check')
+    .description("Show the steps that concern this cluster in an upgrade to this command's version")
+    .action(
+      action(async (context) => {
+        const steps = await context.withClient(checkCluster);
+        context.show({ to: version, steps }, () => stepsText(steps));
       }),
     );
   command

@@ -29,7 +29,8 @@ function nodeText(n: Planned, paint: Palette, isAsked: boolean): string {
   return `${n.action}${services}${said === '' ? '' : `  ${paint.dim(said)}`}\n${refused}${differences}`;
 }
 
-function isRefused({ refused, differences }: Planned): boolean {
+/** Whether the node would refuse the change, or has refused it before. */
+export function isRefused({ refused, differences }: Planned): boolean {
   return refused !== '' || differences.some(({ problem }) => problem !== '');
 }
 
@@ -55,4 +56,24 @@ export function plannedNodesText(nodes: readonly PlanNode[], paint: Palette, isA
     .join('');
   const summary = [...actionLines(nodes, 'restart'), ...actionLines(nodes, 'reload')].join('');
   return summary === '' || nodes.some(isRefused) ? changes : `${changes}\n${summary}`;
+}
+
+/** What would restart or reload, without diffs. If nodes would refuse the change, only that. */
+export function nodesSummary(nodes: readonly PlanNode[], paint: Palette): string {
+  const refusals = nodes.filter(isRefused).map(({ differences, ...node }) => ({
+    ...node,
+    differences: differences
+      .filter(({ problem }) => problem !== '')
+      .map((one) => ({ ...one, difference: '' })),
+  }));
+  if (refusals.length > 0) return plannedNodesText(refusals, paint, true);
+  const unasked = nodes
+    .filter(({ action, note }) => action !== 'same' && note !== '')
+    .map(({ node }) => node);
+  const lines = [
+    ...actionLines(nodes, 'restart'),
+    ...actionLines(nodes, 'reload'),
+    ...(unasked.length > 0 ? [`No dry run on ${namedNodes(unasked)}\n`] : []),
+  ];
+  return lines.join('') || 'Nothing would restart or reload\n';
 }

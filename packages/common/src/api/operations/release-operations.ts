@@ -1,7 +1,8 @@
 import type { Integer } from '../../base/numbers.js';
 import type { ReleaseList, RestorePlan } from '../views/release-views.js';
-import type { ApplyResult } from '../views/revision-views.js';
-import type { CommitOptions, RevisionNumber } from './inputs.js';
+import type { ApplyResult, Plan } from '../views/revision-views.js';
+import type { BlueprintUpdates } from '../views/upgrade-views.js';
+import type { CommitOptions, Name, RevisionNumber } from './inputs.js';
 
 type OfService = {
   /** @pattern ^[a-z][a-z0-9-]{0,62}$ */
@@ -11,6 +12,11 @@ type OfService = {
 type RestoreTarget = OfService & {
   /** Any revision that has the service. Default: its previous release, unless its last change was rolled back already. */
   revision?: RevisionNumber;
+};
+
+type SomeServices = {
+  /** Default: all in the caller's scope. @maxItems 10000 */
+  services?: readonly Name[];
 };
 
 /** The releases of one service. Other services stay as they are. */
@@ -43,4 +49,9 @@ export interface ReleaseOperations {
       };
     output: ApplyResult;
   };
+  'release.list-updates': { input: SomeServices; output: BlueprintUpdates };
+  /** What `release.update` would do, with a dry run on the nodes. */
+  'release.plan-update': { input: SomeServices; output: Plan };
+  /** Their secrets and images stay as they are, and a followed Git branch isn't paused. */
+  'release.update': { input: SomeServices & CommitOptions; output: ApplyResult };
 }

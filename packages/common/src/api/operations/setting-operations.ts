@@ -1,5 +1,6 @@
 import type { Integer } from '../../base/numbers.js';
-import type { SettingsName, SettingsView, SettingValues } from '../views/setting-views.js';
+import type { SaferDefaults, SettingsName, SettingsView, SettingValues } from '../views/setting-views.js';
+import type { Name, NoInput } from './inputs.js';
 
 /** Settings that apply without a restart. No operation returns their secrets. */
 export interface SettingOperations {
@@ -14,5 +15,14 @@ export interface SettingOperations {
       basedOn?: Integer;
     };
     output: SettingsView;
+  };
+  'setting.list-defaults': { input: NoInput; output: SaferDefaults };
+  /** They apply at once. Only `controller.yaml`, or for `network` the spec, can turn them off again. */
+  'setting.enable-defaults': {
+    input: {
+      /** @minItems 1 @maxItems 100 */
+      names: readonly Name[];
+    };
+    output: SaferDefaults;
   };
 }

@@ -6,7 +6,7 @@ import type {
   UpgradeView,
   VersionsView,
 } from '../views/upgrade-views.js';
-import type { NoInput } from './inputs.js';
+import type { Name, NoInput } from './inputs.js';
 
 /** Upgrades of Shoal itself. Uploads need a key that root has trusted on the controller's host. No operation adds one. */
 export interface UpgradeOperations {
@@ -50,6 +50,8 @@ export interface UpgradeOperations {
       batch?: string;
       /** Time for a new program to connect and pass its gate. @minimum 20 @maximum 3600 @default 120 */
       timeoutSeconds?: Integer;
+      /** Names of the plan's steps that shouldn't stop it. @maxItems 100 */
+      accept?: readonly Name[];
     };
     output: UpgradeView;
   };

@@ -28,3 +28,18 @@ export interface SettingsView {
   /** The console's public address, to which a sign-on provider redirects. */
   readonly consoleUrl: string;
 }
+
+/** A setting whose default is safer in new clusters than it once was. */
+export interface SaferDefault {
+  /** The key in `controller.yaml`, or for `network`, in the spec. */
+  readonly name: string;
+  /** What turning it on does. */
+  readonly effect: string;
+  /** `fixed`: `controller.yaml` has the key. */
+  readonly state: 'on' | 'off' | 'fixed';
+}
+
+/** All of them, whether this cluster has them or not. */
+export interface SaferDefaults {
+  readonly defaults: readonly SaferDefault[];
+}

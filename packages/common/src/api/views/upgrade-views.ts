@@ -66,4 +66,43 @@ export interface UpgradePlanView {
   readonly nodes: readonly MaintenanceNodeView[];
   /** Absent if there are none. */
   readonly warnings?: readonly string[];
+  /** What the new version's checks have found. Only for admins, and if the controller would be upgraded. */
+  readonly steps?: readonly UpgradeStep[];
+}
+
+/** Something to consider before an upgrade of Shoal, or an update of blueprints. */
+export interface UpgradeStep {
+  /** For `accept`. */
+  readonly name: string;
+  /** Empty: it concerns the cluster. */
+  readonly services: readonly string[];
+  readonly text: string;
+  /** It risks data, so an upgrade only starts if it is accepted. */
+  readonly stops: boolean;
+}
+
+/** A fault in a version of a built-in blueprint. */
+export interface KnownFault {
+  /** `data`: it can lose data. `security`: it is a security hole. */
+  readonly risk: 'data' | 'security' | 'other';
+  readonly text: string;
+}
+
+/** A service whose blueprint has a newer version. */
+export interface BlueprintUpdate {
+  readonly service: string;
+  readonly blueprint: string;
+  readonly from: string;
+  readonly to: string;
+  /** The spec names the version, so only a change of the spec can update it. */
+  readonly isPinned: boolean;
+  readonly fixes: readonly KnownFault[];
+  /** Its action `backup` should run first. */
+  readonly needsBackup: boolean;
+}
+
+/** The services that are behind, in the order in which they would be updated. */
+export interface BlueprintUpdates {
+  readonly updates: readonly BlueprintUpdate[];
+  readonly steps: readonly UpgradeStep[];
 }

@@ -86,51 +86,112 @@ export function releasedByName(name: string): ReleasedBlueprint | undefined {
 /** `since` is the first version with the fault. With `key`, it only affects services that have this key anywhere. */
 type Fault = readonly [blueprint: string, since: string, fixedIn: string, text: string, key?: string];
 
-/** What is known to be wrong in released versions. */
-export const releasedFaults: readonly Fault[] = [
-  ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
-  ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
-  ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
-  ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
-  ['redis', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
-  ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
-  ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
-  ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],
-  ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
-  ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
-  ['keycloak', '1.0.0', '1.1.0', 'a change of the mail server loses its password from Keycloak 26.8'],
-  ['krakend', '1.0.0', '1.5.0', 'a rate limit of 0 or below 1 becomes 1 a second'],
-  ['krakend', '1.0.0', '1.5.0', "the license's limit applies per `every` instead of per second"],
-  ['krakend', '1.0.0', '1.5.0', "an endpoint's own `max_rate: 0` can make the configuration invalid"],
-  ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
-  ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
-  ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
-  ['openldap', '1.0.0', '1.1.0', 'a node that lost its data can start an empty directory'],
-  ['postgresql', '1.0.0', '1.1.0', 'a node that once ran it alone can start as a second primary'],
-  ['redis', '1.0.0', '1.1.0', 'a replica that lost its keys can be elected'],
-  ['redis', '1.0.0', '1.1.0', 'a node that was removed before others can start alone with outdated data'],
-  ['nginx', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
-  ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
-  ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
-  ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
-  [
-    'haproxy',
-    '1.5.0',
-    '1.6.0',
-    'clients can send the copyHeaders of forwardAuth on other routes',
-    'copyHeaders',
+const copiedHeaders = 'clients can send the copyHeaders of forwardAuth on other routes';
+
+/** What is known to be wrong in released versions, by what it puts at risk. */
+export const releasedFaults: Readonly<Record<'data' | 'security' | 'other', readonly Fault[]>> = {
+  data: [
+    ['files', '1.0.0', '1.1.0', 'emptying a shared folder on one node deletes its files on all'],
+    ['haproxy', '1.0.0', '1.5.0', 'a restart overwrites the access log'],
+    ['openldap', '1.0.0', '1.1.0', 'a node that lost its data can start an empty directory'],
+    ['postgresql', '1.0.0', '1.1.0', 'a node that once ran it alone can start as a second primary'],
+    ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
+    ['redis', '1.0.0', '1.1.0', 'a replica that lost its keys can be elected'],
+    ['redis', '1.0.0', '1.1.0', 'a node that was removed before others can start alone with outdated data'],
   ],
-  [
-    'nginx-lb',
-    '1.5.0',
-    '1.6.0',
-    'clients can send the copyHeaders of forwardAuth on other routes',
-    'copyHeaders',
+  security: [
+    ['haproxy', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
+    ['haproxy', '1.5.0', '1.7.0', "the password for one route can open another one's", 'passwords'],
+    ['keycloak', '1.0.0', '1.1.0', "the mask in an exported realm becomes a client's secret"],
+    [
+      'keycloak',
+      '1.1.0',
+      '1.2.0',
+      'users who are disabled in the directory keep their sessions',
+      'directory',
+    ],
+    ['krakend', '1.0.0', '1.5.0', 'clients can choose their address if no proxy is listed'],
+    ['krakend', '1.0.0', '1.5.0', 'every user of the host can read its environment'],
+    ['nginx-lb', '1.5.0', '1.6.0', copiedHeaders, 'copyHeaders'],
+    ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
+    ['openldap', '1.0.0', '1.1.0', 'an imported administrator keeps the old password'],
   ],
-  ['keycloak', '1.1.0', '1.2.0', 'users who are disabled in the directory keep their sessions', 'directory'],
-  ['postgresql', '1.0.0', '1.2.0', 'a failover after a partition or a freeze can lose confirmed writes'],
-  ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
-  ['oauth2-proxy', '1.0.0', '1.1.0', 'the default download, 7.15.1, has known vulnerabilities'],
-  ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
-  ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
+  other: [
+    ['blocklist', '1.0.0', '1.1.0', "Python 3.10 ignores HAProxy's log"],
+    ['files', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+    ['haproxy', '1.0.0', '1.7.0', "a POST that its backend doesn't answer can run twice, and isn't logged"],
+    ['haproxy', '1.6.0', '1.7.0', 'a client that leaves during a restart can crash HAProxy 2.6'],
+    ['keepalived', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+    ['keycloak', '1.0.0', '1.1.0', "new groups and clients' service accounts aren't added to a realm"],
+    ['keycloak', '1.0.0', '1.1.0', "the device flow's settings are reset"],
+    ['keycloak', '1.0.0', '1.1.0', 'a change of the mail server loses its password from Keycloak 26.8'],
+    ['krakend', '1.0.0', '1.5.0', 'a rate limit of 0 or below 1 becomes 1 a second'],
+    ['krakend', '1.0.0', '1.5.0', "the license's limit applies per `every` instead of per second"],
+    ['krakend', '1.0.0', '1.5.0', "an endpoint's own `max_rate: 0` can make the configuration invalid"],
+    ['nginx', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
+    ['nginx', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+    ['nginx-lb', '1.0.0', '1.5.0', "a proxy_set_header in extraConfig removes Shoal's headers"],
+    ['nginx-lb', '1.1.0', '1.5.0', "logrotate can't make it reopen its logs on Debian"],
+    ['openldap', '1.0.0', '1.1.0', "the server doesn't start on Debian 13 or Python 3.10"],
+    ['postgresql', '1.0.0', '1.2.0', 'a primary that accepts no connections counts as healthy'],
+    ['redis', '1.0.0', '1.1.0', "the program doesn't start on Python 3.10"],
+  ],
+};
+
+/** What a newer version does differently, so that some operators must act before they update. */
+export interface ReleasedChange {
+  readonly name: string;
+  /** The first version with the change, by blueprint. */
+  readonly since: Readonly<Record<string, string>>;
+  /** It only concerns services that have this key anywhere. */
+  readonly with?: string;
+  /** It doesn't concern those that have this one. */
+  readonly without?: string;
+  readonly risksData?: true;
+  readonly text: string;
+}
+
+/** Those that risk data come first. */
+export const releasedChanges: readonly ReleasedChange[] = [
+  {
+    name: 'old-logs',
+    since: { haproxy: '1.6.0', nginx: '1.6.0', 'nginx-lb': '1.6.0', keycloak: '1.2.0', postgresql: '1.2.0' },
+    risksData: true,
+    text: 'The update deletes old lines from log files that exceed 256 MiB, or 5% of a small disk. To keep them, copy them elsewhere, or add "logFiles: { maxBytes: off }" to agent.yaml after the agents are upgraded',
+  },
+  {
+    name: 'health-port',
+    since: { postgresql: '1.2.0' },
+    text: 'Open TCP port 8009 between its nodes before the update',
+  },
+  {
+    name: 'login-download',
+    since: { 'oauth2-proxy': '1.1.0' },
+    without: 'url',
+    text: 'The update downloads the program from GitHub. If the nodes can\'t reach that, set "url" to a mirror',
+  },
+  {
+    name: 'stop-signal',
+    since: { app: '1.1.0' },
+    text: 'After the update, only the main process gets the stop signal. If all must get it, set "signalAll: true"',
+  },
+  {
+    name: 'health-host',
+    since: { app: '1.1.0', container: '1.2.0' },
+    with: 'healthPath',
+    text: 'After the update, health checks send the load balancer\'s host name. If they need another, set "healthHost"',
+  },
+  {
+    name: 'body-size',
+    since: { haproxy: '1.7.0' },
+    with: 'tls',
+    without: 'maxBodySize',
+    text: 'After the update, uploads over 1 MiB also get a 413 over HTTP/2. If clients send such, raise "maxBodySize"',
+  },
+  {
+    name: 'package-services',
+    since: { app: '1.2.0' },
+    with: 'packages',
+    text: 'After the update, services that its packages bring, such as memcached, are disabled on new nodes. If it needs them, set "packageServices: true"',
+  },
 ];

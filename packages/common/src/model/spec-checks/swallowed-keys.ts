@@ -20,7 +20,9 @@ export function checkNewJson(spec: Spec, running: readonly Spec[], document: Yam
 }
 
 /** A warning for each service in which a comment of JSON has become part of a key or a value. */
-export function swallowedKeyWarnings({ services }: Spec): { service: string; text: string }[] {
+export function swallowedKeyWarnings({
+  services,
+}: Pick<Spec, 'services'>): { service: string; text: string }[] {
   return Object.entries(services).flatMap(([service, definition]) => {
     const places = [...commentTraces(definition)].map(({ path, key }) =>
       key === undefined ? formatPath(path) : `"${key}" in ${formatPath(path)}`,

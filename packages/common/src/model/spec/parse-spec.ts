@@ -3,7 +3,7 @@ import { compileSchema, type Validator } from '../../base/config/validator.js';
 import { parseYaml, parseYamlAsync, type YamlDocument } from '../../base/config/yaml-document.js';
 import { withInherited } from './extends.js';
 import { SizeBudget } from './size-budget.js';
-import type { Spec } from './spec.js';
+import type { ServiceSpec, Spec } from './spec.js';
 import { specSchema } from './spec-schema.js';
 
 /** Validates values against `specSchema`. */
@@ -35,7 +35,18 @@ export function budgetFor({ file, value }: YamlDocument, limit: number): SizeBud
 export function completeSpec(spec: Spec, document: YamlDocument, budget?: SizeBudget): Spec {
   const services = Object.entries(withInherited(spec.services, document, budget)).map(([name, service]) => [
     name,
-    { ...service, nodes: service.nodes ?? 'all' },
+    { ...service, blueprint: withVersion(service), nodes: service.nodes ?? 'all' },
   ]);
   return { ...spec, services: Object.fromEntries(services) };
+}
+
+function withVersion({ blueprint, blueprintVersion }: ServiceSpec): string {
+  return blueprintVersion === undefined || blueprint.includes('@')
+    ? blueprint
+    : `${blueprint}@${blueprintVersion}`;
+}
+
+/** A stored service without the controller's `blueprintVersion`. */
+export function withoutChosenVersion({ blueprintVersion, ...service }: ServiceSpec): ServiceSpec {
+  return { ...service, blueprint: service.blueprint.replace(`@${blueprintVersion}`, '') };
 }

@@ -84,14 +84,17 @@ const taskName: JsonSchema = {
   expected: "a task's name: 1 to 63 of a-z, 0-9 and '-', starting with a letter",
 };
 
+const version = '[0-9]+\\.[0-9]+\\.[0-9]+([+-][0-9A-Za-z.+-]+)?';
+
 const service: JsonSchema = {
   type: 'object',
   properties: {
     blueprint: {
       type: 'string',
-      pattern: '^[a-z][a-z0-9-]*(@[0-9]+\\.[0-9]+\\.[0-9]+([+-][0-9A-Za-z.+-]+)?)?$',
+      pattern: `^[a-z][a-z0-9-]*(@${version})?$`,
       expected: "a blueprint's name, optionally with its version: nginx or nginx@1.0.0",
     },
+    blueprintVersion: { type: 'string', pattern: `^${version}$`, expected: 'a version such as 1.0.0' },
     extends: serviceName,
     nodes,
     count: { type: 'integer', minimum: 0, maximum: 10_000 },

@@ -56,6 +56,8 @@ export interface TaskSpec {
 export interface ServiceSpec {
   /** Name of the blueprint, optionally `name@version`. */
   readonly blueprint: string;
+  /** The controller's choice for a `blueprint` without a version. In a parsed spec, `blueprint` includes it. */
+  readonly blueprintVersion?: string;
   /** The service whose release and variables it shares. In a parsed spec, they are already among its own. */
   readonly extends?: string;
   /** With `count`: the nodes to choose from, by default all. */

@@ -66,6 +66,7 @@ export interface BaseConfig {
     readonly brokenCallers?: 'stop' | 'warn';
     readonly restoreApplications?: boolean;
     readonly parallelRollouts?: number;
+    readonly keepBlueprints?: boolean;
   };
   /** `allowedRegistries`: hosts, with their ports, as in the names of images. Default: all. */
   readonly images?: { readonly allowedRegistries?: readonly string[] };
@@ -168,6 +169,7 @@ const schema = {
     brokenAnswers: { enum: ['stop', 'warn'] },
     brokenCallers: { enum: ['stop', 'warn'] },
     restoreApplications: { type: 'boolean' },
+    keepBlueprints: { type: 'boolean' },
     parallelRollouts: { type: 'integer', minimum: 1, maximum: 100 },
   }),
   images: section({

@@ -56,6 +56,8 @@ export interface EditRequest {
   /** Services that count as edited, so that their tags are resolved again. */
   readonly renews?: readonly string[];
   readonly selection?: Selection;
+  /** Services that get the newest version of their blueprint, without counting as edited. */
+  readonly updates?: readonly string[];
   /** The services that may return to their version from before a migration. Default: those in `uploads`. */
   readonly downgrades?: readonly string[];
 }

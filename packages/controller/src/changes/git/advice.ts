@@ -17,7 +17,6 @@ const gitActions: ReadonlyMap<unknown, Partial<NoticeAction>> = new Map([
   ['correct', { text: 'Correct the spec and push it', command: specWords.git.command }],
   ['spec-edit', { command: specWords.git.command }],
   ['apply-pending', { text: 'Roll it out', command: 'shoal git retry' }],
-  ['spec-reapply', { text: 'Get the corrected version', command: 'shoal git retry' }],
 ]);
 
 /** The fields that have advice, or lead to it. Others may have users' data. */

@@ -22,11 +22,12 @@ export async function caughtUp(
   const newer: ClusterChanges['revisions'][number][] = [];
   for await (const page of revisions.pages({ after: progress.seen }))
     newer.push(
-      ...page.map(({ number, author, door, createdAt }) => ({
+      ...page.map(({ number, author, door, createdAt, isUpdate }) => ({
         number,
         author,
         createdAt,
         ...(door && { door }),
+        ...(isUpdate && { isUpdate }),
       })),
     );
   // Read after the revisions: if the controller's undo is among them, its cause is known too.

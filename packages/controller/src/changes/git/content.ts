@@ -1,4 +1,4 @@
-import { type RenderedSpec, type Spec, sha256 } from '@shoal/common';
+import { type RenderedSpec, type Spec, sha256, withoutChosenVersion } from '@shoal/common';
 
 /** Hashes of what a commit asks for. */
 export interface Content {
@@ -20,7 +20,8 @@ function hashOf(value: unknown): string {
 
 /** A hash for each service. One that differs from `wanted` only by the upload that it keeps gets the hash from there. */
 export function serviceHashes({ services }: Spec, wanted: Content['services'] = {}): Content['services'] {
-  const hashes = Object.entries(services).map(([name, service]) => {
+  const hashes = Object.entries(services).map(([name, stored]) => {
+    const service = withoutChosenVersion(stored);
     const { upload, ...params } = service.params ?? {};
     const without = upload
       ? hashOf({ ...service, params: Object.keys(params).length > 0 ? params : undefined })

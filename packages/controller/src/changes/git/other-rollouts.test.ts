@@ -129,7 +129,8 @@ t.test(
     await c.library.add(blueprintFilesOf({ 'blueprint.yaml': newer }, 'web'), admin);
     t.same(await c.release(specWith('{secret: key}', 'a2')), ['api']);
     t.same(await c.notices('changes-pending'), [
-      'Not rolled out yet: the new value of secret key for web; blueprint web@1.1.0 for web',
+      'Not rolled out yet: the new value of secret key for web',
+      'Not rolled out yet: blueprint web@1.1.0 for web',
     ]);
     await call(c.controller, 'git.retry', {});
     await settled(c.controller);

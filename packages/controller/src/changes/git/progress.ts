@@ -52,7 +52,10 @@ export interface Progress {
 /** What has happened in the cluster since a `Progress` was stored. */
 export interface ClusterChanges {
   /** Those after `seen`, oldest first. The source's own are never among them. */
-  readonly revisions: readonly Pick<RevisionRecord, 'number' | 'author' | 'door' | 'createdAt'>[];
+  readonly revisions: readonly Pick<
+    RevisionRecord,
+    'number' | 'author' | 'door' | 'createdAt' | 'isUpdate'
+  >[];
   /** Of the last attempt; undefined if its rollout is no longer stored. */
   readonly outcome: Outcome | undefined;
   /** Of earlier attempts that were still open, by revision. Default: none. */
@@ -70,13 +73,13 @@ export function beginProgress(seen: number, restoredAt: number): Progress {
   return { ...nothing, attempts: [], seen, restoredAt, isChanged: false, isForced: false };
 }
 
-/** Takes note of the news. Revisions of people and tokens pause the source; moves and undos by the controller don't. */
+/** Takes note of the news. Revisions of people and tokens pause the source, unless they only update blueprints. */
 export function withClusterChanges(
   progress: Progress,
   { revisions, outcome, earlier, restored }: ClusterChanges,
 ): Progress {
   const last = progress.attempts.at(-1);
-  const byHand = revisions.find((revision) => !isByController(revision));
+  const byHand = revisions.find((revision) => !isByController(revision) && !revision.isUpdate);
   let { paused } = progress;
   if (byHand !== undefined && paused?.cause !== 'change')
     paused = { cause: 'change', by: byHand.author, at: byHand.createdAt, revision: byHand.number };

@@ -3,11 +3,13 @@ import type { BlueprintLibrary } from '../../records/blueprints/blueprint-librar
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import type { Vault } from '../../records/vault/vault.js';
+import { BlueprintUpdater, type BlueprintUpdaterDeps } from './blueprint-updates.js';
 import { pendingNotices } from './pending-notices.js';
 import { ServiceReleases, type ServiceReleasesDeps } from './service-releases.js';
 
 export interface OperationDeps {
   readonly serviceReleases: Pick<ServiceReleases, 'list' | 'deploy' | 'plan' | 'restore'>;
+  readonly blueprintUpdater: Pick<BlueprintUpdater, 'list' | 'plan' | 'update'>;
 }
 
 const operations: Rows<ReleaseOperations, OperationDeps> = {
@@ -41,6 +43,28 @@ const operations: Rows<ReleaseOperations, OperationDeps> = {
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
     run: (input, { parts, actor }) => parts.serviceReleases.restore(input, actor),
   },
+  'release.list-updates': {
+    summary: 'List the services whose blueprints have newer versions, and what those fix',
+    role: 'viewer',
+    scope: 'filtered',
+    http: { method: 'GET', path: '/blueprint-updates' },
+    run: (input, { parts, actor }) => parts.blueprintUpdater.list(input, actor),
+  },
+  'release.plan-update': {
+    summary: 'Show what updating the blueprints of services would change',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/blueprint-updates/plan' },
+    run: (input, { parts, actor }) => parts.blueprintUpdater.plan(input, actor),
+  },
+  'release.update': {
+    summary: 'Give services the newest versions of their blueprints',
+    role: 'operator',
+    scope: 'checked',
+    http: { method: 'POST', path: '/blueprint-updates' },
+    audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
+    run: (input, { parts, actor }) => parts.blueprintUpdater.update(input, actor),
+  },
 };
 
 export interface FeatureDeps extends ServiceReleasesDeps {
@@ -51,7 +75,7 @@ export interface FeatureDeps extends ServiceReleasesDeps {
 export const releases = feature({
   name: 'releases',
   operations,
-  open(deps: FeatureDeps) {
+  open(deps: FeatureDeps & BlueprintUpdaterDeps) {
     const { serviceEdits, manifests, library, vault } = deps;
     const notices = async (nodes?: readonly NodeView[]) => {
       if (serviceEdits.base === 0) return [];
@@ -68,10 +92,10 @@ export const releases = feature({
       return pendingNotices(content, newest, (service) => seen?.has(service) ?? true);
     };
     return {
-      parts: { serviceReleases: new ServiceReleases(deps) },
+      parts: { serviceReleases: new ServiceReleases(deps), blueprintUpdater: new BlueprintUpdater(deps) },
       notices: () => notices(),
       scopedNotices: notices,
     };
   },
-  scoped: ({ serviceReleases }) => ({ serviceReleases }),
+  scoped: ({ serviceReleases, blueprintUpdater }) => ({ serviceReleases, blueprintUpdater }),
 });

@@ -17,7 +17,7 @@ import {
 import type { BaseConfig } from '../../base/config/base-config.js';
 import { getJson, putJson } from '../../base/store/json.js';
 import type { Store } from '../../base/store/store.js';
-import type { ClusterIdentity } from '../../records/cluster/cluster-identity.js';
+import type { ClusterDefaults } from '../../records/cluster/cluster-defaults.js';
 import type { RevisionContent } from '../../records/manifests/manifests.js';
 import type { Nodes } from '../nodes/nodes.js';
 import { exposureNotices } from './exposure.js';
@@ -30,7 +30,7 @@ export const networkKey = 'network';
 export interface ClusterNetworkDeps {
   readonly store: Store;
   readonly config: Pick<BaseConfig, 'grpc' | 'gossip' | 'http' | 'store'>;
-  readonly cluster: Pick<ClusterIdentity, 'privateAddresses'>;
+  readonly defaults: Pick<ClusterDefaults, 'get'>;
   readonly nodes: NetworkNodes & Pick<Nodes, 'onChange'>;
   /** The oldest first. */
   readonly revisionsInUse: () => Promise<readonly RevisionContent[]>;
@@ -183,9 +183,10 @@ export class ClusterNetwork {
   }
 
   async #step(): Promise<void> {
-    const { store, nodes, cluster, config, revisionsInUse, isPaused, now, logger } = this.#deps;
+    const { store, nodes, config, revisionsInUse, isPaused, now, logger } = this.#deps;
     const contents = await revisionsInUse();
     const isSame =
+      this.plan?.privateAddresses === this.#usesPrivateAddresses &&
       contents.length === this.#contents.length &&
       contents.every(({ spec }, at) => spec === this.#contents[at]?.spec);
     if (isSame && !this.#isOutdated) return;
@@ -206,12 +207,16 @@ export class ClusterNetwork {
     }
     const texts = this.#findObstacles();
     this.#obstacles = texts.length === 0 ? undefined : { texts, since: this.#obstacles?.since ?? now() };
-    const privateAddresses = this.#setting.privateAddresses ?? cluster.privateAddresses ?? false;
+    const privateAddresses = this.#usesPrivateAddresses;
     const { isSettled: _, ...tunnel } = next;
     const plan = { ...tunnel, outside: outsidePorts(config, this.#nodes), privateAddresses };
     if (isDeepStrictEqual(plan, this.plan)) return;
     this.plan = plan;
     for (const listener of this.#listeners) listener();
+  }
+
+  get #usesPrivateAddresses(): boolean {
+    return this.#setting.privateAddresses ?? this.#deps.defaults.get('privateAddresses');
   }
 
   #findObstacles(): string[] {

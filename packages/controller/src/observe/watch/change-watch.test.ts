@@ -59,7 +59,7 @@ t.test('a node gets the requests of those that passed before it, unless it is th
   const watch = new ChangeWatch(2, deps as unknown as ChangeWatchDeps);
   const earlierWith = async (...statuses: RolloutNode['status'][]) => {
     const nodes = statuses.map(
-      (status, at) => ({ node: `n${at}`, batch: at + 1, status, startedAt }) as RolloutNode,
+      (status, at) => ({ node: `n${at}`, batch: at + 1, status, startedAt, attempt: 1 }) as RolloutNode,
     );
     const state = { ...beginRollout({ revision: 2, from: 1, at: 0, policy: policyOf() }), nodes };
     await watch.look(state);

@@ -169,6 +169,10 @@ export class BlueprintLibrary {
     return { added: [...uploads.keys()], compare: [], writes, committed() {} };
   }
 
+  isBuiltin({ directory }: LoadedBlueprint): boolean {
+    return directory.startsWith(`${this.#deps.builtin}/`);
+  }
+
   async builtinNames(): Promise<ReadonlySet<string>> {
     return new Set((await this.#builtins()).blueprints.map(({ name }) => name));
   }
@@ -228,13 +232,13 @@ export class BlueprintLibrary {
   }
 
   async #shelf(): Promise<Shelf> {
-    const { builtin, directories } = this.#deps;
+    const { directories } = this.#deps;
     const { blueprints, problems } = await scanBlueprints(directories, parse, await this.#builtins());
     const entries = new Map<string, Shelved>();
     const uploads = await this.#uploads();
     for (const loaded of blueprints) {
       if (isShadowable(loaded) && uploads.some((upload) => upload.loaded.name === loaded.name)) continue;
-      const source = loaded.directory.startsWith(`${builtin}/`) ? 'built-in' : 'directory';
+      const source = this.isBuiltin(loaded) ? 'built-in' : 'directory';
       entries.set(keyOf(loaded), { loaded, hash: blueprintHash(loaded), source, note: '' });
     }
     for (const shelved of uploads) {

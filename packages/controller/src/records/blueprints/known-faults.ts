@@ -1,40 +1,53 @@
 import {
-  compareVersions,
   createNotice,
+  fixedRisks,
+  knownFaults,
   type Notice,
   type NoticeAction,
-  releasedFaults,
-  specWords,
+  type VersionedService,
+  withoutChosenVersion,
 } from '@shoal/common';
 import type { RevisionContent } from '../manifests/manifests.js';
 
-const reapply: NoticeAction = {
-  code: 'spec-reapply',
-  text: 'Apply the spec again to get the corrected version',
-  command: specWords.apply.command,
-  link: '/apply',
-};
+type Content = Pick<RevisionContent, 'spec' | 'blueprints'>;
+
+/** Updates the blueprint of that service. Default: of all. */
+export function updateAction(service?: string): NoticeAction {
+  const command = ['shoal blueprint update', service ?? []].flat().join(' ');
+  return {
+    code: 'blueprint-update',
+    text: service ? 'Update it' : 'Update them',
+    command,
+    link: '/services',
+  };
+}
+
+/** The services of a revision, with the versions of their blueprints. */
+export function versionedServices({ spec, blueprints }: Content): VersionedService[] {
+  return Object.entries(spec.services).flatMap(([service, definition]) => {
+    const used = blueprints.get(definition.blueprint);
+    return used ? { service, definition, blueprint: used.name, version: used.version } : [];
+  });
+}
 
 /** A notice for each service whose version of a built-in blueprint has known faults. */
-export function faultNotices({ spec, blueprints }: Pick<RevisionContent, 'spec' | 'blueprints'>): Notice[] {
-  return Object.entries(spec.services).flatMap(([service, definition]) => {
-    const { blueprint: written } = definition;
-    const { name, version = '' } = blueprints.get(written) ?? {};
-    const texts = releasedFaults
-      .filter(([of]) => of === name)
-      .filter(
-        ([, since, fixedIn]) => compareVersions(since, version) <= 0 && compareVersions(version, fixedIn) < 0,
-      )
-      .filter(([, , , , key]) => key === undefined || JSON.stringify(definition).includes(`"${key}":`))
-      .map(([, , , text]) => text);
-    if (texts.length === 0) return [];
-    const isPinned = written !== name;
-    const remedy = isPinned ? `. Remove @${version} from the spec to get the corrected version` : '';
+export function faultNotices(content: Content): Notice[] {
+  return versionedServices(content).flatMap((one) => {
+    const { service, definition, blueprint, version } = one;
+    const faults = knownFaults(one);
+    if (faults.length === 0) return [];
+    const isPinned = withoutChosenVersion(definition).blueprint !== blueprint;
+    const risks = fixedRisks(faults);
+    const sentences = [
+      `${service} uses ${blueprint}@${version}, in which ${faults.map(({ text }) => text).join(', and ')}`,
+      ...(risks === '' ? [] : [`An update fixes ${risks}`]),
+      ...(isPinned ? [`Remove @${version} from the spec to get the corrected version`] : []),
+    ];
     return createNotice({
       code: 'blueprint-faulty',
       subject: { kind: 'service', name: service },
-      text: `${service} uses ${name}@${version}, in which ${texts.join(', and ')}${remedy}`,
-      actions: isPinned ? [] : [reapply],
+      text: sentences.join('. '),
+      actions: isPinned ? [] : [updateAction(service)],
     });
   });
 }

@@ -8,6 +8,7 @@ import {
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
+import { saferValues } from './cluster-defaults.js';
 
 /** The identity of a cluster, created at the controller's first start and never changed. Contains secrets. */
 export interface ClusterIdentity {
@@ -17,33 +18,10 @@ export interface ClusterIdentity {
   readonly authority: CertificateAuthority;
   /** Signs manifests and leases. */
   readonly signingKey: SigningKey;
-  /** Default of `apply.unconfirmed`. Absent in clusters older than that setting, whose pipelines must keep working. */
-  readonly unconfirmed?: 'stop' | undefined;
-  /** Default of `apply.changedAnswers`, likewise. */
-  readonly changedAnswers?: 'stop' | undefined;
-  /** Default of `apply.brokenAnswers`, likewise. */
-  readonly brokenAnswers?: 'stop' | undefined;
-  /** Default of `apply.brokenCallers`, likewise. */
-  readonly brokenCallers?: 'stop' | undefined;
-  /** Default of `apply.restoreApplications`, likewise. */
-  readonly restoreApplications?: true | undefined;
-  /** Default of `apply.parallelRollouts`, likewise. */
-  readonly parallelRollouts?: number | undefined;
-  /** Default of the spec's `network.privateAddresses`, likewise. */
-  readonly privateAddresses?: true | undefined;
 }
 
-interface StoredIdentity
-  extends Pick<
-    ClusterIdentity,
-    | 'unconfirmed'
-    | 'changedAnswers'
-    | 'brokenAnswers'
-    | 'brokenCallers'
-    | 'restoreApplications'
-    | 'parallelRollouts'
-    | 'privateAddresses'
-  > {
+/** Stored together with the values of `ClusterDefaults`. */
+interface StoredIdentity {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -61,13 +39,7 @@ async function create(name: string, now: number): Promise<StoredIdentity> {
     caCertificatePem: authority.certificatePem,
     caKeyPem: authority.keyPem,
     signingKey: createSigningKey(),
-    unconfirmed: 'stop',
-    changedAnswers: 'stop',
-    brokenAnswers: 'stop',
-    brokenCallers: 'stop',
-    restoreApplications: true,
-    parallelRollouts: 20,
-    privateAddresses: true,
+    ...saferValues(),
   };
 }
 
@@ -100,17 +72,5 @@ export async function openClusterIdentity(store: Store, name: string, now: numbe
   });
   const renewal = await getJson<string>(store, keys.caRenewal);
   if (renewal !== undefined) authority.useRenewal(renewal.value);
-  return {
-    id: stored.id,
-    name: stored.name,
-    authority,
-    signingKey: stored.signingKey,
-    unconfirmed: stored.unconfirmed,
-    changedAnswers: stored.changedAnswers,
-    brokenAnswers: stored.brokenAnswers,
-    brokenCallers: stored.brokenCallers,
-    restoreApplications: stored.restoreApplications,
-    parallelRollouts: stored.parallelRollouts,
-    privateAddresses: stored.privateAddresses,
-  };
+  return { id: stored.id, name: stored.name, authority, signingKey: stored.signingKey };
 }

@@ -72,6 +72,8 @@ export interface RevisionRecord {
   readonly commit?: RevisionCommit;
   /** See `RevisionView`. */
   readonly isCorrection?: true;
+  /** It only updates blueprints. */
+  readonly isUpdate?: true;
 }
 
 /** The current revisions, key `spec/head`. */

@@ -6,6 +6,7 @@ import {
   type SettingsView,
   seeAction,
 } from '@shoal/common';
+import type { ClusterDefaults } from '../cluster/cluster-defaults.js';
 import { feature } from '../feature/feature.js';
 import type { Rows } from '../feature/rows.js';
 import type { StorableSection } from './read-section.js';
@@ -15,6 +16,7 @@ type OpenSection = Pick<StoredSection<unknown>, 'view' | 'set'>;
 
 export interface OperationDeps {
   readonly settingsSection: (name: SettingsName) => OpenSection;
+  readonly defaults: Pick<ClusterDefaults, 'list' | 'enable'>;
 }
 
 /** Offers a section to administrators. Returns its settings, or undefined if those of `controller.yaml` apply. */
@@ -33,6 +35,19 @@ const operations: Rows<SettingOperations, OperationDeps> = {
     http: { method: 'POST', path: '/settings/:name' },
     audit: { input: ({ name }) => ({ name }), writtenByPart: () => true },
     run: (input, { parts, actor }) => parts.settingsSection(input.name).set(input, actor),
+  },
+  'setting.list-defaults': {
+    summary: 'List the safer defaults of new clusters, and whether this cluster has them',
+    role: 'admin',
+    http: { method: 'GET', path: '/safer-defaults' },
+    run: async (_input, { parts }) => parts.defaults.list(),
+  },
+  'setting.enable-defaults': {
+    summary: 'Turn on safer defaults in an older cluster',
+    role: 'admin',
+    http: { method: 'POST', path: '/safer-defaults' },
+    audit: { input: (input) => input },
+    run: ({ names }, { parts }) => parts.defaults.enable(names),
   },
 };
 
@@ -55,7 +70,7 @@ function unusableNotices({ name, problem }: SettingsView): Notice[] {
 export const storedSettings = feature({
   name: 'stored settings',
   operations,
-  open(deps: SettingsDeps) {
+  open(deps: SettingsDeps & Pick<OperationDeps, 'defaults'>) {
     const sections = {} as Record<SettingsName, OpenSection>;
     const followSettings: FollowSettings = (rules) => {
       const section = new StoredSection(deps, rules);
@@ -63,7 +78,11 @@ export const storedSettings = feature({
       return section.load();
     };
     return {
-      parts: { followSettings, settingsSection: (name: SettingsName) => sections[name] },
+      parts: {
+        defaults: deps.defaults,
+        followSettings,
+        settingsSection: (name: SettingsName) => sections[name],
+      },
       notices: () => Object.values(sections).flatMap((section) => unusableNotices(section.view())),
     };
   },

@@ -492,6 +492,12 @@ export function createFakeParts(store: Store = new MemoryStore()): FakeParts {
     accountFactors: fakeFactors,
     backups: fakeBackups,
     settingsSection: fakeSettings,
+    defaults: { list: () => ({ defaults: [] }), enable: async () => ({ defaults: [] }) },
+    blueprintUpdater: {
+      list: async () => ({ updates: [], steps: [] }),
+      plan: (_input, actor) => fakeChanges(note).planner.plan({ spec: '', file: '', onNodes: true }, actor),
+      update: async () => ({ revision: 2, changed: true }),
+    },
     controllerChanges: fakeControllerChanges,
     alerts: { test: async () => [{ receiver: 'webhook chat.example.com', error: null }] },
   };

@@ -6,6 +6,7 @@ import type { Rows } from '../../records/feature/rows.js';
 import { upgradeKey } from './after-rollback.js';
 import { controllerHost, stageAsRoot } from './controller-host.js';
 import { PackageUploads } from './package-uploads.js';
+import { runStagedChecks } from './staged-checks.js';
 import { Upgrades, type UpgradesDeps } from './upgrades.js';
 
 export interface OperationDeps {
@@ -27,7 +28,7 @@ const operations: Rows<UpgradeOperations, OperationDeps> = {
     role: 'viewer',
     scope: 'open',
     http: { method: 'GET', path: '/upgrade/plan' },
-    run: (_input, { parts }) => parts.upgrades.plan(),
+    run: (_input, { parts, actor }) => parts.upgrades.plan(actor.role === 'admin'),
   },
   'upgrade.write': {
     summary: 'Upload one chunk of a signed Shoal package; upgrade.add completes the upload',
@@ -58,7 +59,8 @@ export const upgrades = feature({
   storeKeys: [upgradeKey],
   operations,
   async open(
-    deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version'> & {
+    deps: Omit<UpgradesDeps, 'host' | 'directory' | 'keysFile' | 'version' | 'check'> & {
+      readonly config: { readonly dataDir: string };
       readonly uploadReplicas: UploadReplicas;
     },
   ) {
@@ -68,7 +70,11 @@ export const upgrades = feature({
       keysFile: packageKeysFile,
       version,
     };
-    const upgrades = new Upgrades({ ...deps, ...installed });
+    const upgrades = new Upgrades({
+      ...deps,
+      ...installed,
+      check: (file) => runStagedChecks(file, deps.config.dataDir),
+    });
     await upgrades.open();
     const packageUploads = new PackageUploads({
       ...installed,

@@ -51,6 +51,7 @@ function createHost(t: Test) {
       store,
       directory,
       keysFile: join(directory, 'keys.json'),
+      check: async () => [],
       host,
       version,
       nodes: { views: () => [{ name: 'web1', agentVersion: '1.0.0', connected: true }] },
@@ -96,6 +97,29 @@ t.test(
     t.match(next.notices([{ name: 'web1', agentVersion: '1.0.0' }]), [
       { code: 'versions-differ', text: 'web1 (1.0.0)' },
     ]);
+  },
+);
+
+t.test(
+  "the new version's checks stop an upgrade that risks data, until it is accepted by name",
+  async (t) => {
+    const { world, open } = createHost(t);
+    const step = { services: ['lb'], text: 'Old logs are deleted', stops: true };
+    const steps = [
+      { ...step, name: 'old-logs' },
+      { ...step, name: 'advice', stops: false },
+    ];
+    const upgrades = await open('1.0.0', {
+      check: async (file) => (file.includes('/shoal_2.0.0_') ? steps : []),
+    });
+    t.same([(await upgrades.plan(true)).steps, (await upgrades.plan()).steps], [steps, undefined]);
+    await t.rejects(upgrades.start({ version: '2.0.0', accept: ['advice'] }, ann), {
+      reason: 'upgrade-unconfirmed',
+      message: /lb: Old logs are deleted/,
+      hint: /add: --accept old-logs$/,
+    });
+    t.equal(world.state, undefined);
+    t.match(await upgrades.start({ version: '2.0.0', accept: ['old-logs'] }, ann), { status: 'controller' });
   },
 );
 

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import {
+  checkAccepted,
   checkSignatures,
   compareVersions,
   type Logger,
@@ -9,12 +11,15 @@ import {
   type Notice,
   noPackageKeyWarning,
   type OperationInput,
+  packageFileName,
+  packagesFor,
   readPackageKeys,
   readStagedPackages,
   SerialQueue,
   ShoalError,
   type UpgradeHost,
   type UpgradePlanView,
+  type UpgradeStep,
   type UpgradeView,
   upgradeSummary,
   type VersionsView,
@@ -51,6 +56,8 @@ export interface UpgradesDeps {
   readonly directory: string;
   /** See `packageKeysFile`. */
   readonly keysFile: string;
+  /** Runs the checks in this package of a newer version. */
+  readonly check: (packageFile: string) => Promise<readonly UpgradeStep[]>;
   /** Of this process. */
   readonly version: string;
   readonly logger: Logger;
@@ -130,15 +137,28 @@ export class Upgrades {
     return upgradeNotices(this.#upgrade?.view, nodes, this.#deps.version, this.#deps.now());
   }
 
-  /** @throws ShoalError like `start` */
-  async plan(): Promise<UpgradePlanView> {
+  /** `withSteps`: for a caller who may see all services. @throws ShoalError like `start` */
+  async plan(withSteps = false): Promise<UpgradePlanView> {
     const upgrade = await this.#draft({}, { name: '', door: 'grpc' });
     const { nodes } = await this.#deps.maintenance.plan(agentsRequest(upgrade));
     const { from, to } = upgrade.view;
-    return { from, to, nodes, ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }) };
+    const steps = withSteps ? await this.#queue.run(() => this.#steps(upgrade)) : [];
+    return {
+      ...{ from, to, nodes },
+      ...(upgrade.keys?.length === 0 && { warnings: [noPackageKeyWarning] }),
+      ...(steps.length > 0 && { steps }),
+    };
   }
 
-  /** @throws ShoalError `conflict` during another upgrade, maintenance or a rollout; like `checkStaged` and `checkSignatures` */
+  async #steps({ view: { from, to }, packages }: StoredUpgrade): Promise<readonly UpgradeStep[]> {
+    const { found } = packagesFor('shoal-controller', process.arch, { version: to, packages });
+    const program = found.find(({ name }) => name === 'shoal');
+    return from === to || !program
+      ? []
+      : this.#deps.check(join(this.#deps.directory, packageFileName(program)));
+  }
+
+  /** @throws ShoalError `conflict` during another upgrade, maintenance or a rollout; like `checkStaged`, `checkSignatures` and `checkAccepted` */
   start(input: OperationInput<'upgrade.start'>, actor: Requester): Promise<UpgradeView> {
     return this.#queue.run(async () => {
       const upgrade = await this.#draft(input, actor);
@@ -149,6 +169,7 @@ export class Upgrades {
           `The staged packages have version ${to}, not ${input.version}`,
         );
       }
+      checkAccepted(await this.#steps(upgrade), input.accept ?? []);
       await this.#put(upgrade);
       try {
         if (status === 'controller') await this.#deps.host?.install(id, to, upgrade.seconds);

@@ -62,6 +62,8 @@ export const commonReasons = {
   'upgrade-keys-unusable': 'failed_precondition',
   /** The upgrade can't start, for the reason in the message. Nothing was changed. */
   'upgrade-impossible': 'failed_precondition',
+  /** The upgrade could lose data. Do what the message says, and then accept its steps by name. */
+  'upgrade-unconfirmed': 'failed_precondition',
   /** An earlier upgrade hasn't ended yet. */
   'upgrade-in-progress': 'conflict',
   /** The upgrade failed. The message says what was rolled back. */

@@ -392,6 +392,8 @@ export const controllerReasons = {
   'blueprint-not-uploaded': 'failed_precondition',
   /** The blueprint can't be removed, because the newest revision uses it. */
   'blueprint-in-use': 'failed_precondition',
+  /** The spec names the version of the service's blueprint. Remove the `@` and the number there. */
+  'blueprint-pinned': 'failed_precondition',
   /** The controller makes no changes at the moment. `shoal status` shows why. */
   'controller-on-hold': 'failed_precondition',
   /** A system update, upgrade or restart must end first. */

@@ -5424,6 +5424,60 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
     required: ['revision', 'changes', 'secrets', 'migrations', 'warnings'],
     additionalProperties: false,
   },
+  BlueprintUpdates: {
+    description: 'The services that are behind, in the order in which they would be updated.',
+    type: 'object',
+    properties: {
+      updates: { type: 'array', items: { $ref: '#/components/schemas/BlueprintUpdate' } },
+      steps: { type: 'array', items: { $ref: '#/components/schemas/UpgradeStep' } },
+    },
+    required: ['updates', 'steps'],
+    additionalProperties: false,
+  },
+  BlueprintUpdate: {
+    description: 'A service whose blueprint has a newer version.',
+    type: 'object',
+    properties: {
+      service: { type: 'string' },
+      blueprint: { type: 'string' },
+      from: { type: 'string' },
+      to: { type: 'string' },
+      isPinned: {
+        type: 'boolean',
+        description: 'The spec names the version, so only a change of the spec can update it.',
+      },
+      fixes: { type: 'array', items: { $ref: '#/components/schemas/KnownFault' } },
+      needsBackup: { type: 'boolean', description: 'Its action `backup` should run first.' },
+    },
+    required: ['service', 'blueprint', 'from', 'to', 'isPinned', 'fixes', 'needsBackup'],
+    additionalProperties: false,
+  },
+  KnownFault: {
+    description: 'A fault in a version of a built-in blueprint.',
+    type: 'object',
+    properties: {
+      risk: {
+        type: 'string',
+        enum: ['data', 'security', 'other'],
+        description: '`data`: it can lose data. `security`: it is a security hole.',
+      },
+      text: { type: 'string' },
+    },
+    required: ['risk', 'text'],
+    additionalProperties: false,
+  },
+  UpgradeStep: {
+    description: 'Something to consider before an upgrade of Shoal, or an update of blueprints.',
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: 'For `accept`.' },
+      services: { type: 'array', items: { type: 'string' }, description: 'Empty: it concerns the cluster.' },
+      text: { type: 'string' },
+      stops: { type: 'boolean', description: 'It risks data, so an upgrade only starts if it is accepted.' },
+    },
+    required: ['name', 'services', 'text', 'stops'],
+    additionalProperties: false,
+  },
   Versions: {
     description: 'The versions in the cluster.',
     type: 'object',
@@ -5502,6 +5556,12 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
         description: 'In the order in which they would be upgraded.',
       },
       warnings: { type: 'array', items: { type: 'string' }, description: 'Absent if there are none.' },
+      steps: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/UpgradeStep' },
+        description:
+          "What the new version's checks have found. Only for admins, and if the controller would be upgraded.",
+      },
     },
     required: ['from', 'to', 'nodes'],
     additionalProperties: false,
@@ -6130,6 +6190,28 @@ export const viewSchemas: Readonly<Record<string, JsonSchema>> = {
       'problem',
       'consoleUrl',
     ],
+    additionalProperties: false,
+  },
+  SaferDefaults: {
+    description: 'All of them, whether this cluster has them or not.',
+    type: 'object',
+    properties: { defaults: { type: 'array', items: { $ref: '#/components/schemas/SaferDefault' } } },
+    required: ['defaults'],
+    additionalProperties: false,
+  },
+  SaferDefault: {
+    description: 'A setting whose default is safer in new clusters than it once was.',
+    type: 'object',
+    properties: {
+      name: { type: 'string', description: 'The key in `controller.yaml`, or for `network`, in the spec.' },
+      effect: { type: 'string', description: 'What turning it on does.' },
+      state: {
+        type: 'string',
+        enum: ['on', 'off', 'fixed'],
+        description: '`fixed`: `controller.yaml` has the key.',
+      },
+    },
+    required: ['name', 'effect', 'state'],
     additionalProperties: false,
   },
   GitSource: {
@@ -9991,6 +10073,70 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
     },
     output: { $ref: '#/components/schemas/ApplyResult' },
   },
+  'release.list-updates': {
+    input: {
+      type: 'object',
+      properties: {
+        services: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: "Default: all in the caller's scope.",
+          maxItems: 10000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/BlueprintUpdates' },
+  },
+  'release.plan-update': {
+    description: 'What `release.update` would do, with a dry run on the nodes.',
+    input: {
+      type: 'object',
+      properties: {
+        services: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: "Default: all in the caller's scope.",
+          maxItems: 10000,
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/Plan' },
+  },
+  'release.update': {
+    description: "Their secrets and images stay as they are, and a followed Git branch isn't paused.",
+    input: {
+      type: 'object',
+      properties: {
+        services: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: "Default: all in the caller's scope.",
+          maxItems: 10000,
+        },
+        reason: {
+          type: 'string',
+          description: 'Why the change is made, for later readers.',
+          maxLength: 1000,
+          default: '',
+        },
+        basedOn: {
+          type: 'integer',
+          description:
+            'The revision that the change is based on. If it is no longer the newest, the request is refused. Default: the newest.',
+          minimum: 0,
+        },
+        strategy: {
+          type: 'string',
+          enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
+          description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
+        },
+      },
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/ApplyResult' },
+  },
   'upgrade.get': {
     input: {
       type: 'object',
@@ -10106,6 +10252,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           minimum: 20,
           maximum: 3600,
           default: 120,
+        },
+        accept: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          description: "Names of the plan's steps that shouldn't stop it.",
+          maxItems: 100,
         },
       },
       required: ['version'],
@@ -10987,6 +11139,33 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
       additionalProperties: false,
     },
     output: { $ref: '#/components/schemas/Settings' },
+  },
+  'setting.list-defaults': {
+    input: {
+      type: 'object',
+      properties: {},
+      additionalProperties: false,
+      description: 'The input of an operation that needs none.',
+    },
+    output: { $ref: '#/components/schemas/SaferDefaults' },
+  },
+  'setting.enable-defaults': {
+    description:
+      'They apply at once. Only `controller.yaml`, or for `network` the spec, can turn them off again.',
+    input: {
+      type: 'object',
+      properties: {
+        names: {
+          type: 'array',
+          items: { type: 'string', minLength: 1, maxLength: 200 },
+          minItems: 1,
+          maxItems: 100,
+        },
+      },
+      required: ['names'],
+      additionalProperties: false,
+    },
+    output: { $ref: '#/components/schemas/SaferDefaults' },
   },
   'git.follow': {
     description:

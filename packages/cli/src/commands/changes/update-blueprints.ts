@@ -1,0 +1,78 @@
+import { type BlueprintUpdate, messageOf, type Plan, ShoalError } from '@shoal/common';
+import type { Command } from 'commander';
+import { stepsText, updatesText } from '../../tasks/upgrade/text.js';
+import { action, type CommandContext } from '../../terminal/context.js';
+import { confirm } from '../../terminal/output/confirm.js';
+import { planText, warningLines } from '../../terminal/output/plan.js';
+import { isRefused, nodesSummary } from '../../terminal/output/planned-nodes.js';
+import type { Palette } from '../../terminal/output/text.js';
+import { followApplied } from './applied.js';
+
+interface UpdateFlags {
+  readonly dryRun?: boolean;
+  readonly backup: boolean;
+  readonly detach?: boolean;
+  readonly yes?: boolean;
+}
+
+const hour = 3_600_000;
+
+function summary(plan: Plan, paint: Palette): string {
+  return `${warningLines(plan.warnings, paint)}\n${nodesSummary(plan.nodes, paint)}`;
+}
+
+async function backUp(context: CommandContext, updates: readonly BlueprintUpdate[]): Promise<void> {
+  for (const { service: name } of updates.filter(({ needsBackup, isPinned }) => needsBackup && !isPinned)) {
+    context.progress(() => `Backing up ${name} ...\n`);
+    await context
+      .withClient((client) => client.call('service.run', { name, action: 'backup' }), { timeoutMs: hour })
+      .catch((cause: unknown) => {
+        throw new ShoalError(
+          'upgrade-unconfirmed',
+          `Nothing was updated, because the backup of ${name} failed: ${messageOf(cause)}`,
+          {
+            hint: 'To update without a backup, add --no-backup.',
+          },
+        );
+      });
+  }
+}
+
+async function update(context: CommandContext, names: string[], flags: UpdateFlags): Promise<void> {
+  const chosen = names.length > 0 ? { services: names } : {};
+  const pending = await context.withClient((client) => client.call('release.list-updates', chosen));
+  const { updates, steps } = pending;
+  if (updates.length === 0) return context.show(pending, () => 'The blueprints are up to date.\n');
+  context.progress(() => `${updatesText(updates)}${steps.length > 0 ? `\n${stepsText(steps)}` : ''}`);
+  const plan = await context.withClient((client) => client.call('release.plan-update', chosen), {
+    timeoutMs: 300_000,
+  });
+  if (plan.blueprints.length === 0) return context.show(pending, () => 'Nothing to update.\n');
+  context.progress((paint) =>
+    context.verbose ? planText(plan, paint, { onNodes: true }) : summary(plan, paint),
+  );
+  if (plan.nodes.some(isRefused))
+    throw new ShoalError('dry-run-refused', 'Nothing was updated, because nodes would refuse it');
+  if (flags.dryRun) return context.show({ ...pending, plan }, () => '');
+  if (!flags.yes) await confirm('Update these services?');
+  if (flags.backup) await backUp(context, updates);
+  await context.withClient(async (client) => {
+    const services = plan.blueprints.map(({ service }) => service);
+    await followApplied(context, client, await client.call('release.update', { services }), flags);
+  });
+}
+
+/** `shoal blueprint update`. */
+export function addBlueprintUpdateCommand(blueprint: Command): void {
+  blueprint
+    .command('update')
+    .argument('[service...]', 'The services to update (default: all that are behind)')
+    .description(
+      'Give services the newest versions of their blueprints. This can restart them, node by node.',
+    )
+    .option('--dry-run', 'Show what is behind and what would restart, and change nothing')
+    .option('--no-backup', "Don't back up databases first")
+    .option('--detach', "Don't wait for the rollout")
+    .option('-y, --yes', "Don't ask for confirmation")
+    .action(action(update));
+}

@@ -1,0 +1,40 @@
+import { compareVersions } from '../base/compare-versions.js';
+import { releasedChanges, releasedFaults } from '../model/kinds/released-blueprints.js';
+import type { ServiceSpec } from '../model/spec/spec.js';
+import type { KnownFault, UpgradeStep } from './views/upgrade-views.js';
+
+/** A service with the version of its blueprint. */
+export interface VersionedService {
+  readonly service: string;
+  readonly definition: ServiceSpec;
+  readonly blueprint: string;
+  readonly version: string;
+}
+
+const hasKey = ({ definition }: VersionedService, key: string): boolean =>
+  JSON.stringify(definition).includes(`"${key}":`);
+
+/** What is known to be wrong with this version for this service, the worst first. */
+export function knownFaults(one: VersionedService): KnownFault[] {
+  return (['data', 'security', 'other'] as const).flatMap((risk) =>
+    releasedFaults[risk]
+      .filter(([of, , , , key]) => of === one.blueprint && (key === undefined || hasKey(one, key)))
+      .filter(([, since, fixedIn]) => !isBefore(one, since) && isBefore(one, fixedIn))
+      .map(([, , , text]) => ({ risk, text })),
+  );
+}
+
+/** What to consider before these services get the newest versions of their blueprints. */
+export function updateSteps(services: readonly VersionedService[]): UpgradeStep[] {
+  return releasedChanges.flatMap(({ name, since, text, risksData = false, ...keys }) => {
+    const concerned = services
+      .filter((one) => Object.hasOwn(since, one.blueprint) && isBefore(one, since[one.blueprint] ?? ''))
+      .filter((one) => (!keys.with || hasKey(one, keys.with)) && !(keys.without && hasKey(one, keys.without)))
+      .map(({ service }) => service);
+    return concerned.length === 0 ? [] : { name, services: concerned, text, stops: risksData };
+  });
+}
+
+function isBefore({ version }: VersionedService, other: string): boolean {
+  return compareVersions(version, other) < 0;
+}

@@ -1,0 +1,33 @@
+import {
+  type BlueprintSet,
+  type BlueprintUpdate,
+  compareVersions,
+  kindOf,
+  knownFaults,
+  orderServices,
+  withoutChosenVersion,
+} from '@shoal/common';
+import { versionedServices } from '../records/blueprints/known-faults.js';
+import type { SpecWithBlueprints } from './blueprint-changes.js';
+
+/** The services whose blueprints have a newer version. Each follows those that it needs. */
+export function pendingUpdates(content: SpecWithBlueprints, newest: BlueprintSet): BlueprintUpdate[] {
+  const services = new Map(versionedServices(content).map((one) => [one.service, one]));
+  return orderServices(content.spec.services).flatMap((service) => {
+    const one = services.get(service);
+    const next = one && newest.get(one.blueprint);
+    if (!one || !next || compareVersions(one.version, next.version) >= 0) return [];
+    return {
+      service,
+      blueprint: one.blueprint,
+      from: one.version,
+      to: next.version,
+      isPinned: withoutChosenVersion(one.definition).blueprint !== one.blueprint,
+      fixes: knownFaults(one),
+      needsBackup:
+        kindOf(next) === 'sql-database' &&
+        content.blueprints.get(one.definition.blueprint)?.actions?.some(({ name }) => name === 'backup') ===
+          true,
+    };
+  });
+}
