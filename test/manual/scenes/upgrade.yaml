@@ -7,5 +7,4 @@ setup: |
   shoal apply cluster.yaml
 skip:
   Upgrade the controller and the agents: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
-  Update the services: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
-  Check the result: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
+  Check the cluster: needs a cluster of 0.3.0, as in the lab's upgrade-last-release
