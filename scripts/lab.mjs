@@ -33,31 +33,29 @@ const lab = (name) => import(`../test/dist/lab/${name}`);
 /** What takes minutes is made here, because a test's time is limited. Keys are parts of the files' names. */
 const slowParts = {
   'hosts-rpm': async () => (await lab('cluster/rpm-layer.js')).ensureRpmLayer(),
-  'identity-|truth-logs|safety-postgresql|apps-miniflux|apps-actions|/upgrade-|together-password|outage-|together-policy|locations-(database|minority)':
+  'identity-|logs-blueprints|/postgresql/|apps-miniflux|apps-actions|/upgrade-|outage-|operate-disruptions':
     async () => (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'directory-|truth-logs|safety-redis|apps-actions|outage-(removed|expired|new-clients)|manual-directory|locations-nat':
+  'directory-|logs-blueprints|redis-versions|apps-actions|outage-(removed|expired|new-clients)|postgresql-removed|manual-directory|locations-nat':
     async () => (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers(),
-  'data-(health|settings|dumps)': async () =>
-    (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers(),
-  'data-major-upgrade': async () => (await lab('cluster/postgresql-layer.js')).ensureUpgradableLayers(),
-  'safety-postgresql|outage-switchover': async () =>
+  'postgresql-major-upgrade': async () => (await lab('cluster/postgresql-layer.js')).ensureUpgradableLayers(),
+  'postgresql-versions|postgresql-proxy': async () =>
     (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers('trixie'),
-  'safety-redis': async () =>
+  'redis-versions': async () =>
     (await lab('subjects/directory/directory-lab.js')).ensureDirectoryLayers('trixie'),
-  'protection-|locations-local|truth-logs|manual-(balancers|sites)': async () =>
+  'protection-|locations-local|logs-blueprints|manual-(balancers|sites)': async () =>
     (await lab('subjects/protection/protection-layer.js')).ensureProtectionLayers(),
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
-  'deploy-(django|node|spring|databases|python)|/manual/': async () =>
+  'deploy-(django|node|spring|python)|postgresql-databases|/manual/': async () =>
     (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
   'manual-(hosts|monitoring|sites)': async () => (await lab('../manual/lab-testbed.js')).ensureServersLayer(),
-  'data-drivers': async () => {
+  'postgresql-drivers': async () => {
     await (await lab('cluster/postgresql-layer.js')).ensurePostgresqlLayers();
     await (await lab('subjects/containers/containers-layer.js')).ensureContainersLayers();
     await (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' });
-    await (await lab('subjects/data/drivers.js')).ensureDriversLayers();
-    await (await lab('subjects/data/drivers.js')).ensureDriverPrograms();
+    await (await lab('subjects/postgresql/drivers.js')).ensureDriversLayers();
+    await (await lab('subjects/postgresql/drivers.js')).ensureDriverPrograms();
   },
   'deploy-django': () => framework('django', ['python3-venv']),
   'deploy-python|/manual/': () => framework('python', ['python3-venv']),
@@ -72,19 +70,20 @@ const slowParts = {
     (await lab('subjects/locations/shop-scene.js')).ensureSiteLayers(),
   'requests-table': async () => (await lab('machine/base.js')).ensureBase(console.error, 'trixie'),
   soak: async () => (await lab('subjects/soak/testbed.js')).ensureSoakLayers(),
-  'truth-|manual-operations': async () => (await lab('subjects/truth/truth-scene.js')).ensureCaddyLayer(),
-  'containers-|truth-|outside-debian|guards-container|outage-switchover|deploy-tasks|manual-sites':
+  'verification-|logs-blueprints|start-limit|manual-operations': async () =>
+    (await lab('subjects/verification/verification-scene.js')).ensureCaddyLayer(),
+  'containers-|verification-|logs-blueprints|start-limit|systems-debian-13|postgresql-proxy|deploy-tasks|manual-sites':
     async () => (await lab('subjects/containers/containers-images.js')).buildImage({ version: '1' }),
   'routes-login|systems-proxy|edge-speed': () => script('programs/oauth2-proxy.mjs', '--install'),
-  'routes-login|guards-directory': async () => {
+  'routes-login|identity-disabled-users': async () => {
     script('programs/oauth2-proxy-release.mjs');
     await (await lab('machine/repository-layer.js')).ensureLoginLayer();
   },
-  'forms-identity|routes-login|guards-directory': async () =>
+  'forms-identity|routes-login|identity-disabled-users': async () =>
     (await lab('machine/repository-layer.js')).ensureIdentityLayer(),
-  'alone/identity-|forms-identity|routes-login|guards-directory|people-sso|outside-debian|apps-actions': () =>
-    script('programs/keycloak.mjs', '--install'),
-  'outside-debian': async () => {
+  'alone/identity-|forms-identity|routes-login|identity-disabled-users|people-sso|systems-debian-13|apps-actions':
+    () => script('programs/keycloak.mjs', '--install'),
+  'systems-debian-13': async () => {
     script('programs/oauth2-proxy.mjs', '--install');
     const before = process.env.SHOAL_LAB_SUITE ?? 'bookworm';
     process.env.SHOAL_LAB_SUITE = 'trixie';

@@ -1,6 +1,7 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { installed, needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { root, sourceFiles } from '../runner/repository.js';
 
@@ -25,6 +26,16 @@ for (const [name, command] of Object.entries(checks)) {
     });
   });
 }
+
+t.test('shell scripts', { skip: needs('actionlint') }, async (t) => {
+  const { shellcheck } = installed<{ shellcheck: string }>('actionlint');
+  const scripts = [...sourceFiles(['deploy', 'test']).filter((path) => path.endsWith('.sh')), '.ci/run'];
+  const { status, stdout } = spawnSync(shellcheck, ['--severity=warning', ...scripts], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  t.strictSame([status, stdout], [0, '']);
+});
 
 // Once Node 20 has optimized a caller of it, it refuses addresses such as https://bücher.example. URL.parse doesn't.
 t.test('no package calls URL.canParse', async (t) => {

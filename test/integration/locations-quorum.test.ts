@@ -12,7 +12,7 @@ import {
 import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 
-// Services with a quorum over several sites, and their voters. The lab runs them: locations-database.test.ts.
+// Services with a quorum over several sites, and their voters. The lab runs them: postgresql-sites.test.ts.
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 const nodes = ['e1', 'e2', 'e3', 's1', 's2', 'w1', 'w2'].map((name) => ({ name, site: name.charAt(0) }));

@@ -1,4 +1,4 @@
-"""How an import reads a dump. Run by postgresql.test.ts; the lab's data-dumps has the real server."""
+"""How an import reads a dump. Run by postgresql.test.ts; the lab's postgresql-dumps has the real server."""
 
 import gzip
 import io

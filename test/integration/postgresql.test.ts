@@ -5,7 +5,7 @@ import t from 'tap';
 import { checkedSpec } from './checked-spec.js';
 import { python } from './python.js';
 
-// What needs no hosts. The lab runs the real programs: test/lab/subjects/identity/identity-database.test.ts.
+// What needs no hosts. The lab runs the real programs: test/lab/subjects/postgresql/postgresql-failover.test.ts.
 
 const root = join(import.meta.dirname, '../../..');
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);

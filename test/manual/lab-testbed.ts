@@ -17,7 +17,7 @@ import { ensureFrameworksLayers } from '../lab/subjects/deploy/frameworks-layer.
 import { ensureDirectoryLayers } from '../lab/subjects/directory/directory-lab.js';
 import { ensureSiteLayers } from '../lab/subjects/locations/shop-scene.js';
 import { ensureProtectionLayers } from '../lab/subjects/protection/protection-layer.js';
-import { ensureCaddyLayer } from '../lab/subjects/truth/truth-scene.js';
+import { ensureCaddyLayer } from '../lab/subjects/verification/verification-scene.js';
 import { root } from '../runner/repository.js';
 import type { Testbed } from './follow.js';
 import type { Scene } from './scene.js';

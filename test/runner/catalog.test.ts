@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import t from 'tap';
-import { catalog, compiledPath, filesNamed, formatDurations, parseDurations } from './catalog.js';
+import {
+  catalog,
+  compiledPath,
+  filesNamed,
+  formatDurations,
+  parseDurations,
+  parseFormerPaths,
+} from './catalog.js';
 import { root, sourceFiles } from './repository.js';
 
 const listed = [
@@ -32,6 +39,23 @@ t.test('files are found by a word in their name, or by a part of their path', as
   t.strictSame(found('test/dist/lab/subjects/license/lease.test.js'), ['lab']);
   t.throws(() => filesNamed(listed, ['lease', 'test']), { message: /No test file has "test" in its name/ });
   t.equal(compiledPath(listed[0].path), 'packages/agent/dist/lease/clock.test.js');
+});
+
+t.test('former names and folders select the renamed files', async (t) => {
+  const former = parseFormerPaths(readFileSync(join(root, 'test/former-paths.txt'), 'utf8'));
+  const files = catalog(sourceFiles(), []);
+  for (const [name, path] of former)
+    t.match(filesNamed(files, [path], former), { length: 1, 0: { path: `/${name}.test.ts` } }, path);
+  t.strictSame(
+    filesNamed(files, ['safety-redis'], former).map(({ path }) => path),
+    ['test/lab/subjects/redis/redis-versions.test.ts'],
+  );
+});
+
+t.test('a new duration leaves the timeout as it is', async (t) => {
+  const files = parseDurations('700 lab test/lab/a.test.ts 2400\n').map((file) => ({ ...file, seconds: 90 }));
+  t.match(formatDurations(files), /^ +90 lab +test\/lab\/a.test.ts 2400$/m);
+  t.throws(() => parseDurations('700 lab test/lab/a.test.ts soon'), /durations.txt:1/);
 });
 
 t.test(

@@ -14,29 +14,32 @@ export interface TestFile {
   readonly kind: Kind;
   /** How long it took when it was last recorded. */
   readonly seconds: number;
+  /** The seconds after which it is stopped, if the usual limit of its kind is too short. */
+  readonly timeout?: number;
 }
 
 const kinds: readonly Kind[] = ['shared', 'own', 'slow', 'lab'];
-const header = `# Seconds on two cores, kind and path of each test file. See "Tests" in CONTRIBUTING.md.\n`;
+const header = `# Seconds on two cores, kind and path of each test file, and its timeout if it needs one. See "Tests" in CONTRIBUTING.md.\n`;
 
-/** @throws Error for a line that isn't `SECONDS KIND PATH` */
+/** @throws Error for a line that isn't `SECONDS KIND PATH [TIMEOUT]` */
 export function parseDurations(text: string): TestFile[] {
   return text.split('\n').flatMap((line, index) => {
     const [seconds = '', name, path, ...rest] = line.trim().split(/\s+/);
     if (seconds === '' || seconds.startsWith('#')) return [];
     const kind = kinds.find((one) => one === name);
-    if (kind === undefined || path === undefined || rest.length > 0 || !(Number(seconds) >= 0))
+    const timeout = rest.join(' ');
+    if (kind === undefined || path === undefined || !/^\d*$/.test(timeout) || !(Number(seconds) >= 0))
       throw new Error(
         `test/durations.txt:${index + 1}: expected seconds, one of ${kinds.join(', ')}, and a path; found "${line.trim()}"`,
       );
-    return [{ path, kind, seconds: Number(seconds) }];
+    return [{ path, kind, seconds: Number(seconds), ...(timeout !== '' && { timeout: Number(timeout) }) }];
   });
 }
 
 /** The text of `test/durations.txt`. */
 export function formatDurations(files: readonly TestFile[]): string {
-  const line = ({ seconds, kind, path }: TestFile): string =>
-    `${seconds.toFixed(seconds < 10 ? 1 : 0).padStart(4)} ${kind.padEnd(6)} ${path}\n`;
+  const line = ({ seconds, kind, path, timeout }: TestFile): string =>
+    `${seconds.toFixed(seconds < 10 ? 1 : 0).padStart(4)} ${kind.padEnd(6)} ${path}${timeout ? ` ${timeout}` : ''}\n`;
   return header + files.map(line).join('');
 }
 
@@ -53,18 +56,29 @@ export function compiledPath(source: string): string {
   return source.replace(/^(test|bench)\/|^(packages\/[^/]+)\/src\//, '$1$2/dist/').replace(/\.ts$/, '.js');
 }
 
+/** The former paths of renamed files by their names, from the text of `test/former-paths.txt`. */
+export function parseFormerPaths(text: string): Map<string, string> {
+  return new Map([...text.matchAll(/^([\w-]+) (\S+)$/gm)].map(([, name = '', path = '']) => [name, path]));
+}
+
+const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1, -'.test.ts'.length);
+
 /**
- * The files that have one of the words in their name. A word with a slash is a part of a source's path, or of the
- * compiled file's.
+ * The files that have one of the words in their name, or in their former name. A word with a slash is a part of a
+ * source's path, or of the compiled file's.
  * @throws Error if a word matches no file
  */
-export function filesNamed(files: readonly TestFile[], words: readonly string[]): TestFile[] {
-  const matches = ({ path }: TestFile, word: string): boolean =>
+export function filesNamed(
+  files: readonly TestFile[],
+  words: readonly string[],
+  formerPaths: ReadonlyMap<string, string> = new Map(),
+): TestFile[] {
+  const isIn = (path: string, word: string): boolean =>
     word.includes('/')
       ? path.includes(word) || compiledPath(path).includes(word)
-      : path
-          .slice(path.lastIndexOf('/') + 1, -'.test.ts'.length)
-          .includes(word.replace(/\.test(\.ts)?$/, ''));
+      : nameOf(path).includes(word.replace(/\.test(\.ts)?$/, ''));
+  const matches = ({ path }: TestFile, word: string): boolean =>
+    isIn(path, word) || isIn(formerPaths.get(nameOf(path)) ?? path, word);
   const unknown = words.find((word) => !files.some((file) => matches(file, word)));
   if (unknown !== undefined)
     throw new Error(`No test file has "${unknown}" in its name. --list shows them all.`);

@@ -3,7 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { catalog, filesNamed, formatDurations, type Kind, parseDurations, type TestFile } from './catalog.js';
+import {
+  catalog,
+  filesNamed,
+  formatDurations,
+  type Kind,
+  parseDurations,
+  parseFormerPaths,
+  type TestFile,
+} from './catalog.js';
 import { findChange } from './change.js';
 import { fixturesRoot } from './fixtures.js';
 import { importGraph } from './imports.js';
@@ -68,8 +76,9 @@ async function main(): Promise<void> {
   // An acceptance can have parts that need no hosts.
   const isPart = ({ path }: TestFile) => suite === 'lab' && words.some((word) => path.includes(`/${word}-`));
   const ofSuite = all.filter((file) => kinds.includes(file.kind) || isPart(file));
-  const excepted = filesNamed(all, flags.except ?? []);
-  const files = (words.length > 0 ? filesNamed(ofSuite, words) : ofSuite).filter(
+  const former = parseFormerPaths(readFileSync(join(root, 'test/former-paths.txt'), 'utf8'));
+  const excepted = filesNamed(all, flags.except ?? [], former);
+  const files = (words.length > 0 ? filesNamed(ofSuite, words, former) : ofSuite).filter(
     (one) => !excepted.includes(one),
   );
   const choice = suite === 'changed' ? chooseByChange(all, flags.since) : { tiers: [files], selected: files };

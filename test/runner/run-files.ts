@@ -35,7 +35,8 @@ export async function runFiles(jobs: readonly Job[], { seconds, figures }: RunOp
   const run = async (job: Job): Promise<void> => {
     const isLab = job.files[0]?.kind === 'lab';
     const usual = isLab ? Number(process.env['SHOAL_LAB_TIMEOUT'] ?? 900) : 600;
-    const result = await runJob(job, Math.max(usual, Math.ceil(3 * job.seconds)), stop.signal);
+    const limit = Math.max(usual, ...job.files.map(({ timeout = 0 }) => timeout));
+    const result = await runJob(job, limit, stop.signal);
     outcomes.push(...result.outcomes);
     for (const outcome of isLab || figures ? result.outcomes : []) {
       console.log(`${outcome.path}, ${formatSeconds(outcome.seconds)}: ${totals([outcome])}`);

@@ -60,7 +60,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab(
-        'truth/ deploy/deploy-broken. requests/requests-gate. calls/calls-gate. rollouts/alone/rolling-change.',
+        'verification/ deploy/deploy-broken. requests/requests-gate. calls/calls-gate. rollouts/alone/rolling-change.',
       ),
       integration('traffic-gate. mixed-versions. several-rollouts.'),
     ],
@@ -96,13 +96,13 @@ export const subjects: readonly Subject[] = [
     [blueprints('haproxy/ nginx-lb/'), agent('converge/drain/ observe/traffic/')],
     [lab('requests/requests-table. requests/requests-upgrade.')],
   ),
-  subject([agent('observe/tail/')], [lab('truth/truth-logs.')]),
+  subject([agent('observe/tail/')], [lab('observe/logs-blueprints.')]),
   subject(
     [agent('converge/ supervise/')],
     [
       lab('rollouts/cluster. rollouts/faults. converge/drift. converge/host-conflicts.'),
       lab('converge/blueprint. membership/alone/gateway-loss. rollouts/alone/rolling-change.'),
-      lab('truth/truth-power-cut.'),
+      lab('converge/start-limit.'),
       integration('bad-change. drift. restart-gap. secrets. first-steps.'),
     ],
   ),
@@ -114,7 +114,7 @@ export const subjects: readonly Subject[] = [
     ],
     [
       lab('converge/blueprint.'),
-      integration('blueprint. bad-input. guards-specs. schemas. mixed-versions. demo. first-steps.'),
+      integration('blueprint. bad-input. generated-specs. schemas. mixed-versions. demo. first-steps.'),
       integration('console-demo.'),
     ],
   ),
@@ -149,7 +149,7 @@ export const subjects: readonly Subject[] = [
     [
       lab('membership/partition. membership/alone/gateway-loss. rollouts/cluster. membership/addresses.'),
       lab('operate/operate-networks.'),
-      integration('gossip-keys. bad-peers. safety-pools.'),
+      integration('gossip-keys. bad-peers. pool-members.'),
       ['test/interop/serf', 'bench/gossip/'],
     ],
   ),
@@ -170,7 +170,7 @@ export const subjects: readonly Subject[] = [
     ],
     [lab('controllers/ git/git-leader.'), integration('controllers- election. takeover.')],
   ),
-  subject([['test/interop/etcd/', 'scripts/programs/etcd.mjs']], [controller('base/etcd/outside-etcd.')]),
+  subject([['test/interop/etcd/', 'scripts/programs/etcd.mjs']], [controller('base/etcd/etcd-newest.')]),
   subject(
     [
       ['packages/hosts/'],
@@ -286,7 +286,7 @@ export const subjects: readonly Subject[] = [
   subject([blueprints('openldap/')], [lab('systems/systems-apparmor.')]),
   subject(
     [controller('upkeep/restarts/'), agent('upkeep/restarts/'), cli('tasks/doctor/host-updates.')],
-    [lab('systems/systems-restarts-')],
+    [lab('systems/systems-restarts- postgresql/postgresql-system-updates.')],
   ),
   subject(
     [
@@ -393,7 +393,7 @@ export const subjects: readonly Subject[] = [
       lab('rollouts/alone/rolling-change. hosts/hosts-adopt.'),
       integration('restart-gap.'),
       agent('converge/built-in/krakend'),
-      lab('safety/safety-krakend. console/console-gateways.'),
+      lab('edge/krakend-secrets. console/console-gateways.'),
       ['test/interop/krakend.'],
     ],
   ),
@@ -418,7 +418,7 @@ export const subjects: readonly Subject[] = [
       common('model/compiler/reachability. model/adapters/ model/balancers/ model/routing/ api/recipes/'),
       blueprints('haproxy/'),
     ],
-    [lab('guards/'), ['test/browser/guards-tabs.']],
+    [lab('calls/backend-ports. containers/containers-ports.'), ['test/browser/editor-tabs.']],
   ),
   subject(
     [
@@ -439,7 +439,11 @@ export const subjects: readonly Subject[] = [
       ),
       blueprints('postgresql/'),
     ],
-    [lab('outage/'), integration('outage-')],
+    [
+      lab('outage/ postgresql/postgresql-no-controller. postgresql/postgresql-removed-node.'),
+      lab('postgresql/postgresql-snapshots. postgresql/postgresql-proxy.'),
+      integration('outage-'),
+    ],
   ),
   subject(
     [agent('converge/proxy/ converge/attempt/await-proxy. membership/'), controller('observe/watch/pool-')],
@@ -455,7 +459,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [agent('converge/attempt/ converge/drain/'), controller('fleet/rollout/')],
-    [lab('together/together-guards. deploy/deploy-surge.')],
+    [lab('rollouts/refused-version. deploy/deploy-surge.')],
   ),
   subject(
     [
@@ -486,7 +490,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('postgresql/')],
-    [lab('together/together-password. locations/locations-database locations/locations-minority.')],
+    [lab('postgresql/postgresql-password. postgresql/postgresql-site postgresql/postgresql-minority.')],
   ),
   subject(
     [
@@ -495,25 +499,25 @@ export const subjects: readonly Subject[] = [
       controller('upkeep/service-control/'),
       cli('tasks/actions/ commands/upkeep/service-run.'),
     ],
-    [lab('data/data-dumps. data/data-major-upgrade.'), integration('apps-control.')],
+    [lab('postgresql/postgresql-dumps. postgresql/postgresql-major-upgrade.'), integration('apps-control.')],
   ),
-  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('together-redis.')]),
+  subject([blueprints('redis/'), ['blueprint-kit/']], [integration('redis-password.')]),
   subject(
     [
       controller('observe/watch/ serve/status/host-'),
       agent('cluster/host-state. cluster/link/request-handlers.'),
       ['packages/cli/src/commands/fleet/drain.'],
     ],
-    [lab('together/together-reports.')],
+    [lab('rollouts/rollout-reports.')],
   ),
   subject(
     [common('model/disruption/'), controller('upkeep/maintenance/'), agent('upkeep/maintenance/')],
-    [lab('together/together-policy.')],
+    [lab('operate/operate-disruptions.')],
   ),
   subject([controller('changes/ fleet/rollout/'), agent('converge/attempt/')], [lab('teams/')]),
   subject(
     [blueprints('postgresql/'), controller('fleet/nodes/primaries-last.')],
-    [lab('data/data-health. data/data-settings.')],
+    [lab('postgresql/postgresql-health. postgresql/postgresql-settings.')],
   ),
   subject([lab('soak/'), ['scripts/soak.mjs']], [lab('soak/')]),
   subject([blueprints('redis openldap keycloak/'), ['blueprint-kit/']], [lab('outage/outage-new-clients.')]),
@@ -523,7 +527,10 @@ export const subjects: readonly Subject[] = [
       controller('edge/certificates/ fleet/certificate-delivery/'),
       blueprints('redis/ openldap/ files/'),
     ],
-    [lab('outage/outage-removed- outage/outage-expired.'), integration('outage-certificates.')],
+    [
+      lab('outage/outage-removed- postgresql/postgresql-removed-node. outage/outage-expired.'),
+      integration('outage-certificates.'),
+    ],
   ),
   subject(
     [
@@ -533,7 +540,7 @@ export const subjects: readonly Subject[] = [
       ['test/lab/cluster/keycloak-realms.py'],
     ],
     [
-      lab('identity/alone/ outside/outside-keycloak. apps/apps-actions.'),
+      lab('identity/alone/ identity/keycloak-realms. apps/apps-actions.'),
       integration('keycloak. signing-keys. python.'),
       agent('converge/built-in/jwks.'),
     ],
@@ -549,22 +556,22 @@ export const subjects: readonly Subject[] = [
   subject(
     [blueprints('postgresql/')],
     [
-      lab('identity/ safety/safety-postgresql. apps/apps-actions. apps/apps-miniflux.'),
-      integration('postgresql. python. together-fence.'),
+      lab('identity/ postgresql/ apps/apps-actions. apps/apps-miniflux.'),
+      integration('postgresql. python. postgresql-fence.'),
     ],
   ),
   subject(
     [blueprints('redis'), ['blueprint-kit/', 'test/integration/peer-password.py']],
     [
-      lab('directory/directory-redis. directory/directory-cluster. outside/outside-redis.'),
-      lab('safety/safety-redis. apps/apps-actions.'),
+      lab('directory/directory-redis. directory/directory-cluster. redis/redis-removal.'),
+      lab('redis/redis-versions. apps/apps-actions.'),
       integration('redis. python.'),
     ],
   ),
   subject(
     [blueprints('openldap'), ['blueprint-kit/']],
     [
-      lab('directory/directory-openldap. directory/directory-cluster. safety/safety-directory.'),
+      lab('directory/directory-openldap. directory/directory-cluster. directory/directory-removal.'),
       lab('apps/apps-actions. identity/alone/forms-'),
       integration('openldap. openldap-servers. python.'),
     ],
@@ -572,7 +579,7 @@ export const subjects: readonly Subject[] = [
   subject(
     [blueprints('files/'), ['blueprint-kit/']],
     [
-      lab('directory/directory-files. directory/directory-cluster. safety/safety-directory.'),
+      lab('directory/directory-files. directory/directory-cluster. directory/directory-removal.'),
       integration('files. files-nodes. python.'),
     ],
   ),
@@ -588,7 +595,7 @@ export const subjects: readonly Subject[] = [
   ),
   subject(
     [blueprints('postgresql/'), controller('changes/databases/'), docs('guides/postgresql-databases.md')],
-    [lab('deploy/deploy-databases.')],
+    [lab('postgresql/postgresql-databases.')],
   ),
   subject(
     [
@@ -628,7 +635,7 @@ export const subjects: readonly Subject[] = [
       docs('guides/postgresql-drivers.md'),
       ['test/interop/drivers/'],
     ],
-    [lab('data/data-drivers.')],
+    [lab('postgresql/postgresql-drivers.')],
   ),
   subject(
     [
@@ -650,18 +657,18 @@ export const subjects: readonly Subject[] = [
       docs('guides/images.md'),
       lab('containers/containers-service/'),
     ],
-    [lab('containers/ safety/safety-containers. apps/apps-containers.')],
+    [lab('containers/ containers/containers-volumes. apps/apps-containers.')],
   ),
 
   subject([['scripts/programs/sops.mjs']], [controller('records/vault/sops. changes/image-revisions.')]),
   subject(
     [['scripts/programs/seaweedfs.mjs']],
-    [controller('recovery/backup/outside-s3. base/outside-proxy.')],
+    [controller('recovery/backup/s3-seaweedfs. base/proxied-requests.')],
   ),
   subject(
     [controller('base/outgoing/')],
     [
-      controller('base/outside-proxy.'),
+      controller('base/proxied-requests.'),
       integration('acme. alerts. backup.'),
       lab('people/people-sso. operate/operate-export.'),
     ],
@@ -672,8 +679,8 @@ export const subjects: readonly Subject[] = [
   subject(
     [['blueprints/', 'blueprint-kit/', 'scripts/programs/oldest-python.mjs']],
     [
-      lab('outside/outside-debian. systems/systems-oldest- systems/systems-cloud-'),
-      integration('outside-python.'),
+      lab('systems/systems-debian-13. systems/systems-oldest- systems/systems-cloud-'),
+      integration('oldest-python.'),
     ],
   ),
   subject([['scripts/lint/']], [integration('checks. python.')]),
@@ -689,6 +696,7 @@ export const subjects: readonly Subject[] = [
         'SECURITY.md',
         'test/lab/README.md',
         'test/durations.txt',
+        'test/former-paths.txt',
       ],
     ],
     [],

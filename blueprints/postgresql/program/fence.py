@@ -18,7 +18,7 @@ from typing import Any
 Message = dict[str, Any]
 Call = Callable[[str, Message], Message]
 
-# The newest version of Patroni with which together-fence.py has passed.
+# The newest version of Patroni with which postgresql-fence.py has passed.
 TESTED_VERSION = "4.1.6"
 # Set once Patroni has read through the fence.
 in_use = Event()

@@ -1,5 +1,5 @@
 """
-The realm code of the blueprint keycloak against a real Keycloak. outside-keycloak.test.ts runs it.
+The realm code of the blueprint keycloak against a real Keycloak. keycloak-realms.test.ts runs it.
 
 Arguments: Keycloak's URL, its version, and the secret of the client "shoal"; then those of unittest.
 """

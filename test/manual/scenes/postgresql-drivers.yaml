@@ -1,2 +1,2 @@
 skip:
-  node pg.mjs: needs a database and the driver; the lab test data-drivers runs each program
+  node pg.mjs: needs a database and the driver; the lab test postgresql-drivers runs each program

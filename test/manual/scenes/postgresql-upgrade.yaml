@@ -1,3 +1,3 @@
 skip:
-  shoal node: needs hosts that are upgraded to Debian 13, as in the lab's data-major-upgrade
-  shoal service run: needs hosts that are upgraded to Debian 13, as in the lab's data-major-upgrade
+  shoal node: needs hosts that are upgraded to Debian 13, as in the lab's postgresql-major-upgrade
+  shoal service run: needs hosts that are upgraded to Debian 13, as in the lab's postgresql-major-upgrade

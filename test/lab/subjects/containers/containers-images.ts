@@ -45,7 +45,7 @@ let program: Promise<string> | undefined;
  * The path of the test service, a static program. It logs each request as JSON (`time`, `method`, `path`, `status`,
  * `durationMs`), and finishes its requests on SIGTERM.
  * - Variables: `PORT` (8080; or `-listen ADDRESS:PORT`), `TEXT`, `TEXT_FILE` (or `-text-file`), `MODE` (or `-mode`),
- *   `RULES` (JSON; see `truth-cases.ts`).
+ *   `RULES` (JSON; see `verification-cases.ts`).
  * - Modes: `ignore-term`, `exit`, `unhealthy`, and without end `fork` (in an image only) and `eat` (memory).
  * - Paths: `/healthz`, `/sleep?MILLISECONDS`, `/burn?MILLISECONDS` of processor time, `/eat?MEBIBYTES`.
  */

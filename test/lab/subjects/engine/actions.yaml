@@ -31,7 +31,7 @@ converger:
     toy: wait(sh) wait:done wait:undone config:done start run:done
   a step that fails names its command and shows its last lines:
     toy: x(sh) x:failed x:undone x(sleep) x:failed x:undone x(nothing-like-it) x:failed x:undone x(true) x:failed x:undone config:done start run:done f:failed
-together-disruption:
+disruption-triggers:
   a rollout restarts the last healthy instance only once another one is back, but reloads it at once:
     toy: config:done start run:done config:done reload run:done availability:done drain drain:done config:done reload run:done undrain drain:done
   a restart waits until the load balancers have confirmed the drain, but not beyond its timeout:

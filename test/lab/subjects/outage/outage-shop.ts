@@ -178,5 +178,6 @@ export async function testShopOutage(t: Test, days: number): Promise<void> {
     const ids = (await orders()).filter(({ sent }) => sent > since).map(({ id }) => id);
     const sent = Math.max(...ids) - Math.min(...ids) + 1;
     t.comment(`${sent - ids.length} of ${sent} writes failed meanwhile`);
+    t.ok(sent - ids.length <= 100, 'no more writes fail than two switchovers of ten seconds would cost');
   });
 }

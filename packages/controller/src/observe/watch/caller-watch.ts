@@ -82,7 +82,7 @@ const leadMs = 5000;
 const noticeMs = { crash: 5000, unhealthy: 15_000 } as const;
 const mostCallers = 20;
 const mostInstances = 100;
-const hint = 'To refuse such changes, set "apply: { brokenCallers: stop }" in controller.yaml';
+const hint = 'To refuse such changes, run "shoal settings enable apply.brokenCallers"';
 
 /** Judges the release of one service by its callers. It can be rebuilt from the rollout and the agents. */
 export class CallerWatch {

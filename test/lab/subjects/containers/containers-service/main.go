@@ -105,7 +105,7 @@ func handler(text string) http.HandlerFunc {
 	}
 }
 
-// truth-cases.ts describes it.
+// verification-cases.ts describes it.
 type rule struct {
 	Method, Path           string
 	Status                 int

@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap';
-import { DatabaseSites, siteOf } from './database-sites.js';
+import { DatabaseSites, siteOf } from '../locations/database-sites.js';
 
 // PostgreSQL in two sites, one behind NAT, with a voter in a third. Rollouts reach the voter first.
 

@@ -36,7 +36,7 @@ const until = <T>(what: string, find: () => Promise<T>) =>
 const { username, password, ca, push } = await startRegistry(box);
 const { name: image } = await push(await buildImage({ version: '1' }), 'web:1');
 const program = readFileSync(
-  join(import.meta.dirname, '../../../../lab/subjects/outage/pooled-app.py'),
+  join(import.meta.dirname, '../../../../lab/subjects/postgresql/pooled-app.py'),
   'utf8',
 );
 const viaProxy = { address: 'db', via: 'proxy' };

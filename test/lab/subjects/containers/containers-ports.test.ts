@@ -1,5 +1,5 @@
 import t from 'tap';
-import { startOneNode } from '../containers/containers-one-node.js';
+import { startOneNode } from './containers-one-node.js';
 
 t.setTimeout(600_000);
 

@@ -6,7 +6,7 @@ t.test(
   "a former primary of PostgreSQL can't take the lead from its successor",
   { skip: needs('patroni', 'etcd', ...nodesNeed) },
   async (t) => {
-    const { status, stderr } = pythonOnNodes('together-fence.py', 'postgresql');
+    const { status, stderr } = pythonOnNodes('postgresql-fence.py', 'postgresql');
     t.equal(status, 0, stderr);
   },
 );

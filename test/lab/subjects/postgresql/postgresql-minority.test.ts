@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap';
-import { DatabaseSites } from './database-sites.js';
+import { DatabaseSites } from '../locations/database-sites.js';
 
 // PostgreSQL with two nodes in one site and one in another. The larger site is lost twice, with the controller.
 

@@ -2,7 +2,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { Host } from '../../machine/host.js';
 import { buildImage } from '../containers/containers-images.js';
 import { startRegistry } from '../containers/containers-registry.js';
-import type { Rule, Version } from './truth-cases.js';
+import type { Rule, Version } from './verification-cases.js';
 
 /** A program that can answer by rules. */
 export interface Subject {

@@ -6,8 +6,8 @@ import type { CommandResult } from '../../machine/command.js';
 import { ensurePreinstalledLayers, ensureRepositoryLayer } from '../../machine/repository-layer.js';
 import { serviceProgram } from '../containers/containers-images.js';
 import { ensureContainersLayers } from '../containers/containers-layer.js';
-import type { Version } from './truth-cases.js';
-import { caddy, type Subject } from './truth-subjects.js';
+import type { Version } from './verification-cases.js';
+import { caddy, type Subject } from './verification-subjects.js';
 
 /** A service on web1 and web2, behind HAProxy on edge. */
 export interface Scene {

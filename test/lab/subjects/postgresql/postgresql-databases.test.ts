@@ -2,7 +2,7 @@ import type { RolloutView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
 import { procedure } from '../../cluster/procedure.js';
-import { ensureFrameworksLayers } from './frameworks-layer.js';
+import { ensureFrameworksLayers } from '../deploy/frameworks-layer.js';
 
 // Extensions and removed databases, with the primary on the node that a rollout reaches last.
 

@@ -2,7 +2,7 @@ import t from 'tap';
 import type { NodeStatus } from '../../cluster/database.js';
 import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
 import { ensureLayer } from '../../machine/repository-layer.js';
-import { updatingCluster } from './unattended-upgrades.js';
+import { updatingCluster } from '../systems/unattended-upgrades.js';
 
 // An unattended upgrade of OpenSSL on all nodes of a database, while a client writes through its local proxy.
 
@@ -70,7 +70,9 @@ t.test(
     const { stdout } = await lab
       .host(second)
       .exec('runuser -u postgres -- psql -Atc "select count(*) from rows" shop');
-    t.comment(`${confirmed} writes confirmed, ${(await writes('refused')) - refusedBefore} refused`);
+    const refused = (await writes('refused')) - refusedBefore;
+    t.comment(`${confirmed} writes confirmed, ${refused} refused`);
+    t.ok(refused <= 50, 'no more writes are refused than a switchover of ten seconds would cost');
     t.ok(Number(stdout) >= confirmed);
   },
 );

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { DatabaseSites, siteOf } from './database-sites.js';
+import { DatabaseSites, siteOf } from '../locations/database-sites.js';
 
 // The life of an older PostgreSQL service over several sites: its upgrade, a voter, a minority of two, and its removal.
 

@@ -16,8 +16,8 @@ import { callerOf } from '@shoal/controller/testing/operations';
 import { admin } from '@shoal/controller/testing/two-sites';
 import t, { type Test } from 'tap';
 import { temporaryDirectory } from '../demo.js';
-import { ownBlueprintCases, referenceCases, type SpecCase } from './guards-cases.js';
 import { releasedCommits, releasedProgram } from './released-program.js';
+import { ownBlueprintCases, referenceCases, type SpecCase } from './spec-cases.js';
 import { startRole } from './start-role.js';
 
 // Generated specs never cause an internal error, and what a release planned still plans. SHOAL_SEED generates others.

@@ -1,7 +1,7 @@
 import t from 'tap';
-import { filesSubject, uploads } from '../directory/directory-files-subject.js';
-import { DirectoryLab } from '../directory/directory-lab.js';
-import { openldapSubject, suffix } from '../directory/directory-openldap-subject.js';
+import { filesSubject, uploads } from './directory-files-subject.js';
+import { DirectoryLab } from './directory-lab.js';
+import { openldapSubject, suffix } from './directory-openldap-subject.js';
 
 // The blueprints openldap and files keep their data through an upgrade, a new first node and an emptied folder.
 

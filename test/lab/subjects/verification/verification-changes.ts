@@ -1,8 +1,8 @@
 import type { RolloutView, ServiceSummary } from '@shoal/common';
 import type { Test } from 'tap';
-import { type Case, cases } from './truth-cases.js';
-import { createScene, moreRequests, type Scene } from './truth-scene.js';
-import type { Subject } from './truth-subjects.js';
+import { type Case, cases } from './verification-cases.js';
+import { createScene, moreRequests, type Scene } from './verification-scene.js';
+import type { Subject } from './verification-subjects.js';
 
 type Verdict = 'refused' | 'restored' | 'alerted' | 'not verified' | 'passed';
 

@@ -1,7 +1,7 @@
 import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
 import t from 'tap';
-import { groups } from '../systems/blueprint-cases.js';
-import { assertRefused, testBlueprints } from '../systems/each-blueprint.js';
+import { groups } from './blueprint-cases.js';
+import { assertRefused, testBlueprints } from './each-blueprint.js';
 
 process.env['SHOAL_LAB_SUITE'] = 'trixie';
 const { cluster, tried } = await testBlueprints(t, {}, ...Object.values(groups));

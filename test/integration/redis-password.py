@@ -1,4 +1,4 @@
-"""The blueprint redis with real servers. Run by together-redis.test.ts."""
+"""The blueprint redis with real servers. Run by redis-password.test.ts."""
 
 import unittest
 

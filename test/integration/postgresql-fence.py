@@ -1,4 +1,4 @@
-"""PostgreSQL's fence, with Patroni's own client and a real etcd. Run by together-fence.test.ts."""
+"""PostgreSQL's fence, with Patroni's own client and a real etcd. Run by postgresql-fence.test.ts."""
 
 import logging
 import subprocess

@@ -1,7 +1,7 @@
 import type { RolloutDetailView, ServiceSummary } from '@shoal/common';
 import t from 'tap';
-import { createScene, moreRequests } from './truth-scene.js';
-import { caddy } from './truth-subjects.js';
+import { createScene, moreRequests } from './verification-scene.js';
+import { caddy } from './verification-subjects.js';
 
 // Changes of a service without an access log, while other things fail.
 

@@ -18,7 +18,7 @@ import { startOidcProvider } from '../people/sso/oidc-provider.test.support.js';
 import { publicUrl } from '../people/sso.test.support.js';
 import { startSeaweed } from '../recovery/backup/seaweedfs.test.support.js';
 import { send } from './outgoing/send.js';
-import type { Trial } from './outside-proxy.test.support.js';
+import type { Trial } from './proxied-requests.test.support.js';
 
 /*
  * Everything runs in a network that has only a loopback interface and no name server. The controller knows the other
@@ -153,7 +153,7 @@ async function testBehindProxy(): Promise<void> {
         config,
         directory: at(`controller-${index}`),
       } satisfies Trial);
-      const outcomes = await run(['outside-proxy.test.support.js', argument], {
+      const outcomes = await run(['proxied-requests.test.support.js', argument], {
         ...env,
         NODE_EXTRA_CA_CERTS: at('ca'),
       });

@@ -1,5 +1,5 @@
 import t from 'tap';
-import { startOneNode, webUnit } from '../containers/containers-one-node.js';
+import { startOneNode, webUnit } from './containers-one-node.js';
 
 const volumes = ['/db/data', '/srv/other files/'];
 const { cluster, node, applied, answer, shell, until } = await startOneNode(t, { volumes });

@@ -1,7 +1,7 @@
 import type { StatusView } from '@shoal/common';
 import t from 'tap';
 import { DatabaseCluster, databaseSpec } from '../../cluster/database.js';
-import { setLifetime } from './outage-lifetime.js';
+import { setLifetime } from '../outage/outage-lifetime.js';
 
 // PostgreSQL with a frozen server, with expired certificates, and with an application on nodes without a lease.
 

@@ -6,7 +6,7 @@ t.test(
   "Redis's password changes wherever the primary is",
   { skip: needs('redis-server', ...nodesNeed) },
   async (t) => {
-    const { status, stderr } = pythonOnNodes('together-redis.py', 'redis');
+    const { status, stderr } = pythonOnNodes('redis-password.py', 'redis');
     t.equal(status, 0, stderr);
   },
 );
