@@ -2,9 +2,11 @@ import {
   type BlueprintSet,
   type BlueprintUpdate,
   compareVersions,
+  isMapping,
   kindOf,
   knownFaults,
   orderServices,
+  type ServiceSpec,
   withoutChosenVersion,
 } from '@shoal/common';
 import { versionedServices } from '../records/blueprints/known-faults.js';
@@ -24,10 +26,12 @@ export function pendingUpdates(content: SpecWithBlueprints, newest: BlueprintSet
       to: next.version,
       isPinned: withoutChosenVersion(one.definition).blueprint !== one.blueprint,
       fixes: knownFaults(one),
-      needsBackup:
-        kindOf(next) === 'sql-database' &&
-        content.blueprints.get(one.definition.blueprint)?.actions?.some(({ name }) => name === 'backup') ===
-          true,
+      needsBackup: kindOf(next) === 'sql-database' && hasBackups(one.definition),
     };
   });
+}
+
+function hasBackups({ params }: ServiceSpec): boolean {
+  const repository = params?.['backupRepository'];
+  return isMapping(repository) && Object.keys(repository).length > 0;
 }

@@ -9,6 +9,7 @@ import { ensurePostgresqlLayers } from '../../cluster/postgresql-layer.js';
 import { releasedPackages } from '../../cluster/released-packages.js';
 import { packagesDirectory } from '../../cluster/shoal.js';
 import { run } from '../../machine/command.js';
+import { sharedBackups } from '../../machine/shared-backups.js';
 import { ensureGitLayers, settled, startGitServer } from '../git/git-server.js';
 
 /** A release to upgrade from. */
@@ -17,9 +18,12 @@ export interface Release {
   readonly commit: string;
   /** How its applications find the database. */
   readonly databaseAddress: object;
+  readonly hasBackups: boolean;
   /** The steps that the upgrade should print, and those of them that stop it. */
   readonly steps: readonly string[];
   readonly stops: readonly string[];
+  /** The services that the update of the blueprints restarts. */
+  readonly restarts: readonly string[];
 }
 
 const password = 'only-for-this-test';
@@ -57,6 +61,7 @@ function specText({ controller, nodes: hosts }: Cluster, release: Release, progr
     { path: '/manifest.json', backend: 'feeds', passwords: { ops: { secret: 'admin-password' } } },
   ];
   const databases = each(() => ({ password: { secret: 'db-password' } }));
+  const backups = release.hasBackups && { backupRepository: { path: '/mnt/backups' } };
   const backends = each((service, port) => ({ service, port, checkPath: '/healthcheck' }));
   const sites = [
     { hosts: ['feeds.example'], backend: 'feeds', routes },
@@ -66,7 +71,11 @@ function specText({ controller, nodes: hosts }: Cluster, release: Release, progr
     cluster: 'shoal',
     create: { secrets: ['db-password'], certificates: { db: { hosts: ['postgresql.internal'] } } },
     services: {
-      db: { blueprint: 'postgresql', nodes, params: { certificate: { certificate: 'db' }, databases } },
+      db: {
+        blueprint: 'postgresql',
+        nodes,
+        params: { certificate: { certificate: 'db' }, databases, ...backups },
+      },
       ...each(application),
       lb: { blueprint: 'haproxy', nodes, params: { backends, sites } },
     },
@@ -79,7 +88,12 @@ async function createReleasedCluster(t: Test, release: Release): Promise<Cluster
   const [database, git] = [await ensurePostgresqlLayers(), await ensureGitLayers()];
   const controller = await ensureInstalledLayer(['shoal'], git);
   const layers = { node1: database, node2: database, node3: database, forge: git, controller };
-  const cluster = await createCluster({ spares: ['forge'], binds, layers });
+  const cluster = await createCluster({
+    spares: ['forge'],
+    binds,
+    layers,
+    shared: { '/mnt/backups': sharedBackups() },
+  });
   t.teardown(async () => {
     if (!t.passing()) t.comment(await cluster.journals());
     await cluster.destroy();
@@ -147,7 +161,7 @@ export async function upgradeFrom(t: Test, release: Release): Promise<void> {
   const { lab, controller, nodes } = cluster;
   const clients = clientsOf(cluster);
   const type = async (command: string) => {
-    const { code, stdout } = await controller.exec(`cd /root; ${command} 2>&1`, {
+    const { code, stdout } = await controller.exec(`cd /root; unset SHOAL_VERBOSE; ${command} 2>&1`, {
       check: false,
       timeoutMs: 900_000,
     });
@@ -218,15 +232,16 @@ export async function upgradeFrom(t: Test, release: Release): Promise<void> {
     const listed = await type(/: (shoal settings .*)/.exec(printed)?.[1] ?? 'false');
     t.equal((await type(/: (shoal settings enable --all)/.exec(listed.text)?.[1] ?? 'false')).code, 0);
     await controller.write('/root/cluster.yaml', specText(cluster, release, program));
-    t.match((await type('shoal plan cluster.yaml')).text, /^No changes/);
+    t.match((await type('shoal plan cluster.yaml')).text, 'Nodes: 0 of 3 would change');
   });
 
   await t.test('one command updates all blueprints, with one switchover', async (t) => {
     const [began, before] = [Date.now(), await promotions(cluster)];
     const report = await clients.during(t, async () => {
       const { code, text } = await type(`${/: (shoal blueprint update)/.exec(printed)?.[1]} --yes`);
-      t.match([code, text], [0, /Would restart db.*Backing up db/s]);
-      t.ok(text.slice(0, text.indexOf('Backing up')).split('\n').length < 40, 'the plan is a summary');
+      t.same([code, text.includes('Backing up db')], [0, release.hasBackups]);
+      t.same(text.match(/(?<=^Would restart )\w+/gm), release.restarts);
+      t.ok(text.slice(0, text.lastIndexOf('Would ')).split('\n').length < 40, 'the plan is a summary');
     });
     const switchovers = (await promotions(cluster)).filter((at) => at > began);
     t.comment(`${switchovers.length} switchovers, and ${before.length} before`);

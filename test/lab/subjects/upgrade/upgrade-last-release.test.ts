@@ -6,6 +6,8 @@ await upgradeFrom(t, {
   version: '0.3.0',
   commit: lastRelease,
   databaseAddress: { address: 'db', via: 'proxy' },
+  hasBackups: true,
   steps: [],
   stops: [],
+  restarts: ['db'],
 });

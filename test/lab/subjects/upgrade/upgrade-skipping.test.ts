@@ -6,6 +6,8 @@ await upgradeFrom(t, {
   version: '0.2.0',
   commit: releaseBeforeLast,
   databaseAddress: { address: 'db' },
-  steps: ['old-logs', 'host-updates', 'git-rights', 'health-port', 'stop-signal', 'health-host'],
+  hasBackups: false,
+  restarts: ['db', 'feeds', 'news'],
+  steps: ['old-logs', 'host-updates', 'git-rights', 'health-port', 'no-backup', 'stop-signal', 'health-host'],
   stops: ['old-logs'],
 });

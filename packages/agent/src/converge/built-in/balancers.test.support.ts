@@ -73,13 +73,16 @@ export function serving(name: string, host: string, svc = 'gateway:h', drain = '
 
 /** The requests in its access log, as the agent reads them. */
 export function loggedRequests(balancer: Balancer, host: TestHost): LoggedRequest[] {
-  const lines =
-    balancer === 'haproxy'
-      ? host.output
-      : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
-  return lines.flatMap(
+  return accessLog(balancer, host).flatMap(
     (line) => requestOfLine('json', line, { status: 'status', seconds: 'duration' }, 0) ?? [],
   );
+}
+
+/** The lines of the service `lb`. HAProxy's include its other output. */
+export function accessLog(balancer: Balancer, host: TestHost): readonly string[] {
+  return balancer === 'haproxy'
+    ? host.output
+    : readFileSync(join(host.dataDir, 'services/lb/access.log'), 'utf8').split('\n');
 }
 
 /** Short, as the paths of sockets must be. */

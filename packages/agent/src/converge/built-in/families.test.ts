@@ -67,6 +67,37 @@ t.test(
   },
 );
 
+t.test(
+  'the versions of 0.4.0 that should restart nothing write the same files as those before',
+  async (t) => {
+    const app = { package: 'python3', command: ['python3'], port: 8080 };
+    const cases: [string, string, Params][] = [
+      ['app', '1.1.0', app],
+      [
+        'app',
+        '1.1.0',
+        { ...app, signalAll: true, memory: '1GiB', writablePaths: ['/srv/a'], reloadSignal: 'SIGHUP' },
+      ],
+      [
+        'app',
+        '1.1.0',
+        { ...app, url: 'https://a.example/a.tar.gz', sha256: 'a'.repeat(64), prepare: ['make'] },
+      ],
+      ['container', '1.2.0', { image: `a.example/a@sha256:${'a'.repeat(64)}`, port: 8080 }],
+      ['krakend', '1.6.0', { hosts: ['http://192.0.2.9'] }],
+    ];
+    const files = async (blueprint: string, params: Params) =>
+      (await render(blueprint, params, {})).steps.flatMap((step) =>
+        step.type === 'file' && step.notify !== null ? [[step.path, step.content]] : [],
+      );
+    for (const [name, before, params] of cases) {
+      const expected = await files(`${name}@${before}`, params);
+      t.not(expected.length, 0);
+      t.strictSame(await files(name, params), expected, name);
+    }
+  },
+);
+
 t.test("on Red Hat's family, each service asks SELinux only for what it uses", async (t) => {
   const asked = async (name: string, params: Params, facts = confined) =>
     (await render(name, params, facts)).steps.flatMap((step) =>

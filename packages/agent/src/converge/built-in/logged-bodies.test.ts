@@ -10,6 +10,7 @@ import { until } from '@shoal/common/testing/until';
 import { t } from 'tap';
 import { member, startHost } from '../testing/harness.test.support.js';
 import {
+  accessLog,
   balancers,
   certificate,
   dataDirectory,
@@ -77,6 +78,21 @@ for (const [index, balancer] of balancers.entries()) {
         const logged = () => loggedRequests(balancer, host).find((one) => one.path === path);
         await until('its log line', () => logged() !== undefined);
         t.strictSame([logged()?.backend, logged()?.body], [`${behind}:18400`, body], path);
+      }
+      for (const [index, agent] of [
+        'Mozilla/5.0 (X11; Linux)',
+        'a","status":"500',
+        'a\\',
+        'a\tb',
+        'Bücher',
+      ].entries()) {
+        const headers = { 'user-agent': Buffer.from(agent).toString('latin1') };
+        get(`${origin}/empty?agent${index}`, { headers, rejectUnauthorized: false }, (response) =>
+          response.resume(),
+        );
+        const line = () => accessLog(balancer, host).find((one) => one.includes(`?agent${index}`));
+        await until('its log line', () => line() !== undefined);
+        t.equal(JSON.parse(line() ?? '').userAgent, agent);
       }
     },
   );

@@ -1,4 +1,4 @@
-import { type BlueprintUpdate, messageOf, type Plan, ShoalError } from '@shoal/common';
+import { type BlueprintUpdate, type Plan, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { stepsText, updatesText } from '../../tasks/upgrade/text.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -27,13 +27,10 @@ async function backUp(context: CommandContext, updates: readonly BlueprintUpdate
     await context
       .withClient((client) => client.call('service.run', { name, action: 'backup' }), { timeoutMs: hour })
       .catch((cause: unknown) => {
-        throw new ShoalError(
-          'upgrade-unconfirmed',
-          `Nothing was updated, because the backup of ${name} failed: ${messageOf(cause)}`,
-          {
-            hint: 'To update without a backup, add --no-backup.',
-          },
-        );
+        const { message, hint = '' } = ShoalError.from(cause);
+        throw new ShoalError('upgrade-unconfirmed', `Nothing was updated. ${message}`, {
+          hint: `${hint}\nTo update without a backup, add --no-backup.`.trim(),
+        });
       });
   }
 }

@@ -21,7 +21,14 @@ function stepsOf(from: string, services: Record<string, Params>, more: Partial<C
 }
 
 t.test('a cluster only gets the steps that concern it', (t) => {
-  t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': {}, 'app@1.1.0': {}, 'postgresql@1.2.0': {} }), []);
+  t.same(
+    stepsOf('0.3.0', {
+      'haproxy@1.6.0': {},
+      'app@1.1.0': {},
+      'postgresql@1.2.0': { backupRepository: { path: '/a' } },
+    }),
+    [],
+  );
   t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': { sites: [{ tls: 'a' }] }, 'app@1.1.0': { packages: ['a'] } }), [
     'body-size: haproxy',
     'package-services: app',
@@ -36,7 +43,12 @@ t.test('a cluster only gets the steps that concern it', (t) => {
 
 t.test('the steps of a skipped release come too, and those that risk data first', (t) => {
   const services = { 'postgresql@1.1.0': {}, 'container@1.1.0': { image: 'a', volumes: {} } };
-  t.same(stepsOf('0.2.0', services), ['old-logs!: postgresql', 'host-updates: ', 'health-port: postgresql']);
+  t.same(stepsOf('0.2.0', services), [
+    'old-logs!: postgresql',
+    'host-updates: ',
+    'health-port: postgresql',
+    'no-backup: postgresql',
+  ]);
   t.equal(stepsOf('0.2.0', services, { isFromFirstVersion: true })[0], 'old-container!: container');
   t.same(stepsOf('0.3.0', { 'nginx@1.5.0': {} }), ['old-logs!: nginx'], 'a blueprint from before');
   t.same(stepsOf('0.1.0', {}), ['skipped-release!: ']);

@@ -165,6 +165,12 @@ export const releasedChanges: readonly ReleasedChange[] = [
     text: 'Open TCP port 8009 between its nodes before the update',
   },
   {
+    name: 'no-backup',
+    since: { postgresql: '1.3.0' },
+    without: 'backupRepository',
+    text: 'It has no "backupRepository", so the update can\'t back it up. To have a copy, export a dump first',
+  },
+  {
     name: 'login-download',
     since: { 'oauth2-proxy': '1.1.0' },
     without: 'url',
