@@ -110,7 +110,8 @@ parameters:
       application that names this service in sharedBy
   createUsers:
     type: array
-    items: { type: string, pattern: "^[a-z_][a-z0-9_-]{0,31}$", expected: a user's name of up to 32 characters }
+    items:
+      { type: string, pattern: "^[a-z_][a-z0-9_-]{0,31}$", expected: a user's name of up to 32 characters }
     default: []
     description: System users to create if they don't exist. Shoal adds those of the applications that own a folder
   keepDeleted:

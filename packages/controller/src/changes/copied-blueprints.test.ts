@@ -16,8 +16,8 @@ import {
   readBlueprintFolder,
   type ServiceSpec,
   specInbound,
-  withKind,
   withImplied,
+  withKind,
 } from '@shoal/common';
 import t from 'tap';
 import { admin } from '../controller.test.support.js';

@@ -119,7 +119,9 @@ for (const service of ['jobs', 'web']) {
   t.test(`${service}: after Ctrl-C, the task ends without seeing the end of its input`, async (t) => {
     const reader = `-c 'cat > /srv/gate/part; touch /srv/gate/whole'`;
     await shell('rm -f /srv/gate/part');
-    const running = inShell(`{ while echo begun; do sleep 1; done; } | ${run} ${reader} & echo $! > pid; wait $!`);
+    const running = inShell(
+      `{ while echo begun; do sleep 1; done; } | ${run} ${reader} & echo $! > pid; wait $!`,
+    );
     await until('the input', async () => (await shell('cat /srv/gate/part')).includes('begun'));
     await inShell('kill $(cat pid)');
     t.match(await running, /Cancelled/);
@@ -174,7 +176,7 @@ t.test('it needs the right to deploy the service, and ends when that is revoked'
 t.test('input for a task that takes none is refused, unless it belongs to a script', async (t) => {
   t.match(await inShell('echo dump | shoal task run jobs fixed'), /^2: .*takes no input.*input: true/s);
   const loop = await inShell('seq 2 | while read n; do shoal task run jobs fixed; done');
-  t.equal(loop.match(/standard input is ignored[^]*?succeeded/g)?.length, 2);
+  t.equal(loop.match(/standard input is ignored.*?succeeded/gs)?.length, 2);
 });
 
 t.test('a flood of output takes bounded space, and its end arrives', async (t) => {

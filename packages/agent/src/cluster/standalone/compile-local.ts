@@ -14,8 +14,8 @@ import {
   readTextFile,
   runBlueprintChecks,
   ShoalError,
-  withImpliedNeeds,
   withImplied,
+  withImpliedNeeds,
 } from '@shoal/common';
 import type { SecretValue } from '../../trust/secrets/secret-store.js';
 

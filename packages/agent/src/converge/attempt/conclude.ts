@@ -10,10 +10,10 @@ import {
 } from '../context/signals.js';
 import { failedAfter, failedChange, keptOf } from '../model/failures.js';
 import type { Outcome } from '../model/outcome.js';
-import { withSandboxAdvice } from '../model/sandbox-advice.js';
 import { isWhole } from '../model/part.js';
 import type { RenderedService } from '../model/rendered.js';
 import { mixManifests } from '../model/running.js';
+import { withSandboxAdvice } from '../model/sandbox-advice.js';
 import type { ConvergeState, Failure } from '../model/state.js';
 import { isInForce, setStopped } from '../model/state.js';
 import { StepFailed } from '../model/step-failed.js';

@@ -17,8 +17,8 @@ import { checkHostUpdates } from './host-updates.js';
 import { judgeCertificate, judgeVersion } from './judge.js';
 import { accepts, checkPort } from './ports.js';
 import { checkReach } from './reach.js';
-import { checkSyslog } from './syslog.js';
 import { secretFiles } from './secrets.js';
+import { checkSyslog } from './syslog.js';
 
 const seeLog = 'See its log: journalctl -u shoal-agent';
 const newToken =

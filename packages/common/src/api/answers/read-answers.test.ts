@@ -30,7 +30,7 @@ t.test('an unclear answer is a mistake', async (t) => {
     ['host', ['a.example b.example', 'a.example/shop', 'a.example:8443', 'https://']],
     ['nodes', ['[a']],
     ['password', ['abc']],
-    ['environment', ['A', 'PASSWORD=abc']],
+    ['environment', ['A 1', 'PASSWORD=abc']],
   ] as const)
     for (const typed of spellings) t.ok(read(kind, typed).mistakes.has('a'), typed);
 });

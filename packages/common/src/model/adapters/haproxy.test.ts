@@ -59,7 +59,8 @@ t.test('the patterns for other spellings are skipped for no path that they refus
     const [find, compiled] = [longestPrefix(site), compileRoutes(site)];
     for (let request = 0; request < 30; request += 1) {
       const sent = pathOf() + pick(['', '/']);
-      const own = `route.0.${compiled.findIndex((one) => one === routeFor(compiled, sent, new Map()))}`;
+      const route = routeFor(compiled, sent, new Map());
+      const own = `route.0.${route ? compiled.indexOf(route) : -1}`;
       const isSkipped = (find(`~:0${sent.toLowerCase()}/?`) ?? own) === own;
       const isRefused = routes.some((route) => isOtherSpelling(sent, route));
       if (isSkipped && isRefused) missed.push(`${sent} in ${JSON.stringify(routes)}`);

@@ -25,7 +25,7 @@ export interface Call {
 }
 
 /** The request for an operation, with `input` in its path, query or body. */
-export async function route(name: OperationName, input: Readonly<Record<string, unknown>>): Promise<Call> {
+export async function route(name: OperationName, input: object): Promise<Call> {
   const operation = (await operationTable()).get(name);
   if (operation === undefined) throw new Error(`The controller has no operation ${name}. Reload the page.`);
   return placeInput(operation.http, input);
@@ -35,7 +35,7 @@ export async function route(name: OperationName, input: Readonly<Record<string, 
  * Fills in an address such as `GET /api/v1/nodes/{name}` or `.../:name`. Other input goes into the query of a
  * GET or DELETE, and into the body of other methods.
  */
-export function placeInput(http: string, input: Readonly<Record<string, unknown>>): Call {
+export function placeInput(http: string, input: object): Call {
   const [method = 'GET', template = ''] = http.split(' ');
   const left = new Map(Object.entries(input).filter(([, value]) => value !== undefined));
   const path = template.replaceAll(/\{(\w+)\}|:(\w+)/g, (_, braced?: string, colon?: string) => {

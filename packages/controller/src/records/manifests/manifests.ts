@@ -19,8 +19,8 @@ import {
   signDocument,
   signPayload,
   withBackendsFirst,
-  withImpliedNeeds,
   withImplied,
+  withImpliedNeeds,
   withPlacement,
 } from '@shoal/common';
 import { getJson, putJson } from '../../base/store/json.js';
