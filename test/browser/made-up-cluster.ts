@@ -77,6 +77,7 @@ export function withNodes(nodes: readonly NodeView[], trouble: Trouble = 'none')
     }),
     'route.list': () => ({ tables: [], supportsHosts: false, supportsRules: false, servicePorts: {} }),
     'release.list': () => ({ releases: [] }),
+    'release.list-updates': () => ({ updates: [], steps: [] }),
     'rollout.list': () => ({ rollouts: [] }),
     'gossip-key.list': () => ({ encrypted: false, members: nodes.length + 1, keys: [], rotation: null }),
     'stat.query': () => ({ series: [] }),

@@ -221,6 +221,15 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
       nextAt: Date.now() + 60_000,
       lastRun: runs[0] ?? null,
     },
+    {
+      ...task,
+      name: 'console',
+      beforeRollout: false,
+      schedule: null,
+      nextAt: null,
+      lastRun: null,
+      takesInput: true,
+    },
   ];
   const answers: Answers = {
     ...madeUpCluster('backend'),
@@ -237,6 +246,7 @@ test('tasks show their runs, run by hand, and an unknown result can be set', opt
   const dialog = page.getByRole('dialog');
   await table(page, 'Runs of the tasks of auth').getByText('it exited with <b>4</b>').waitFor();
   await page.getByText('an unknown time').waitFor();
+  await page.getByText('shoal task run auth console').waitFor();
   await checkLooks(t, page, 'service-tasks');
   await page.getByRole('button', { name: 'Run clean' }).click();
   await dialog.getByLabel('Arguments').fill('--older-than\n30 days\n');

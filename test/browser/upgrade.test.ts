@@ -1,10 +1,10 @@
-import type { MaintenanceNodeView, UpgradeView, VersionsView } from '@shoal/common';
+import type { BlueprintUpdate, MaintenanceNodeView, Plan, UpgradeView, VersionsView } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import { test } from 'tap';
 import { checkLooks } from './looks.js';
 import { madeUpCluster } from './made-up-cluster.js';
 import { button } from './story.js';
-import { visit } from './visit.js';
+import { table, visit } from './visit.js';
 
 const started: UpgradeView = {
   id: '1',
@@ -31,6 +31,8 @@ const nodes: MaintenanceNodeView[] = [
   { ...pending, node: 'gw-2', status: 'skipped', message: 'it is offline' },
 ];
 
+const oldLogs = { name: 'old-logs', services: ['db'], text: 'Its old <b>logs</b> are deleted', stops: true };
+
 test('staged packages bring a button that upgrades the cluster', { skip: needs('chromium') }, async (t) => {
   let versions: VersionsView = {
     controller: '0.1.0',
@@ -45,9 +47,9 @@ test('staged packages bring a button that upgrades the cluster', { skip: needs('
       ...madeUpCluster('backend'),
       'maintenance.get': () => ({ run: null }),
       'upgrade.get': () => versions,
-      'upgrade.plan': () => ({ from: '0.1.0', to: '0.2.0', nodes }),
+      'upgrade.plan': () => ({ from: '0.1.0', to: '0.2.0', nodes, steps: [oldLogs] }),
       'upgrade.start': (input) => {
-        t.equal(String(input), 'version=0.2.0');
+        t.match(String(input), /^version=0.2.0&accept=.*old-logs/);
         versions = { ...versions, upgrade: started };
         return started;
       },
@@ -58,6 +60,8 @@ test('staged packages bring a button that upgrades the cluster', { skip: needs('
   versions = { ...versions, available: '0.2.0' };
   await button(page, 'Upgrade to 0.2.0…').click();
   await page.getByText('gw-2 will be skipped').waitFor();
+  await page.getByText(oldLogs.text).waitFor();
+  await page.getByLabel('Upgrade although these steps risk data: old-logs').check();
   await checkLooks(t, page, 'upgrade-start');
   await button(page, 'Start upgrade').click();
   await page.getByText('is in progress on the controller').waitFor();
@@ -68,4 +72,39 @@ test('staged packages bring a button that upgrades the cluster', { skip: needs('
   await page.getByText(message).waitFor();
   await checkLooks(t, page, 'upgrade-failed');
   t.same(problems, []);
+});
+
+test('services with older blueprints are listed, and updated after a summary', {
+  skip: needs('chromium'),
+}, async (t) => {
+  const plain = { from: '0.3.0', to: '0.4.0', isPinned: false, needsBackup: false, fixes: [] };
+  const fixes = [{ risk: 'security', text: 'A password can be bypassed' }] as const;
+  const updates: BlueprintUpdate[] = [
+    { ...plain, service: 'db', blueprint: 'postgresql', needsBackup: true },
+    { ...plain, service: 'edge', blueprint: 'haproxy', fixes },
+    { ...plain, service: 'web', blueprint: 'nginx', isPinned: true },
+  ];
+  const differences = [{ service: 'edge', action: 'reload', problem: '' }];
+  const plan = { warnings: [], nodes: [{ differences }, { differences }] } as unknown as Plan;
+  const { page, problems } = await visit(
+    t,
+    {
+      ...madeUpCluster('none'),
+      'release.list-updates': () => ({ updates, steps: [] }),
+      'release.plan-update': () => plan,
+      'release.update': () => ({ revision: 13, changed: true }),
+    },
+    '/services',
+  );
+  await table(page, 'Services with older blueprints').getByText('Pinned in the spec').waitFor();
+  await checkLooks(t, page, 'blueprint-updates');
+  await button(page, 'Update all…').click();
+  await page.getByText('First run the action "backup" of db.').waitFor();
+  t.equal(await page.getByText('edge will reload.').count(), 1);
+  await checkLooks(t, page, 'blueprint-update-plan');
+  t.same(problems, []);
+  const sent = page.waitForRequest(/release\.update\?/);
+  await button(page, /^Update$/).click();
+  t.match(new URL((await sent).url()).searchParams.getAll('services').join(), /^\W*db\W+edge\W*$/);
+  await page.waitForURL(/\/rollouts\/13$/);
 });

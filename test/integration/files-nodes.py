@@ -30,7 +30,7 @@ class Holder(Node):
             "backupsKept": 1,
             "restore": "ask",
         }
-        self.write("current.json", {"digest": "1", "folders": folders} | times)
+        self.write("current.json", {"digest": "1", "folders": folders, "createUsers": []} | times)
 
     def start(self):
         super().start("run-syncthing", "run-monitor")

@@ -163,7 +163,7 @@ export { withImplied } from './model/compiler/implied.js';
 export { hasWritableVolumes, offSitePlace } from './model/compiler/off-site.js';
 export * from './model/compiler/proxies.js';
 export * from './model/compiler/reachability.js';
-export { dataDirectory } from './model/compiler/shared-data.js';
+export { dataDirectory, withSharedData } from './model/compiler/shared-data.js';
 export * from './model/containers/container.js';
 export { containerMistakes, containerSettingsSchema } from './model/containers/container-schema.js';
 export * from './model/disruption/check-peers.js';

@@ -7,6 +7,7 @@ import {
   keySetNeeds,
   ShoalError,
   sampleParams,
+  withSharedData,
 } from '@shoal/common';
 import type { SupervisorKind } from '../host/config.js';
 import { heldKeySetOf } from '../trust/certificates/held-key-set.js';
@@ -60,9 +61,11 @@ export async function trialRender(blueprint: LoadedBlueprint): Promise<TrialFail
 function sampleService(blueprint: LoadedBlueprint, params: ManifestService['params']): ManifestService {
   const { name } = blueprint;
   const nodes = facts.members.map((member) => member.name);
+  const blueprints = createBlueprintSet([blueprint]);
+  const spec = { cluster: 'sample', services: { sample: { blueprint: name, nodes, params } } };
   const manifest = compileManifest({
-    spec: { cluster: 'sample', services: { sample: { blueprint: name, nodes, params } } },
-    blueprints: createBlueprintSet([blueprint]),
+    spec: withSharedData(spec, blueprints),
+    blueprints,
     clusterId: 'sample',
     node: facts.node,
     revision: 1,
