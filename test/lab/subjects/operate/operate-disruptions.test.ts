@@ -93,7 +93,7 @@ t.test('while one of three database nodes is down, no second one is rebooted', a
       },
       { what: 'the database on n2 to be healthy', timeoutMs: 120_000, intervalMs: 2000 },
     );
-  t.match(await update(), /skipped.*(would lose its majority|needs 2)/, 'also before the controller notices');
+  t.match(await update(), /skipped.*(would lose its majority|needs 2)/);
   await untilNodes(1, 'down');
   t.match(await update(), /skipped.*db needs 2 of its 3 nodes \(n1 is down\)/);
 });
