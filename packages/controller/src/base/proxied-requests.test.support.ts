@@ -29,9 +29,8 @@ const uses: Record<string, () => Promise<string | null | undefined>> = {
     await visitor.open('sso/login');
     if (visitor.error === null) await visitor.open(await approve(visitor.location, 'ann'));
     await controller.parts.sso.current?.check();
-    return (
-      controller.parts.sso.current?.notices()[0]?.text ?? ((await visitor.user()) ? null : 'not logged in')
-    );
+    const failure = controller.parts.sso.current?.notices().find(({ code }) => code === 'sso-failing');
+    return failure?.text ?? ((await visitor.user()) ? null : 'not logged in');
   },
   async acme() {
     const order = { name: 'shop', hosts: ['shop.example'], dnsProvider: 'zone', agreeTerms: true };
