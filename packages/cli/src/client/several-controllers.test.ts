@@ -46,7 +46,14 @@ t.test('admin-credentials.json outlives its controller, and a lost commit happen
   const repeated = operations.filter(({ name, http }) => onlyReads(name) && !http.startsWith('GET'));
   t.same(
     repeated.map(({ name }) => name),
-    ['adoption.plan', 'account.cli-login.get', 'spec.edit', 'spec.plan', 'system-update.plan'],
+    [
+      'adoption.plan',
+      'account.cli-login.get',
+      'spec.edit',
+      'spec.plan',
+      'system-update.plan',
+      'release.plan',
+    ],
     'no change is named like a read',
   );
 });
