@@ -112,6 +112,8 @@ shoal blueprint lint ./shop
 shoal blueprint new ./shop
 shoal blueprint add ./shop
 shoal blueprint rm shop@0.1.0
+shoal blueprint update --dry-run # Show what is behind, and what would restart
+shoal blueprint update db # Update one service
 shoal secret set db-password # Asks for the value
 shoal secret set api-key --file key.txt
 shoal secret ls
@@ -217,9 +219,13 @@ shoal settings show alerts > alerts.yaml # Save them for editing; secrets appear
 shoal settings set alerts alerts.yaml
 echo '{ folder: backups, every: 6h }' | shoal settings set backup -
 shoal settings reset sso # Turn single sign-on off
+shoal settings defaults
+shoal settings enable apply.keepBlueprints
+shoal settings enable --all
 shoal backup --output cluster.backup
 shoal backup key > backup.key
 shoal backup ls
+shoal backup status
 shoal backup verify cluster.backup --key backup.key
 shoal restore cluster.backup --key backup.key
 shoal recovery show
@@ -228,6 +234,7 @@ shoal recovery apply # Return the nodes to the restored spec
 shoal upgrade shoal*_1.2.0_*.deb # Upgrade the cluster to these packages
 shoal upgrade --dry-run # Show which hosts would be upgraded
 shoal upgrade add shoal*_1.2.0_*.deb # Store the packages, to upgrade later or from the console
+shoal upgrade check
 shoal upgrade show
 shoal upgrade sign shoal*_1.2.0_*.deb --key release.pem
 shoal upgrade key create release.pem # Also writes release.pem.pub
