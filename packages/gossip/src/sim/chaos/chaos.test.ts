@@ -32,6 +32,10 @@ test('clusters of 50 nodes hold all invariants under random faults', async (t) =
   }
 });
 
+test('late news of a leave is passed on before the queues are judged', async (t) => {
+  t.same(playChaos(43_172_616).violations.map(formatViolation), []);
+});
+
 test('a seed replays exactly, to the last line of its trace', async (t) => {
   const [once, again, other] = [playChaos(7, SMALL), playChaos(7, SMALL), playChaos(8, SMALL)];
   t.equal(once.fingerprint, again.fingerprint);

@@ -91,6 +91,11 @@ export function playChaos(seed: number, options: ChaosOptions = {}): ChaosResult
   if (watch.isConverged()) {
     world.run(STABLE_MS);
     watch.checkViews('after it had been the truth');
+    // An exchange can still bring news, such as that a member which counts as failed had left.
+    world.until(
+      () => [...world.nodes].every(({ running, core }) => !running || core.queued === 0),
+      STABLE_MS,
+    );
     watch.checkDrained();
     crashLast(world, watch, trace);
   }
