@@ -11,14 +11,16 @@ export interface VersionedService {
   readonly version: string;
 }
 
-const hasKey = ({ definition }: VersionedService, key: string): boolean =>
-  JSON.stringify(definition).includes(`"${key}":`);
+/** Whether the service's definition has this key anywhere. */
+export function mentionsKey({ definition }: Pick<VersionedService, 'definition'>, key: string): boolean {
+  return JSON.stringify(definition).includes(`"${key}":`);
+}
 
 /** What is known to be wrong with this version for this service, the worst first. */
 export function knownFaults(one: VersionedService): KnownFault[] {
   return (['data', 'security', 'other'] as const).flatMap((risk) =>
     releasedFaults[risk]
-      .filter(([of, , , , key]) => of === one.blueprint && (key === undefined || hasKey(one, key)))
+      .filter(([of, , , , key]) => of === one.blueprint && (key === undefined || mentionsKey(one, key)))
       .filter(([, since, fixedIn]) => !isBefore(one, since) && isBefore(one, fixedIn))
       .map(([, , , text]) => ({ risk, text })),
   );
@@ -29,7 +31,10 @@ export function updateSteps(services: readonly VersionedService[]): UpgradeStep[
   return releasedChanges.flatMap(({ name, since, text, risksData = false, ...keys }) => {
     const concerned = services
       .filter((one) => Object.hasOwn(since, one.blueprint) && isBefore(one, since[one.blueprint] ?? ''))
-      .filter((one) => (!keys.with || hasKey(one, keys.with)) && !(keys.without && hasKey(one, keys.without)))
+      .filter(
+        (one) =>
+          (!keys.with || mentionsKey(one, keys.with)) && !(keys.without && mentionsKey(one, keys.without)),
+      )
       .map(({ service }) => service);
     return concerned.length === 0 ? [] : { name, services: concerned, text, stops: risksData };
   });

@@ -7,9 +7,8 @@ import {
   knownFaults,
   orderServices,
   type ServiceSpec,
-  withoutChosenVersion,
 } from '@shoal/common';
-import { versionedServices } from '../records/blueprints/known-faults.js';
+import { hasPinnedVersion, versionedServices } from '../records/blueprints/known-faults.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 
 /** The services whose blueprints have a newer version. Each follows those that it needs. */
@@ -24,7 +23,7 @@ export function pendingUpdates(content: SpecWithBlueprints, newest: BlueprintSet
       blueprint: one.blueprint,
       from: one.version,
       to: next.version,
-      isPinned: withoutChosenVersion(one.definition).blueprint !== one.blueprint,
+      isPinned: hasPinnedVersion(one),
       fixes: knownFaults(one),
       needsBackup: kindOf(next) === 'sql-database' && hasBackups(one.definition),
     };

@@ -1,5 +1,6 @@
 import {
   compareVersions,
+  mentionsKey,
   type Spec,
   swallowedKeyWarnings,
   type UpgradeStep,
@@ -36,7 +37,7 @@ const oldestVersion = '0.2.0';
 
 const servicesWith = ({ spec }: ClusterFacts, ...keys: string[]): string[] =>
   Object.entries(spec.services)
-    .filter(([, service]) => keys.every((key) => JSON.stringify(service).includes(`"${key}":`)))
+    .filter(([, definition]) => keys.every((key) => mentionsKey({ definition }, key)))
     .map(([name]) => name);
 
 const checks: readonly Check[] = [

@@ -30,13 +30,18 @@ export function versionedServices({ spec, blueprints }: Content): VersionedServi
   });
 }
 
+/** Whether the spec's author named the version, and not the controller. */
+export function hasPinnedVersion({ definition, blueprint }: VersionedService): boolean {
+  return withoutChosenVersion(definition).blueprint !== blueprint;
+}
+
 /** A notice for each service whose version of a built-in blueprint has known faults. */
 export function faultNotices(content: Content): Notice[] {
   return versionedServices(content).flatMap((one) => {
-    const { service, definition, blueprint, version } = one;
+    const { service, blueprint, version } = one;
     const faults = knownFaults(one);
     if (faults.length === 0) return [];
-    const isPinned = withoutChosenVersion(definition).blueprint !== blueprint;
+    const isPinned = hasPinnedVersion(one);
     const risks = fixedRisks(faults);
     const sentences = [
       `${service} uses ${blueprint}@${version}, in which ${faults.map(({ text }) => text).join(', and ')}`,
