@@ -211,6 +211,8 @@ test('a demo with the service on this machine: start, stop and start again', asy
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     for (const path of ['tasks', 'services/web/task-runs', 'settings/alerts', 'git', 'secret-recipient'])
       t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
+    for (const path of ['blueprint-updates', 'safer-defaults'])
+      t.equal((await api.request('GET', `${base}/${path}`)).status, 200, path);
     // The demo has no place for backups, no Git source, and no staged packages.
     const refused = {
       'additions/1': 404,
