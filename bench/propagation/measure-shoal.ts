@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@shoal/common';
+import { packagedNode } from '../shared/installed.js';
 import { sampleEveryMs } from './host.js';
 import { now } from './links.js';
 import { type Input, type Measured, pauseMs, percentile, settleMs, since } from './measured.js';
@@ -57,7 +58,7 @@ export interface MeasuredShoal extends Measured {
 /** Connects the nodes to a new controller, commits changes, and then leaves it idle. */
 export async function measureShoal(input: ShoalInput): Promise<MeasuredShoal> {
   const { directory, nodes, progress } = input;
-  const controller = await ControllerProcess.start(directory, endpoints);
+  const controller = await ControllerProcess.start(directory, endpoints, '', await packagedNode());
   const workers = new Workers();
   const cluster: Cluster = { controller, workers, nodes, progress };
   try {

@@ -44,6 +44,7 @@ export async function propagation(options: BenchOptions): Promise<Measurement> {
   return {
     versions: { etcd: etcdVersion() },
     setup: {
+      "the controller's Node.js": 'packaged',
       commits,
       'idle (s)': idleSeconds,
       'manifest (bytes)': manifestBytes,

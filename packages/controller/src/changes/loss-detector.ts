@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import {
   changedParts,
   type Loss,
@@ -13,6 +14,7 @@ import {
   withNamesOf,
 } from '@shoal/common';
 import type { Nodes } from '../fleet/nodes/nodes.js';
+import { entryOf } from '../fleet/nodes/service-targets.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
 import type { RevisionRecord, Revisions } from '../records/manifests/revisions.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
@@ -83,6 +85,8 @@ export class LossDetector {
     const latest = await this.#specOf(head.latest);
     const places = nodes.places();
     return Object.keys({ ...active?.services, ...latest?.services }).flatMap((name): Loss[] => {
+      const [wanted, ...before] = [next, active, latest].map((spec) => entryOf(spec?.services, name)?.nodes);
+      if (before.every((list) => isDeepStrictEqual(list, wanted))) return [];
       const leaving = places
         .filter((place) => {
           const isIn = (spec: Spec | undefined): boolean => {

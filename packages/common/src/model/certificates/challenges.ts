@@ -1,4 +1,4 @@
-import { getOrAdd } from '../../base/maps.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { ManifestService } from '../manifest/manifest.js';
 import { contentHash } from '../manifest/manifest-content.js';
 import { usesVariable } from '../template/uses-variable.js';
@@ -16,11 +16,7 @@ export function challengesDigest(challenges: Challenges | undefined): string {
   return contentHash([challenges.thumbprint, ...challenges.hosts.toSorted()].join(' ')).slice(0, 16);
 }
 
-/** Asked for each report, and templates are long. */
-const known = new WeakMap<ManifestService, boolean>();
-
-/** Whether the service's templates use the variable `acme`. */
-export function answersChallenges(service: ManifestService): boolean {
-  const { params: _, ...templates } = service;
-  return getOrAdd(known, service, () => usesVariable(templates, 'acme'));
-}
+/** Whether the service's templates use the variable `acme`. Asked for each report, and templates are long. */
+export const answersChallenges: (service: ManifestService) => boolean = memoizeByIdentity(
+  ({ params: _, ...templates }: ManifestService) => usesVariable(templates, 'acme'),
+);

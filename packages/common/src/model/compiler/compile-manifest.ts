@@ -44,6 +44,7 @@ import type { NodeSelector, Params, ServiceSpec, Spec } from '../spec/spec.js';
 import { mayOverflowTags } from '../template/service-tags.js';
 import { awaitedTasks } from './awaited-tasks.js';
 import { compileSteps, withoutUnusedPrograms } from './compile-steps.js';
+import { placementOfService } from './placement.js';
 import { proxiesOf, usersByService, usesProxies } from './proxies.js';
 import { firewallOf } from './reachability.js';
 
@@ -89,7 +90,7 @@ export function compileManifest(sources: ManifestSources, known: ServiceEntries 
       continue;
     }
     // Whether it awaits another service's tasks depends on more of the node.
-    const key = `${placementOf({ services: { [name]: service } }, node)} ${users?.has(name)} ${service.extends && node.name}`;
+    const key = `${placementOfService(name, service, node)} ${users?.has(name)} ${service.extends && node.name}`;
     const entry = known.get(key);
     if (entry !== undefined) {
       services.push(entry);
@@ -147,16 +148,6 @@ function withModel(service: ManifestService): ManifestService {
   ];
   if (adapter === undefined || references.some(({ path }) => isCompiledFrom(adapter, path))) return service;
   return { ...rest, params: withCompiled(adapter, params) };
-}
-
-/** Returns the same text for nodes whose manifests have the same content. */
-export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlace): string {
-  const placed = Object.entries(services).flatMap(([name, service]) => {
-    if (!runsOn(service, node)) return [];
-    const site = Object.hasOwn(service.perSite ?? {}, node.site) ? node.site : null;
-    return [[name, site, Object.hasOwn(service.perNode ?? {}, node.name) ? node.name : null]];
-  });
-  return JSON.stringify(placed);
 }
 
 function compileLogPolicy(

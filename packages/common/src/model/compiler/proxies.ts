@@ -1,5 +1,6 @@
 import { formatPath } from '../../base/config/describe-mistake.js';
 import { meantOrKnown } from '../../base/config/nearest.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { callsOf } from '../references/calls.js';
@@ -11,10 +12,9 @@ import { usesVariable } from '../template/uses-variable.js';
  * Whether a blueprint's templates use the built-in variable `proxies`. A variable with the same name in the
  * blueprint hides it.
  */
-export function usesProxies(blueprint: Blueprint): boolean {
-  const { checks: _, ...templates } = blueprint;
-  return usesVariable(templates, 'proxies');
-}
+export const usesProxies: (blueprint: Blueprint) => boolean = memoizeByIdentity(
+  ({ checks: _, ...templates }: Blueprint) => usesVariable(templates, 'proxies'),
+);
 
 /**
  * The nodes of services that send requests to this service, directly or through others, according to their

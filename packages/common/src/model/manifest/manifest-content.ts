@@ -1,17 +1,26 @@
 import { sha256 } from '../../base/files/sha256.js';
+import { getOrAdd } from '../../base/maps.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { Manifest, ManifestService } from './manifest.js';
 
-/**
- * The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and
- * revision. `textOf` must return an entry's canonical JSON.
- */
-export function manifestContent(
-  { format, services }: Manifest,
-  textOf: (entry: ManifestService) => string = canonicalJson,
-): string {
-  return `{"format":${canonicalJson(format)},"services":[${services.map((entry) => textOf(entry)).join()}]}`;
+/** The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and revision. */
+export function manifestContent(manifest: Manifest): string {
+  return `${contentHead(manifest)}"services":[${manifest.services.map((entry) => canonicalJson(entry)).join()}]}`;
 }
+
+/** The same as bytes, for many manifests that share entries. Each entry's bytes are kept as long as the entry. */
+export function sharedContent(manifest: Manifest): Buffer {
+  const entries = manifest.services.flatMap((entry) => [comma, entryBytes(entry)]).slice(1);
+  return Buffer.concat([Buffer.from(`${contentHead(manifest)}"services":[`), ...entries, Buffer.from(']}')]);
+}
+
+const comma = Buffer.from(',');
+const entryBytes = memoizeByIdentity((entry: ManifestService) => {
+  const bytes = Buffer.from(canonicalJson(entry));
+  serviceHashes.set(entry, shortHash(bytes));
+  return bytes;
+});
 
 /** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
 export function contentHash(content: string | Uint8Array): string {
@@ -67,7 +76,9 @@ const serviceHashes = new WeakMap<ManifestService, string>();
 /** Identifies a service's entry in a manifest: 16 hex digits, or `none` without an entry. */
 export function serviceHash(entry: ManifestService | undefined): string {
   if (entry === undefined) return 'none';
-  const hash = serviceHashes.get(entry) ?? contentHash(canonicalJson(entry)).slice(0, 16);
-  serviceHashes.set(entry, hash);
-  return hash;
+  return getOrAdd(serviceHashes, entry, () => shortHash(canonicalJson(entry)));
+}
+
+function shortHash(content: string | Uint8Array): string {
+  return contentHash(content).slice(0, 16);
 }

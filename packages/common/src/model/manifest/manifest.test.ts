@@ -5,11 +5,18 @@ import { ShoalError } from '../../base/errors/shoal-error.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import { createBlueprintSet } from '../blueprint/blueprint-set.js';
-import { compileManifest, placementOf } from '../compiler/compile-manifest.js';
+import { compileManifest } from '../compiler/compile-manifest.js';
+import { placementOf } from '../compiler/placement.js';
 import { parseSpec } from '../spec/parse-spec.js';
 import { checkSpec } from '../spec-checks/check-spec.js';
 import type { Manifest } from './manifest.js';
-import { contentHash, contentOfPayload, manifestHash, manifestPayload } from './manifest-content.js';
+import {
+  contentHash,
+  contentOfPayload,
+  manifestHash,
+  manifestPayload,
+  sharedContent,
+} from './manifest-content.js';
 import { nodeRanks } from './node-ranks.js';
 
 const web: Blueprint = {
@@ -327,6 +334,8 @@ t.test('the signed bytes and the content are made of each other, and of nothing 
   const content = contentOfPayload(manifest, Buffer.from(canonicalJson(manifest)));
   t.equal(content.toString(), '{"format":1,"services":[]}');
   t.equal(contentHash(content), manifestHash(manifest));
+  t.same(sharedContent(manifest), content);
+  t.equal(sharedContent({ ...manifest, services: [] }).toString(), '{"format":1,"services":[]}');
   t.equal(manifestPayload(manifest, content).toString(), canonicalJson(manifest));
   for (const other of [JSON.stringify(manifest), `${canonicalJson(manifest)} `.replace('[', ' [')]) {
     t.equal(contentOfPayload(manifest, Buffer.from(other)).toString(), content.toString());
@@ -340,11 +349,13 @@ t.test('nodes have the same placement when their manifests have the same content
   const services = {
     web: { blueprint: 'web', nodes: 'all', perNode: { n1: {} }, perSite: { paris: {} } },
     api: { blueprint: 'web', nodes: { site: 'berlin' } },
+    db: { blueprint: 'web', nodes: ['n4'] },
   } as const;
   const placement = (name: string, site: string): string => placementOf({ services }, { name, site });
   t.equal(placement('n2', 'rome'), placement('n3', 'oslo'));
   const all = [placement('n1', 'rome'), placement('n2', 'rome'), placement('n2', 'paris')];
   t.equal(new Set([...all, placement('n2', 'berlin'), placement('n1', 'paris')]).size, 5);
+  t.not(placement('n4', 'rome'), placement('n3', 'rome'), 'a service names it');
   t.end();
 });
 

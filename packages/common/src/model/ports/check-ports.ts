@@ -6,7 +6,7 @@ import type { Problem } from '../../base/errors/shoal-error.js';
 import { listed } from '../../base/text/listed.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces } from '../blueprint/schema-places.js';
-import { placementOf } from '../compiler/compile-manifest.js';
+import { placementOf } from '../compiler/placement.js';
 import { keyIn, paramLayers, resolveLayers, runsOn } from '../manifest/resolve-params.js';
 import type { Spec } from '../spec/spec.js';
 import { usedVariables } from '../template/used-variables.js';

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint, PortDefinition } from '../blueprint/blueprint.js';
 import { type NodePlace, resolveParams } from '../manifest/resolve-params.js';
 import { withReferencesAsText } from '../references/parameters.js';
@@ -81,15 +82,28 @@ export class SpecPorts {
   }
 }
 
+type PortTemplates = Pick<Blueprint, 'ports' | 'variables'>;
+
+/** All services with the same blueprint share them. */
+const namesByPort = memoizeByIdentity(({ ports = [], variables = {} }: PortTemplates) =>
+  Promise.all(
+    ports.map(async (definition) => ({
+      definition,
+      used: await usedNames(textsOfPort(definition), variables),
+    })),
+  ),
+);
+
 /** Renders the ports that depend on nothing but the `known` variables. */
 export async function renderKnownPorts(
-  { ports = [], variables = {} }: Pick<Blueprint, 'ports' | 'variables'>,
+  blueprint: PortTemplates,
   known: Readonly<Record<string, unknown>>,
 ): Promise<readonly SpecPort[]> {
   const context = { ...known };
-  const needed = await usedNames(ports.flatMap(textsOfPort), variables);
+  const { variables = {} } = blueprint;
+  const ports = await namesByPort(blueprint);
   for (const name of await orderVariables(variables)) {
-    if (!needed.has(name)) continue;
+    if (!ports.some(({ used }) => used.has(name))) continue;
     const text = await renderTemplate(variables[name] ?? '', name, context).catch(() => undefined);
     if (text !== undefined) context[name] = text;
   }
@@ -99,9 +113,8 @@ export async function renderKnownPorts(
       condition === undefined || (await evaluateCondition(condition, context)),
   };
   const rendered: SpecPort[] = [];
-  for (const definition of ports) {
+  for (const { definition, used } of ports) {
     // Conditions treat missing values as false, which would be a guess here.
-    const used = await usedNames(textsOfPort(definition), variables);
     if ([...used].some((name) => !Object.hasOwn(context, name))) continue;
     const found = await renderPortEntry(definition, renderer).catch(() => []);
     rendered.push(...found.map((port) => ({ ...port, definition })));

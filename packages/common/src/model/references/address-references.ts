@@ -1,5 +1,6 @@
 import { isMapping } from '../../base/config/is-mapping.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
 import type { BlueprintSet } from '../blueprint/blueprint-set.js';
 import { parameterPlaces, type SchemaPlace } from '../blueprint/schema-places.js';
@@ -81,9 +82,20 @@ export function addressReferences(
 export function addressReferencesByLayer(
   service: ServiceSpec,
   blueprints: Parameters<typeof addressReferences>[1],
-): AddressReference[][] {
+): readonly (readonly AddressReference[])[] {
   const blueprint = blueprints.get(service.blueprint);
-  if (blueprint === undefined) return [];
+  return blueprint === undefined ? [] : referencesWith(blueprint)(service);
+}
+
+/** Most checks of a spec ask for them, and each search walks through all parameters. */
+const referencesWith = memoizeByIdentity((blueprint: Pick<Blueprint, 'parameters'>) =>
+  memoizeByIdentity((service: ServiceSpec) => findReferences(service, blueprint)),
+);
+
+function findReferences(
+  service: ServiceSpec,
+  blueprint: Pick<Blueprint, 'parameters'>,
+): AddressReference[][] {
   return resolveEachLayer(blueprint, service).map(({ params, sourceOf }) => {
     const places = parameterPlaces(blueprint, params);
     const implied = impliedCalls(places, params).map(

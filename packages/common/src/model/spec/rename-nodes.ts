@@ -8,7 +8,7 @@ import { type Coroutine, runYielding } from '../../base/time/coroutine.js';
 import type { Spec } from './spec.js';
 
 /** The nodes that a spec refers to by name. */
-export function namedNodes({ services, rollout }: Spec): Set<string> {
+export function namedNodes({ services, rollout }: Pick<Spec, 'services' | 'rollout'>): Set<string> {
   const lists = Object.values(services).flatMap(({ nodes, perNode = {}, rollout: own }) => [
     nodes,
     Object.keys(perNode),

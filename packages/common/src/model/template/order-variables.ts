@@ -1,4 +1,5 @@
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { loadLiquid, parseTemplate } from './liquid.js';
 
 /**
@@ -18,11 +19,14 @@ export async function variableCycle(
  */
 export async function orderVariables(variables: Readonly<Record<string, string>>): Promise<string[]> {
   const { ordered, cycle } = await arrange(variables);
-  if (cycle === undefined) return ordered;
+  if (cycle === undefined) return [...ordered];
   throw new ShoalError('variable-cycle', `variables refer to each other in a cycle: ${cycle.join(' -> ')}`);
 }
 
-async function arrange(
+/** All services with the same blueprint share it. */
+const arrange = memoizeByIdentity(arrangeVariables);
+
+async function arrangeVariables(
   variables: Readonly<Record<string, string>>,
 ): Promise<{ readonly ordered: string[]; readonly cycle?: string[] }> {
   const uses = new Map<string, readonly string[]>();

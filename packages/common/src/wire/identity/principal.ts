@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { ErrorReason } from '../../base/errors/reasons.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
-import { memoizeLast } from '../../base/memoize-last.js';
+import { memoizeLast } from '../../base/memoize.js';
 import { clockHint } from '../rpc/clock-error.js';
 
 /** Roles in operator certificates. Each includes the ones before it. */

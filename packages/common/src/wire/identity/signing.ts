@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
 import { ShoalError } from '../../base/errors/shoal-error.js';
-import { memoizeLast } from '../../base/memoize-last.js';
+import { memoizeLast } from '../../base/memoize.js';
 import { canonicalJson } from './canonical-json.js';
 
 /** An Ed25519 key pair, PEM (PKCS#8 and SPKI). */

@@ -1,15 +1,13 @@
 import {
-  canonicalJson,
   compileManifest,
   contentHash,
   formerNameAt,
   getOrAdd,
   type Manifest,
-  type ManifestService,
-  manifestContent,
   placementOf,
   type ServiceEntries,
   ShoalError,
+  sharedContent,
 } from '@shoal/common';
 import type { NodePlace, RevisionContent } from './manifests.js';
 
@@ -25,8 +23,10 @@ export interface CompiledManifest {
 /** What the compilers of one content share, whatever their revisions' numbers are. */
 export class CompiledServices {
   readonly entries: ServiceEntries = new Map();
-  /** Their canonical JSON. */
-  readonly texts: Map<ManifestService, string> = new Map();
+  /** By placement. The manifests have the node and the revision that were compiled first. */
+  readonly groups: Map<string, CompiledManifest | ShoalError> = new Map();
+  /** Size of their contents. */
+  bytes = 0;
 }
 
 /** Compiles the manifests of a spec. Equal services are compiled once, and so are equal nodes; most differ only by name. */
@@ -35,10 +35,8 @@ export class SpecCompiler {
   readonly #clusterId: string;
   readonly #revision: number;
   readonly #services: CompiledServices;
-  readonly #groups = new Map<string, CompiledManifest | ShoalError>();
   /** By site, then by name. */
   readonly #nodes = new Map<string, Map<string, CompiledManifest | ShoalError>>();
-  #bytes = 0;
 
   /** `revision`: the number in the manifests. */
   constructor(
@@ -55,7 +53,7 @@ export class SpecCompiler {
 
   /** Size of all cached contents in bytes. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#services.bytes;
   }
 
   /** The node's manifest, or the error if it can't be compiled for this node. */
@@ -69,7 +67,7 @@ export class SpecCompiler {
     const shared = this.#shared({ name: former?.name ?? node.name, site: node.site });
     const made = ShoalError.is(shared)
       ? shared
-      : { ...shared, manifest: { ...shared.manifest, node: node.name } };
+      : { ...shared, manifest: { ...shared.manifest, node: node.name, revision: this.#revision } };
     ofSite.set(key, made);
     this.#nodes.set(node.site, ofSite);
     return made;
@@ -77,22 +75,18 @@ export class SpecCompiler {
 
   /** The manifest of any node with the same content. */
   #shared(node: NodePlace): CompiledManifest | ShoalError {
-    const placement = placementOf(this.#source.spec, node);
-    const known = this.#groups.get(placement);
-    if (known !== undefined) return known;
-    const made = this.#make(node);
-    if (!ShoalError.is(made)) this.#bytes += made.content.length;
-    this.#groups.set(placement, made);
-    return made;
+    return getOrAdd(this.#services.groups, placementOf(this.#source.spec, node), () => this.#make(node));
   }
 
   #make(node: NodePlace): CompiledManifest | ShoalError {
     try {
       const [clusterId, revision] = [this.#clusterId, this.#revision];
-      const { entries, texts } = this.#services;
-      const manifest = compileManifest({ ...this.#source, clusterId, node, revision }, entries);
-      const textOf = (entry: ManifestService): string => getOrAdd(texts, entry, () => canonicalJson(entry));
-      const content = Buffer.from(manifestContent(manifest, textOf));
+      const manifest = compileManifest(
+        { ...this.#source, clusterId, node, revision },
+        this.#services.entries,
+      );
+      const content = sharedContent(manifest);
+      this.#services.bytes += content.length;
       return { manifest, hash: contentHash(content), content };
     } catch (error) {
       return ShoalError.from(error);

@@ -1,5 +1,5 @@
 import type { Manifest } from '@shoal/common';
-import { contentHash, manifestContent, ShoalError, serviceHash } from '@shoal/common';
+import { contentHash, ShoalError, serviceHash, sharedContent } from '@shoal/common';
 import type { CompiledManifest } from './compiler.js';
 
 type Compiled = CompiledManifest | ShoalError | undefined;
@@ -37,7 +37,7 @@ export class MixedManifests {
   }
 
   #add(key: string, manifest: Manifest): CompiledManifest {
-    const content = Buffer.from(manifestContent(manifest));
+    const content = sharedContent(manifest);
     this.#bytes += content.length;
     if (this.#bytes > keptBytes) {
       this.#known.clear();

@@ -1,3 +1,5 @@
+import { getOrAdd } from './maps.js';
+
 /** Repeats the last result for the same argument. */
 export function memoizeLast<A extends object | string, R>(compute: (argument: A) => R): (argument: A) => R {
   let lastArgument: A | undefined;
@@ -9,4 +11,10 @@ export function memoizeLast<A extends object | string, R>(compute: (argument: A)
     }
     return lastResult;
   };
+}
+
+/** Computes once for each object, which must not change afterwards. The result lives as long as the object. */
+export function memoizeByIdentity<A extends object, R>(compute: (argument: A) => R): (argument: A) => R {
+  const results = new WeakMap<A, R>();
+  return (argument) => getOrAdd(results, argument, () => compute(argument));
 }

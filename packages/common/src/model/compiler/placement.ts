@@ -1,0 +1,31 @@
+import { getOrAdd } from '../../base/maps.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
+import { type NodePlace, runsOn } from '../manifest/resolve-params.js';
+import { namedNodes } from '../spec/rename-nodes.js';
+import type { ServiceSpec, Spec } from '../spec/spec.js';
+
+/** Nodes that no service names only differ by their site. */
+const placementsIn = memoizeByIdentity((services: Spec['services']) => ({
+  named: namedNodes({ services }),
+  bySite: new Map<string, string>(),
+}));
+
+/** Returns the same text for nodes whose manifests have the same content. */
+export function placementOf({ services }: Pick<Spec, 'services'>, node: NodePlace): string {
+  const find = (): string =>
+    Object.entries(services)
+      .flatMap(([name, service]) => (runsOn(service, node) ? placementOfService(name, service, node) : []))
+      .join();
+  const { named, bySite } = placementsIn(services);
+  return named.has(node.name) ? find() : getOrAdd(bySite, node.site, find);
+}
+
+/** Returns the same text for nodes on which a service has the same parameters. */
+export function placementOfService(
+  name: string,
+  { perSite = {}, perNode = {} }: ServiceSpec,
+  node: NodePlace,
+): string {
+  const site = Object.hasOwn(perSite, node.site) ? node.site : null;
+  return JSON.stringify([name, site, Object.hasOwn(perNode, node.name) ? node.name : null]);
+}
