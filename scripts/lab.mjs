@@ -47,7 +47,7 @@ const slowParts = {
   'outage-year|outage-identity': async () =>
     (await lab('subjects/outage/outage-aging.js')).ensureOutageLayers(),
   'outage-identity|outage-expired|outage-new-clients': () => script('programs/keycloak.mjs', '--install'),
-  'deploy-(django|node|spring|python)|postgresql-databases|/manual/': async () =>
+  'deploy-(django|node|spring)|postgresql-databases|/manual/': async () =>
     (await lab('subjects/deploy/frameworks-layer.js')).ensureFrameworksLayers(),
   'manual-(hosts|monitoring|sites)': async () => (await lab('../manual/lab-testbed.js')).ensureServersLayer(),
   'postgresql-drivers': async () => {
@@ -58,7 +58,7 @@ const slowParts = {
     await (await lab('subjects/postgresql/drivers.js')).ensureDriverPrograms();
   },
   'deploy-django': () => framework('django', ['python3-venv']),
-  'deploy-python|/manual/': () => framework('python', ['python3-venv']),
+  '/manual/': () => framework('python', ['python3-venv']),
   'deploy-node': () => framework('node', []),
   'deploy-spring': () => framework('spring', ['maven', 'default-jdk-headless']),
   'systems-firewall-rules': async () =>

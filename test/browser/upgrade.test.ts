@@ -92,6 +92,7 @@ test('services with older blueprints are listed, and updated after a summary', {
       ...madeUpCluster('none'),
       'release.list-updates': () => ({ updates, steps: [] }),
       'release.plan-update': () => plan,
+      'service.run': () => ({ node: 'db-1', output: '', durationMs: 1, isPreview: false }),
       'release.update': () => ({ revision: 13, changed: true }),
     },
     '/services',
@@ -99,12 +100,15 @@ test('services with older blueprints are listed, and updated after a summary', {
   await table(page, 'Services with older blueprints').getByText('Pinned in the spec').waitFor();
   await checkLooks(t, page, 'blueprint-updates');
   await button(page, 'Update all…').click();
-  await page.getByText('First run the action "backup" of db.').waitFor();
+  t.ok(await page.getByLabel('Back up db first').isChecked());
   t.equal(await page.getByText('edge will reload.').count(), 1);
   await checkLooks(t, page, 'blueprint-update-plan');
   t.same(problems, []);
+  const asked: string[] = [];
+  page.on('request', (request) => asked.push(/service\.run|release\.update/.exec(request.url())?.[0] ?? ''));
   const sent = page.waitForRequest(/release\.update\?/);
   await button(page, /^Update$/).click();
   t.match(new URL((await sent).url()).searchParams.getAll('services').join(), /^\W*db\W+edge\W*$/);
   await page.waitForURL(/\/rollouts\/13$/);
+  t.same(asked.filter(Boolean), ['service.run', 'release.update']);
 });

@@ -610,9 +610,8 @@ export const subjects: readonly Subject[] = [
       ['test/interop/frameworks/'],
       blueprints('app/'),
       docs('guides/django.md guides/node.md guides/spring-boot.md'),
-      docs('guides/python.md guides/second-application.md start/tutorial.md'),
     ],
-    [lab('deploy/deploy-django- deploy/deploy-node. deploy/deploy-python. deploy/deploy-spring.')],
+    [lab('deploy/deploy-django- deploy/deploy-node. deploy/deploy-spring. manual/manual-python.')],
   ),
   subject(
     [

@@ -11,9 +11,13 @@ export interface VersionedService {
   readonly version: string;
 }
 
-/** Whether the service's definition has this key anywhere. */
+/** Whether the service's definition has this key anywhere, except as the name of an environment variable. */
 export function mentionsKey({ definition }: Pick<VersionedService, 'definition'>, key: string): boolean {
-  return JSON.stringify(definition).includes(`"${key}":`);
+  const isIn = (value: unknown): boolean =>
+    typeof value === 'object' &&
+    value !== null &&
+    Object.entries(value).some(([name, part]) => name === key || (name !== 'environment' && isIn(part)));
+  return isIn(definition);
 }
 
 /** What is known to be wrong with this version for this service, the worst first. */
@@ -31,10 +35,8 @@ export function updateSteps(services: readonly VersionedService[]): UpgradeStep[
   return releasedChanges.flatMap(({ name, since, text, risksData = false, ...keys }) => {
     const concerned = services
       .filter((one) => Object.hasOwn(since, one.blueprint) && isBefore(one, since[one.blueprint] ?? ''))
-      .filter(
-        (one) =>
-          (!keys.with || mentionsKey(one, keys.with)) && !(keys.without && mentionsKey(one, keys.without)),
-      )
+      .filter((one) => keys.with?.some((key) => mentionsKey(one, key)) ?? true)
+      .filter(({ definition }) => !(keys.without && Object.hasOwn(definition.params ?? {}, keys.without)))
       .map(({ service }) => service);
     return concerned.length === 0 ? [] : { name, services: concerned, text, stops: risksData };
   });

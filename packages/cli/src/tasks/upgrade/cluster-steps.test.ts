@@ -34,10 +34,18 @@ t.test('a cluster only gets the steps that concern it', (t) => {
     'package-services: app',
   ]);
   t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': { tls: 'a', maxBodySize: '9m' } }), []);
+  t.same(stepsOf('0.3.0', { 'app@1.1.0': { environment: { packages: 'a' } } }), []);
   t.same(stepsOf('0.3.0', { 'krakend@1.6.0': { '// note\n"auth"': 1 } }, { copies: ['mine'] }), [
     'json-comments: krakend',
     'copied-blueprint: mine',
   ]);
+  t.end();
+});
+
+t.test('each way to serve HTTPS gets the step for uploads, also if one route has its own limit', (t) => {
+  const routes = [{ path: '/upload', maxBodySize: '9m' }];
+  for (const params of [{ tlsCertificate: { certificate: 'a' } }, { sites: [{ tls: 'a', routes }] }])
+    t.same(stepsOf('0.3.0', { 'haproxy@1.6.0': params }), ['body-size: haproxy']);
   t.end();
 });
 

@@ -143,9 +143,9 @@ export interface ReleasedChange {
   readonly name: string;
   /** The first version with the change, by blueprint. */
   readonly since: Readonly<Record<string, string>>;
-  /** It only concerns services that have this key anywhere. */
-  readonly with?: string;
-  /** It doesn't concern those that have this one. */
+  /** It only concerns services that have one of these keys anywhere. */
+  readonly with?: readonly string[];
+  /** It doesn't concern those that set this parameter for all their nodes. */
   readonly without?: string;
   readonly risksData?: true;
   readonly text: string;
@@ -184,20 +184,20 @@ export const releasedChanges: readonly ReleasedChange[] = [
   {
     name: 'health-host',
     since: { app: '1.1.0', container: '1.2.0' },
-    with: 'healthPath',
+    with: ['healthPath'],
     text: 'After the update, health checks send the load balancer\'s host name. If they need another, set "healthHost"',
   },
   {
     name: 'body-size',
     since: { haproxy: '1.7.0' },
-    with: 'tls',
+    with: ['tls', 'tlsCertificate'],
     without: 'maxBodySize',
     text: 'After the update, uploads over 1 MiB also get a 413 over HTTP/2. If clients send such, raise "maxBodySize"',
   },
   {
     name: 'package-services',
     since: { app: '1.2.0' },
-    with: 'packages',
+    with: ['packages'],
     text: 'After the update, services that its packages bring, such as memcached, are disabled on new nodes. If it needs them, set "packageServices: true"',
   },
 ];

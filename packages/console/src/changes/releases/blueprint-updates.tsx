@@ -1,4 +1,4 @@
-import type { BlueprintUpdate, Plan, UpgradeStep } from '@shoal/common';
+import type { BlueprintUpdate, Plan } from '@shoal/common';
 import { fixedRisks, stepText } from '@shoal/common/words';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -9,6 +9,7 @@ import { may } from '../../data/state/roles.js';
 import { navigate } from '../../data/state/router.js';
 import { useRights } from '../../data/state/session.js';
 import { useStore } from '../../data/state/store.js';
+import { Checkbox } from '../../ui/checkbox.js';
 import { FormDialog } from '../../ui/form-dialog.js';
 import { QueryResult } from '../../ui/query-result.js';
 import { RowButton } from '../../ui/row-button.js';
@@ -67,14 +68,6 @@ function effects({ nodes }: Plan): string[] {
   return texts.length === 0 ? ['Nothing will restart.'] : [...new Set(texts)];
 }
 
-function advice(updates: readonly BlueprintUpdate[], steps: readonly UpgradeStep[]): string[] {
-  const databases = updates.filter(({ needsBackup }) => needsBackup);
-  return [
-    ...steps.map(stepText),
-    ...databases.map(({ service }) => `First run the action "backup" of ${service}.`),
-  ];
-}
-
 function UpdateDialog({
   services,
   onClose,
@@ -90,20 +83,29 @@ function UpdateDialog({
       ]),
     [],
   );
-  const submit = async () => navigate(`/rollouts/${(await call('release.update', { services })).revision}`);
+  const [backsUp, setBacksUp] = useState(true);
+  const databases = (query.data?.[0].updates ?? [])
+    .filter(({ needsBackup }) => needsBackup)
+    .map(({ service }) => service);
+  const toBackUp = backsUp ? databases : [];
+  const submit = async () => {
+    for (const name of toBackUp) await call('service.run', { name, action: 'backup' });
+    navigate(`/rollouts/${(await call('release.update', { services })).revision}`);
+  };
   return (
     <FormDialog
       title={`Update ${services.length === 1 ? services[0] : `${services.length} services`}?`}
       action="Update"
+      busyAction={toBackUp.length > 0 ? 'Backing up…' : 'Update'}
       disabled={query.data === undefined}
       submit={submit}
       onClose={onClose}
     >
       <p>Only the blueprints change, node by node. Releases, settings and secrets stay as they are.</p>
       <QueryResult query={query} what="the plan">
-        {([{ updates, steps }, plan]) => (
+        {([{ steps }, plan]) => (
           <>
-            <PlanWarnings warnings={[...advice(updates, steps), ...plan.warnings]} />
+            <PlanWarnings warnings={[...steps.map(stepText), ...plan.warnings]} />
             <ul>
               {effects(plan).map((text) => (
                 <li key={text}>{text}</li>
@@ -112,6 +114,11 @@ function UpdateDialog({
           </>
         )}
       </QueryResult>
+      {databases.length > 0 && (
+        <Checkbox checked={backsUp} onChange={setBacksUp}>
+          Back up {databases.join(', ')} first. Keep this page open until the update starts.
+        </Checkbox>
+      )}
     </FormDialog>
   );
 }

@@ -1,6 +1,5 @@
 import type { ServiceEvidence__Output } from '@shoal/common';
 import {
-  type ChangedBalancer,
   type CodedText,
   coded,
   type EarlierRequests,
@@ -10,14 +9,12 @@ import {
   gateRules,
   getOrAdd,
   groupBy,
-  intendedAnswers,
   isRolloutEnded,
   type ManifestService,
-  type Rehearsal__Output,
   rolloutSettings,
   ShoalError,
 } from '@shoal/common';
-import { gateOf, isGateOff, type Strictness } from '../../fleet/nodes/gate.js';
+import { isGateOff } from '../../fleet/nodes/gate.js';
 import type { Nodes } from '../../fleet/nodes/nodes.js';
 import type { ObservedNode } from '../../fleet/nodes/observed-node.js';
 import type { Rollouts } from '../../fleet/rollout/rollouts.js';
@@ -37,23 +34,22 @@ import { CallerWatch, type CallerWatchDeps, type InstanceTurn } from './caller-w
 import { type InspectDeps, type Instance, inspectInstance, restartsOf } from './instances.js';
 import { evidenceOf } from './node-result.js';
 import { askPools, isServing, PoolJoins, type PoolNodes } from './pool-membership.js';
+import { type GateSources, rolloutGate } from './rollout-gate.js';
 import type { Topology } from './topology.js';
 
 export interface ChangeWatchDeps
-  extends Pick<CallerWatchDeps, 'isChanging' | 'onBroken'>,
+  extends GateSources,
+    Pick<CallerWatchDeps, 'isChanging' | 'onBroken'>,
     Pick<InspectDeps, 'calledRelease'> {
-  readonly nodes: PoolNodes & Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
+  readonly nodes: PoolNodes &
+    GateSources['nodes'] &
+    Pick<Nodes, 'place' | 'places' | 'ask' | 'view' | 'primaries'>;
   readonly manifests: Pick<Manifests, 'at'>;
   readonly rollouts: Pick<Rollouts, 'newest'>;
   readonly questions: NodeQuestions;
   readonly old: Topology | undefined;
-  readonly topology: Topology;
   /** The services that the rollout changes on some node. */
   readonly changed: ReadonlySet<string>;
-  readonly rehearsals: readonly Rehearsal__Output[];
-  /** Where access rules and maintenance pages differ from those in the traffic that is compared with. */
-  readonly intended: readonly ChangedBalancer[];
-  readonly strictness: Strictness;
   readonly brokenCallers: 'stop' | 'warn';
   readonly restoresApplications: boolean;
   /** When nodes last ran a good revision, if that was before their turn. */
@@ -88,29 +84,8 @@ export class ChangeWatch {
     batch: number | undefined,
     services: readonly string[] = [],
   ): GatePolicy {
-    const { policy, services: owned } = state;
-    if (policy.isUndo) return { observeMs: 0 };
-    const { topology, rehearsals, strictness } = this.#deps;
-    const intended = this.#deps.intended.filter(({ nodes }) => nodes.includes(node));
-    // Agents of version 0.1 count the answers of a maintenance page as errors.
-    const isOld = this.#deps.nodes.connection(node)?.can('givesEvidence') === false;
-    const paths = intended.flatMap(({ sites }) => sites.flatMap((site) => site.paths));
-    if (isOld && paths.some(({ added }) => added.includes('maintenance'))) return { observeMs: 0 };
-    const rollout = rolloutSettings(topology.content.spec, owned);
-    const gate = gateOf(rollout, strictness, batch);
-    const mayDrain = gate.observeMs !== 0 && policy.strategy !== 'all-at-once';
-    const earlier = gate.adapts && mayDrain && services.length > 0 ? this.#earlierRequests(state) : [];
-    return {
-      ...gate,
-      ...(earlier.length > 0 && { earlier }),
-      keepsAvailable: policy.strategy !== 'all-at-once',
-      accepted: [...(gate.accepted ?? []), ...(policy.accept ?? [])],
-      intended: intended.map(intendedAnswers),
-      pooled: services.filter((service) => topology.httpPools(service).length > 0),
-      rehearsals: rehearsals
-        .filter(({ service }) => services.includes(service))
-        .map((one) => ({ ...one, drains: one.drains && mayDrain })),
-    };
+    const earlier = (): EarlierRequests[] => this.#earlierRequests(state);
+    return rolloutGate(state, { node, batch, services, earlier }, this.#deps);
   }
 
   /** The last nodes get no help: nobody waits for them, and only the watch would find their faults later. */

@@ -92,10 +92,7 @@ export function playChaos(seed: number, options: ChaosOptions = {}): ChaosResult
     world.run(STABLE_MS);
     watch.checkViews('after it had been the truth');
     // An exchange can still bring news, such as that a member which counts as failed had left.
-    world.until(
-      () => [...world.nodes].every(({ running, core }) => !running || core.queued === 0),
-      STABLE_MS,
-    );
+    world.until(() => watch.undrained.length === 0, STABLE_MS);
     watch.checkDrained();
     crashLast(world, watch, trace);
   }

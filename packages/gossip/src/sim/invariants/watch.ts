@@ -5,7 +5,7 @@ import { Beliefs } from './beliefs.js';
 import { type Bounds, boundsFor } from './bounds.js';
 import { Deaths, type Detection } from './deaths.js';
 import { type MemberEvent, type ReportedEvent, RULES } from './rules.js';
-import { GroundTruth } from './truth.js';
+import { type Fate, GroundTruth } from './truth.js';
 import { differences } from './views.js';
 import type { Violation } from './violation.js';
 
@@ -107,12 +107,15 @@ export class Watch implements Watcher {
     }
   }
 
+  /** The members that still have something to pass on. */
+  get undrained(): readonly Fate[] {
+    return [...this.truth.fates].filter((fate) => this.truth.isMember(fate) && fate.node.core.queued > 0);
+  }
+
   /** One violation for each node that still has something to pass on. To be called once all has been quiet. */
   checkDrained(): void {
-    for (const fate of this.truth.fates) {
-      const { queued } = fate.node.core;
-      if (!this.truth.isMember(fate) || queued === 0) continue;
-      const text = `${queued} updates still wait although nothing happens any more`;
+    for (const fate of this.undrained) {
+      const text = `${fate.node.core.queued} updates still wait although nothing happens any more`;
       this.#report({
         invariant: 'queue-bounded',
         at: this.#world.now,
