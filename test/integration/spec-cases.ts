@@ -166,7 +166,8 @@ function withValue(schema: JsonSchema, value: unknown, [key, ...rest]: Path, ins
 
 /** A secret fits any pattern, so it stands for each text that is required. */
 function leastValue(schema: JsonSchema): unknown {
-  const { type, minimum = 1, required = [], minItems, enum: choices, keyOf, refersTo } = schema;
+  const { minimum = 1, required = [], minItems, enum: choices, keyOf, refersTo } = schema;
+  const [type] = [schema['type']].flat();
   if (Array.isArray(choices)) return choices[0];
   if (type === 'array') return minItems ? [leastValue(partOf(schema, 0))] : [];
   if (type === 'object')
