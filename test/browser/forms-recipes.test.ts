@@ -82,12 +82,12 @@ async function application(t: Test, story: Story): Promise<void> {
   await field(page, 'Download URL').fill(`${cluster.url}/feeds`);
   await field(page, 'SHA-256').fill('ab'.repeat(32));
   await field(page, 'Administrator’s password').fill('only I know this');
-  await field(page, 'Variables').fill('CREATE_ADMIN');
+  await field(page, 'Variables').fill('create an admin');
   t.match(await refused(page), [/^Variables/]);
   await checkLooks(t, page, 'recipe-application');
   await field(page, 'Variables').fill('CREATE_ADMIN=1\n');
   const yaml = await planned(page, 'my-feeds-db opens port 5432');
-  t.match(yaml, /postgres:\/\/my_feeds:.*secret: my-feeds-admin-password-2.*CREATE_ADMIN: "1"/s);
+  t.match(yaml, /database: my_feeds.*secret: my-feeds-admin-password-2.*CREATE_ADMIN: "1"/s);
   t.notMatch(yaml, 'only I know this');
   t.same(await page.getByText('with a random value').locator('..').allInnerTexts(), [
     'Secret my-feeds-db-password with a random value',
