@@ -22,7 +22,7 @@ export interface Kind {
 /** Programs that take the place of apt, dpkg and systemd; their state is a directory. */
 const programs: Record<string, string> = {
   'dpkg-query': '[ -e "$S/installed" ] && echo "installed 1.0" || exit 1',
-  'apt-cache': 'echo shoal-t:; echo "  Candidate: 1.0"',
+  'apt-cache': 'echo shoal-t:; echo "  Candidate: 1.0"; echo "  Version table:"; echo "     1.0 500"',
   'apt-get':
     'case "$*" in *--simulate*) echo "Inst shoal-t (1.0 Debian)";; *" remove "*) rm "$S/installed";; *) touch "$S/installed";; esac',
   systemctl: [

@@ -140,7 +140,8 @@ function frontendOf(link: ConfiguredLink): string {
     `bind ${host}:${proxyPort}`,
     'log stdout len 32768 format raw local0 info',
     `log-format '${logFormat(link)}'`,
-    'option dontlognull',
+    // A connection can be refused before its client has sent anything, and must still count as failed.
+    ...(protocol === 'http' || (protocol === undefined && link.speaksHttp) ? ['option dontlognull'] : []),
     ...(clients ? [`tcp-request connection reject unless { src ${host} ${clients.join(' ')} }`] : []),
     ...(protocol === 'tcp' ? tcp : protocol === 'http' ? http : [...detect, ...http]),
     `default_backend ${pool}.${protocol ?? 'http'}`,

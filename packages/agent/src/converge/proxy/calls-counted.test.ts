@@ -47,16 +47,17 @@ for (const options of [{}, { protocol: 'tcp' }] as const) {
       createServer((socket) => socket.once('data', () => socket.end('PONG\n'))),
     );
     const caller = await Caller.start(t, [], options);
-    const ping = async (): Promise<string> => {
+    const ping = async (text = 'PING\r\n'): Promise<string> => {
       let answer = '';
       const socket = connect(caller.address).on('data', (data) => (answer += data));
-      socket.write('PING\r\n');
+      socket.write(text);
       await once(socket, 'close').catch(() => undefined);
       return answer;
     };
     t.equal(await ping(), '');
+    t.equal(await ping(''), '', 'a client that waits for a greeting is refused too');
     await caller.follow(api.member());
     t.same([await ping(), await ping()], ['PONG\n', 'PONG\n']);
-    t.same(await counted(caller, 3), ['connection api 3 1 0']);
+    t.same(await counted(caller, 4), ['connection api 4 2 0']);
   });
 }

@@ -73,6 +73,8 @@ t.test('a proxy that encrypts for PostgreSQL', { skip }, async (t) => {
     t.match(await client(proxy, askForTls, { PGPASSWORD: 'wrong' }), 'password authentication failed');
     t.match(await client(proxy, askForTls, { PGDATABASE: 'none' }), 'database "none" does not exist');
     t.match(await client(proxy, askForTls, { PGSSLMODE: 'require' }), 'server does not support SSL');
+    // A line about that client would be there after the next one.
+    await client(proxy, askForTls);
     t.notMatch(proxy.log(), 'no connection');
   });
 

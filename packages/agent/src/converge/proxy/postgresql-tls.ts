@@ -26,6 +26,10 @@ ${entrance}  maxconn 8000
   tcp-request inspect-delay 60s
   # SSLRequest and GSSENCRequest
   tcp-request content lua.decline-encryption if { req.payload(0,8) -m bin 0000000804d2162f 0000000804d21630 }
+.if version_atleast(2.5)
+  # The client has left, for example because it requires TLS. That isn't the primary's fault.
+  tcp-request content set-log-level silent unless { req.len ge 8 }
+.endif
   tcp-request content reject unless { req.len ge 8 }
   tcp-response inspect-delay 60s
   tcp-response content lua.hide-channel-binding if { res.len gt 0 }
