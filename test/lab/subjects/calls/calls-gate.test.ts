@@ -92,7 +92,13 @@ t.test('a good release is verified without a load balancer', async (t) => {
 t.test('releases that answer 200 but break a caller are undone, and named as the cause', async (t) => {
   const faults = [
     ['stock', 'body', '{"remaining": 3}', 'shop: \\d+ of \\d+ requests.* failed'],
-    ['prices', 'environment.BODY', '{"prices": {"a": 1}}', 'cart: on web1, it has crashed'],
+    // Between a crash and its restart, the caller is unhealthy.
+    [
+      'prices',
+      'environment.BODY',
+      '{"prices": {"a": 1}}',
+      'cart: on web1, it (has crashed|is unhealthy.*auto-restart)',
+    ],
     [
       'quotes',
       'environment.BODY',
