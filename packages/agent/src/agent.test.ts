@@ -69,7 +69,7 @@ t.test('a compressed manifest counts only with a valid head for this node and co
   t.equal(controller.messages[0]?.hello?.compressedManifests, true);
   const whole = controller.offerOf(manifest());
   const head = manifestHead(manifest(), whole.hash ?? '');
-  const content = Buffer.from(manifestContent(manifest()));
+  const content = manifestContent(manifest());
   const offerOf = (bytes: Buffer, signed = head, key = controller.signing.privateKeyPem): Offer => ({
     ...whole,
     manifest: null,
@@ -105,7 +105,7 @@ t.test('a head for several nodes counts only for those that it lists', async (t)
   const whole = controller.offerOf(manifest());
   const { node } = manifest();
   const head = sharedHead(manifest(), whole.hash ?? '', ['node-2', node]);
-  const content = compressContent(Buffer.from(manifestContent(manifest())));
+  const content = compressContent(manifestContent(manifest()));
   const offerOf = (signed: typeof head, key = controller.signing.privateKeyPem): Offer => ({
     ...whole,
     manifest: null,
@@ -145,7 +145,7 @@ t.test(
     const service = { name: 'web' } as Manifest['services'][number];
     const second = controller.offerOf(manifest({ revision: 2, services: [service] }));
     const next = manifest({ revision: 2, services: [service] });
-    const content = Buffer.from(manifestContent(next));
+    const content = manifestContent(next);
     const signed = (head: unknown, key: string = controller.signing.privateKeyPem) => signDocument(head, key);
     const head = manifestHead(next, second.hash ?? '');
     const byDelta = (base: Buffer, hash: string | undefined, by = signed(head), made = content): Offer => {
@@ -156,7 +156,7 @@ t.test(
       }));
       return { ...second, manifest: null, delta: { base: hash ?? '', size: made.length, parts, head: by } };
     };
-    const base = Buffer.from(manifestContent(manifest()));
+    const base = manifestContent(manifest());
     const asked = (): string[] => controller.messages.flatMap(({ fullOffer }) => fullOffer?.reason ?? []);
     const otherKey = createSigningKey().privateKeyPem;
     const bad: [Offer, RegExp][] = [

@@ -8,6 +8,7 @@ import {
   parseSpecAsync,
   revertedPaths,
   runsOn,
+  type ServiceSpec,
   ShoalError,
   type Spec,
   votersOf,
@@ -85,37 +86,26 @@ export class LossDetector {
     const latest = await this.#specOf(head.latest);
     const places = nodes.places();
     return Object.keys({ ...active?.services, ...latest?.services }).flatMap((name): Loss[] => {
-      const [wanted, ...before] = [next, active, latest].map((spec) => entryOf(spec?.services, name)?.nodes);
-      if (before.every((list) => isDeepStrictEqual(list, wanted))) return [];
+      const [service, had, pending] = [next, active, latest].map((spec) => entryOf(spec?.services, name));
+      if ([had, pending].every((one) => isDeepStrictEqual(one?.nodes, service?.nodes))) return [];
+      const isOn = (one: ServiceSpec | undefined, place: NodePlace): boolean =>
+        one !== undefined && runsOn(one, place);
+      // An unfinished or failed rollout may have reached only some nodes.
+      const hasReached = (place: NodePlace): boolean | undefined =>
+        isOn(pending, place) && nodes.measured(place.name)?.services.some((one) => one.service === name);
       const leaving = places
-        .filter((place) => {
-          const isIn = (spec: Spec | undefined): boolean => {
-            const service =
-              spec !== undefined && Object.hasOwn(spec.services, name) ? spec.services[name] : undefined;
-            return service !== undefined && runsOn(service, place);
-          };
-          if (isIn(next)) return false;
-          // An unfinished or failed rollout may have reached only some nodes.
-          return (
-            isIn(active) ||
-            (isIn(latest) && nodes.measured(place.name)?.services.some(({ service }) => service === name))
-          );
-        })
+        .filter((place) => !isOn(service, place) && (isOn(had, place) || hasReached(place)))
         .map((place) => place.name);
       if (leaving.length === 0) return [];
-      const service = Object.hasOwn(next.services, name) ? next.services[name] : undefined;
       // Instances that only move aren't lost.
-      const had = active?.services[name];
-      const isMove =
-        (service?.count ?? -1) >= (had?.count ?? places.filter((place) => had && runsOn(had, place)).length);
-      if (isMove) return [];
-      const sharesState = service !== undefined && blueprints.get(service.blueprint)?.peers !== undefined;
-      const voters = votersOf(service, service && blueprints.get(service.blueprint));
+      if ((service?.count ?? -1) >= (had?.count ?? places.filter((place) => isOn(had, place)).length))
+        return [];
+      const blueprint = service && blueprints.get(service.blueprint);
+      const voters = votersOf(service, blueprint);
       const stays = (place: NodePlace): boolean =>
-        !voters.includes(place.name) &&
-        [active?.services[name], service].every((one) => one !== undefined && runsOn(one, place));
+        !voters.includes(place.name) && isOn(had, place) && isOn(service, place);
       const advice =
-        sharesState && active?.services[name] !== undefined && !places.some(stays) ? noneStays : '';
+        blueprint?.peers !== undefined && had !== undefined && !places.some(stays) ? noneStays : '';
       return [
         {
           kind: 'removal',

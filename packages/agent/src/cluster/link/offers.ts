@@ -114,6 +114,6 @@ export class Offers {
   #contentOf(hash: string): Buffer | undefined {
     if (this.#newest?.hash === hash) return this.#newest.content;
     const held = this.#options.converger.held(hash);
-    return held === undefined ? undefined : Buffer.from(manifestContent(held));
+    return held === undefined ? undefined : manifestContent(held);
   }
 }

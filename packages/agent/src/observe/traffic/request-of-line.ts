@@ -1,5 +1,6 @@
 import {
   type BodyKind,
+  memoizeByIdentity,
   type ParserName,
   parseLine,
   type TrafficFields,
@@ -83,16 +84,9 @@ export function requestOfLine(
   return values && request(timeOfMembers(values), values.slice(timeNames.length));
 }
 
-const jsonReaders = new WeakMap<TrafficFields, JsonMemberReader>();
-
-function jsonReaderOf(fields: TrafficFields): JsonMemberReader {
-  let reader = jsonReaders.get(fields);
-  if (reader === undefined) {
-    reader = new JsonMemberReader([...timeNames, ...memberNames(fields)]);
-    jsonReaders.set(fields, reader);
-  }
-  return reader;
-}
+const jsonReaderOf = memoizeByIdentity(
+  (fields: TrafficFields) => new JsonMemberReader([...timeNames, ...memberNames(fields)]),
+);
 
 /** What counting needs of a line, in the order in which `request` takes it. */
 function memberNames(fields: TrafficFields): readonly (string | undefined)[] {

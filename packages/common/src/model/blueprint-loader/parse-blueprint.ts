@@ -5,7 +5,7 @@ import { type DocumentPath, parseYaml, type YamlDocument } from '../../base/conf
 import { problemsError } from '../../base/errors/problems.js';
 import { type Problem, ShoalError } from '../../base/errors/shoal-error.js';
 import { sha256 } from '../../base/files/sha256.js';
-import { getOrAdd } from '../../base/maps.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import { templateParameters } from '../adapters/adapters.js';
 import type { Blueprint } from '../blueprint/blueprint.js';
@@ -113,9 +113,7 @@ async function inline(
   return name;
 }
 
-const hashes = new WeakMap<LoadedBlueprint, string>();
-
 /** The SHA-256 hash (hex) of a blueprint's content. It doesn't depend on where the blueprint is from. */
-export function blueprintHash(blueprint: LoadedBlueprint): string {
-  return getOrAdd(hashes, blueprint, () => sha256(canonicalJson({ ...blueprint, directory: '' })));
-}
+export const blueprintHash: (blueprint: LoadedBlueprint) => string = memoizeByIdentity((blueprint) =>
+  sha256(canonicalJson({ ...blueprint, directory: '' })),
+);

@@ -5,22 +5,23 @@ import { canonicalJson } from '../../wire/identity/canonical-json.js';
 import type { Manifest, ManifestService } from './manifest.js';
 
 /** The hashed content of a manifest: the canonical JSON of its format and services, without cluster, node and revision. */
-export function manifestContent(manifest: Manifest): string {
-  return `${contentHead(manifest)}"services":[${manifest.services.map((entry) => canonicalJson(entry)).join()}]}`;
+export function manifestContent(manifest: Manifest): Buffer {
+  return contentOf(manifest, bytesOf);
 }
 
-/** The same as bytes, for many manifests that share entries. Each entry's bytes are kept as long as the entry. */
+/** The same for many manifests that share entries. Each entry's bytes are kept as long as the entry. */
 export function sharedContent(manifest: Manifest): Buffer {
-  const entries = manifest.services.flatMap((entry) => [comma, entryBytes(entry)]).slice(1);
-  return Buffer.concat([Buffer.from(`${contentHead(manifest)}"services":[`), ...entries, Buffer.from(']}')]);
+  return contentOf(manifest, (entry) => getOrAdd(keptBytes, entry, () => bytesOf(entry)));
 }
 
 const comma = Buffer.from(',');
-const entryBytes = memoizeByIdentity((entry: ManifestService) => {
-  const bytes = Buffer.from(canonicalJson(entry));
-  serviceHashes.set(entry, shortHash(bytes));
-  return bytes;
-});
+const bytesOf = (entry: ManifestService): Buffer => Buffer.from(canonicalJson(entry));
+const keptBytes = new WeakMap<ManifestService, Buffer>();
+
+function contentOf(manifest: Manifest, encode: (entry: ManifestService) => Buffer): Buffer {
+  const entries = manifest.services.flatMap((entry) => [comma, encode(entry)]).slice(1);
+  return Buffer.concat([Buffer.from(`${contentHead(manifest)}"services":[`), ...entries, Buffer.from(']}')]);
+}
 
 /** The hash of a manifest's content, or of a spec's text: SHA-256, hex. */
 export function contentHash(content: string | Uint8Array): string {
@@ -57,7 +58,7 @@ export function contentOfPayload(manifest: Manifest, payload: Uint8Array): Buffe
     bytes.subarray(0, head.length).equals(head) &&
     bytes.subarray(head.length, head.length + services.length).equals(services) &&
     Object.keys(manifest).every((member) => members.has(member));
-  if (!isCanonical) return Buffer.from(manifestContent(manifest));
+  if (!isCanonical) return manifestContent(manifest);
   return Buffer.concat([Buffer.from(contentHead(manifest)), bytes.subarray(head.length)]);
 }
 
@@ -71,14 +72,11 @@ export function manifestHash(manifest: Manifest): string {
   return contentHash(manifestContent(manifest));
 }
 
-const serviceHashes = new WeakMap<ManifestService, string>();
+const hashOf = memoizeByIdentity((entry: ManifestService) =>
+  contentHash(keptBytes.get(entry) ?? canonicalJson(entry)).slice(0, 16),
+);
 
 /** Identifies a service's entry in a manifest: 16 hex digits, or `none` without an entry. */
 export function serviceHash(entry: ManifestService | undefined): string {
-  if (entry === undefined) return 'none';
-  return getOrAdd(serviceHashes, entry, () => shortHash(canonicalJson(entry)));
-}
-
-function shortHash(content: string | Uint8Array): string {
-  return contentHash(content).slice(0, 16);
+  return entry === undefined ? 'none' : hashOf(entry);
 }

@@ -1,5 +1,6 @@
 import { coerceQuoted } from '../../base/config/coerce-quoted.js';
 import type { DocumentPath } from '../../base/config/yaml-document.js';
+import { memoizeByIdentity } from '../../base/memoize.js';
 import type { Blueprint, ParameterSchema } from '../blueprint/blueprint.js';
 import type { Params, ParamValue, ServiceSpec, Spec } from '../spec/spec.js';
 
@@ -11,17 +12,14 @@ export interface NodePlace {
 
 /** Longer lists of nodes are looked up in a set, because callers ask for every node of the cluster. */
 const longestSearched = 16;
-const nameSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+const setOf = memoizeByIdentity((names: readonly string[]) => new Set(names));
 
 /** Whether a service runs on a node. */
 export function runsOn(service: Pick<ServiceSpec, 'nodes'>, node: NodePlace): boolean {
   const { nodes } = service;
   if (nodes === 'all') return true;
   if ('site' in nodes) return nodes.site === node.site;
-  if (nodes.length <= longestSearched) return nodes.includes(node.name);
-  const names = nameSets.get(nodes) ?? new Set(nodes);
-  nameSets.set(nodes, names);
-  return names.has(node.name);
+  return nodes.length <= longestSearched ? nodes.includes(node.name) : setOf(nodes).has(node.name);
 }
 
 /** The names of the services that run on a node. */

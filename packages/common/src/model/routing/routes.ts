@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from '../../base/memoize.js';
 import { levelsOf, type Rules, type SiteRoute, type VirtualHost } from './sites.js';
 
 /** A route of a virtual host, as load balancers match it. Its own fields are those of the spec. */
@@ -13,12 +14,8 @@ export interface CompiledRoute extends SiteRoute {
   readonly inForce: Rules;
 }
 
-const compiled = new WeakMap<VirtualHost, readonly CompiledRoute[]>();
-
 /** The routes of a virtual host. The first that matches counts, and the last matches every request. */
-export function compileRoutes(site: VirtualHost): readonly CompiledRoute[] {
-  const known = compiled.get(site);
-  if (known !== undefined) return known;
+export const compileRoutes: (site: VirtualHost) => readonly CompiledRoute[] = memoizeByIdentity((site) => {
   const compile = (route: SiteRoute, origin: CompiledRoute['origin'], position = -1): CompiledRoute => {
     const { path = '/', backend, split = {} } = route;
     const shares = Object.entries(backend === undefined ? split : { [backend]: 100 });
@@ -27,14 +24,12 @@ export function compileRoutes(site: VirtualHost): readonly CompiledRoute[] {
   };
   const { routes = [], backend, split, splitBy, redirect, redirectStatus, keepPath } = site;
   const login = levelsOf(site).find((level) => level.login)?.login;
-  const all = [
+  return [
     ...(login ? [compile({ path: '/oauth2', backend: login.backend }, 'login')] : []),
     ...routes.map((route, position) => compile(route, 'spec', position)),
     compile({ backend, split, splitBy, redirect, redirectStatus, keepPath }, 'fallback'),
   ];
-  compiled.set(site, all);
-  return all;
-}
+});
 
 /** The same without the pages of oauth2-proxy. */
 export function applicationRoutes(site: VirtualHost): CompiledRoute[] {

@@ -1,19 +1,13 @@
-import { getOrAdd, jwksOf, type KeyHolderView, type KeySetView } from '@shoal/common';
+import { jwksOf, type KeyHolderView, type KeySetView, memoizeByIdentity } from '@shoal/common';
 import type { KeySet } from '../../records/signing-keys/key-set.js';
 import { dueAt, holdsUp, rotatesAt } from '../../records/signing-keys/machine.js';
 
 /** Alerts ask every few seconds, and parsing certificates is slow. */
-const knownJwks = new WeakMap<object, string>();
-
-function cachedJwks(keys: KeySet['keys'] | KeySet['history']): string {
-  return getOrAdd(knownJwks, keys, () =>
-    jwksOf(
-      keys.flatMap(({ kid, algorithm, certificate }) =>
-        certificate ? [{ kid, algorithm, certificate }] : [],
-      ),
-    ),
-  );
-}
+const cachedJwks = memoizeByIdentity((keys: KeySet['keys'] | KeySet['history']) =>
+  jwksOf(
+    keys.flatMap(({ kid, algorithm, certificate }) => (certificate ? [{ kid, algorithm, certificate }] : [])),
+  ),
+);
 
 /** A set as people and programs see it. */
 export function keySetView(set: KeySet, holders: readonly KeyHolderView[], now: number): KeySetView {

@@ -1,4 +1,4 @@
-import { compileTasks, getOrAdd, type ManifestTask, type PlannedTask } from '@shoal/common';
+import { compileTasks, type ManifestTask, memoizeByIdentity, type PlannedTask } from '@shoal/common';
 import type { Manifests, RevisionContent } from '../../records/manifests/manifests.js';
 import { lastMigration } from './decide-claim.js';
 import type { TaskRuns } from './task-runs.js';
@@ -6,13 +6,8 @@ import type { TaskRuns } from './task-runs.js';
 /** A task with the name of its service. */
 export type ServiceTask = ManifestTask & { readonly service: string };
 
-/** Alerts and schedules ask every few seconds, and a revision never changes. */
-const compiled = new WeakMap<RevisionContent, readonly ServiceTask[]>();
-
-/** The tasks of all services of a revision. */
-export function tasksIn(content: RevisionContent): readonly ServiceTask[] {
-  return getOrAdd(compiled, content, () => compile(content));
-}
+/** The tasks of all services of a revision. Alerts and schedules ask every few seconds. */
+export const tasksIn: (content: RevisionContent) => readonly ServiceTask[] = memoizeByIdentity(compile);
 
 function compile({ spec, blueprints, images }: RevisionContent): ServiceTask[] {
   return Object.entries(spec.services).flatMap(([name, service]) => {

@@ -1,4 +1,4 @@
-import { getOrAdd } from '@shoal/common';
+import { memoizeByIdentity } from '@shoal/common';
 import { type ServerMetric, serverMetric } from '../telemetry/server-metric.js';
 
 type Values = Readonly<Record<string, number>>;
@@ -31,8 +31,4 @@ function read(values: Values): SampleFacts {
 }
 
 /** Alerts are checked several times before a node sends its next sample. */
-const known = new WeakMap<Values, SampleFacts>();
-
-export function sampleFacts(values: Values): SampleFacts {
-  return getOrAdd(known, values, () => read(values));
-}
+export const sampleFacts: (values: Values) => SampleFacts = memoizeByIdentity(read);

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type AuditEntry, getOrAdd, type OperationInput, type OperationOutput } from '@shoal/common';
+import { type AuditEntry, memoizeByIdentity, type OperationInput, type OperationOutput } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
 import { putJson } from '../../base/store/json.js';
 import type { Store, Write } from '../../base/store/store.js';
@@ -83,12 +83,8 @@ export interface AuditLog {
   search(query: OperationInput<'audit.list'>, signal?: AbortSignal): Promise<OperationOutput<'audit.list'>>;
 }
 
-const logs = new WeakMap<Store, AuditLog>();
-
 /** The audit log of a store. All callers get the same one, so that they share the limits for floods. */
-export function createAuditLog(store: Store): AuditLog {
-  return getOrAdd(logs, store, () => newAuditLog(store));
-}
+export const createAuditLog: (store: Store) => AuditLog = memoizeByIdentity(newAuditLog);
 
 function newAuditLog(store: Store): AuditLog {
   const throttle = new RefusalThrottle();

@@ -21,7 +21,7 @@ export interface CompiledManifest {
 }
 
 /** What the compilers of one content share, whatever their revisions' numbers are. */
-export class CompiledServices {
+export class CompileCache {
   readonly entries: ServiceEntries = new Map();
   /** By placement. The manifests have the node and the revision that were compiled first. */
   readonly groups: Map<string, CompiledManifest | ShoalError> = new Map();
@@ -34,7 +34,7 @@ export class SpecCompiler {
   readonly #source: RevisionContent;
   readonly #clusterId: string;
   readonly #revision: number;
-  readonly #services: CompiledServices;
+  readonly #cache: CompileCache;
   /** By site, then by name. */
   readonly #nodes = new Map<string, Map<string, CompiledManifest | ShoalError>>();
 
@@ -43,9 +43,9 @@ export class SpecCompiler {
     source: RevisionContent,
     clusterId: string,
     revision: number,
-    services: CompiledServices = new CompiledServices(),
+    cache: CompileCache = new CompileCache(),
   ) {
-    this.#services = services;
+    this.#cache = cache;
     this.#source = source;
     this.#clusterId = clusterId;
     this.#revision = revision;
@@ -53,7 +53,7 @@ export class SpecCompiler {
 
   /** Size of all cached contents in bytes. */
   get bytes(): number {
-    return this.#services.bytes;
+    return this.#cache.bytes;
   }
 
   /** The node's manifest, or the error if it can't be compiled for this node. */
@@ -75,18 +75,15 @@ export class SpecCompiler {
 
   /** The manifest of any node with the same content. */
   #shared(node: NodePlace): CompiledManifest | ShoalError {
-    return getOrAdd(this.#services.groups, placementOf(this.#source.spec, node), () => this.#make(node));
+    return getOrAdd(this.#cache.groups, placementOf(this.#source.spec, node), () => this.#make(node));
   }
 
   #make(node: NodePlace): CompiledManifest | ShoalError {
     try {
       const [clusterId, revision] = [this.#clusterId, this.#revision];
-      const manifest = compileManifest(
-        { ...this.#source, clusterId, node, revision },
-        this.#services.entries,
-      );
+      const manifest = compileManifest({ ...this.#source, clusterId, node, revision }, this.#cache.entries);
       const content = sharedContent(manifest);
-      this.#services.bytes += content.length;
+      this.#cache.bytes += content.length;
       return { manifest, hash: contentHash(content), content };
     } catch (error) {
       return ShoalError.from(error);

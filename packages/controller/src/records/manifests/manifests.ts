@@ -26,7 +26,7 @@ import {
 import { getJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store, Write } from '../../base/store/store.js';
-import { type CompiledManifest, CompiledServices, SpecCompiler } from './compiler.js';
+import { CompileCache, type CompiledManifest, SpecCompiler } from './compiler.js';
 import type { ServiceRevisions } from './mixed-manifests.js';
 import { MixedManifests } from './mixed-manifests.js';
 import type { RevisionRecord, Revisions } from './revisions.js';
@@ -126,9 +126,9 @@ export class Manifests {
   /** Cached by hash; never outdated. */
   readonly #blueprints = new Map<string, LoadedBlueprint>();
   #parsed: { readonly text: string; readonly spec: Spec } | undefined;
-  /** Of contents that weren't committed when they were compiled. */
-  readonly #previews = new WeakMap<RevisionContent, CompiledServices>();
-  #committed: { readonly record: RevisionRecord; readonly services: CompiledServices } | undefined;
+  /** Of contents that weren't committed when they were compiled. A revision's compiler takes its cache over. */
+  readonly #previews = new WeakMap<RevisionContent, CompileCache>();
+  #committed: { readonly record: RevisionRecord; readonly cache: CompileCache } | undefined;
 
   constructor(store: Store, revisions: Revisions, cluster: { id: string; privateKeyPem: string }) {
     this.#store = store;
@@ -144,8 +144,8 @@ export class Manifests {
 
   /** Call this before a commit, so that the revision needn't compile again what `compiler(content)` has. */
   compiled(record: RevisionRecord, content: RevisionContent): void {
-    const services = this.#previews.get(content);
-    this.#committed = services && { record, services };
+    const cache = this.#previews.get(content);
+    this.#committed = cache && { record, cache };
   }
 
   /** Reads a revision's content, which `at` needs. It stays prepared until `evict` drops it. */
@@ -165,8 +165,9 @@ export class Manifests {
     const content = withDecisions({ spec, blueprints: setOf(byName), secrets }, record);
     this.#contents.set(revision, content);
     const committed = this.#committed;
-    if (committed?.record.number === revision && committed.record.createdAt === record.createdAt)
-      this.#previews.set(content, committed.services);
+    if (committed?.record.number !== revision || committed.record.createdAt !== record.createdAt) return;
+    this.#previews.set(content, committed.cache);
+    this.#committed = undefined;
   }
 
   /** Marks a revision as just prepared; false if it isn't prepared. */
@@ -274,7 +275,7 @@ export class Manifests {
       content,
       this.#clusterId,
       0,
-      getOrAdd(this.#previews, content, () => new CompiledServices()),
+      getOrAdd(this.#previews, content, () => new CompileCache()),
     );
   }
 

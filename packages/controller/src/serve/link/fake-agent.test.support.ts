@@ -262,7 +262,7 @@ export class FakeAgent {
       this.identity.manifestPublicKeyPem,
       'manifest',
     );
-    const content = applyDelta(Buffer.from(manifestContent(held)), parts, size);
+    const content = applyDelta(manifestContent(held), parts, size);
     return manifestOfHead(headFor(verified, this.identity.node), content);
   }
 
