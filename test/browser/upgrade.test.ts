@@ -92,7 +92,6 @@ test('services with older blueprints are listed, and updated after a summary', {
       ...madeUpCluster('none'),
       'release.list-updates': () => ({ updates, steps: [] }),
       'release.plan-update': () => plan,
-      'service.run': () => ({ node: 'db-1', output: '', durationMs: 1, isPreview: false }),
       'release.update': () => ({ revision: 13, changed: true }),
     },
     '/services',
@@ -104,11 +103,10 @@ test('services with older blueprints are listed, and updated after a summary', {
   t.equal(await page.getByText('edge will reload.').count(), 1);
   await checkLooks(t, page, 'blueprint-update-plan');
   t.same(problems, []);
-  const asked: string[] = [];
-  page.on('request', (request) => asked.push(/service\.run|release\.update/.exec(request.url())?.[0] ?? ''));
   const sent = page.waitForRequest(/release\.update\?/);
   await button(page, /^Update$/).click();
-  t.match(new URL((await sent).url()).searchParams.getAll('services').join(), /^\W*db\W+edge\W*$/);
+  const { searchParams } = new URL((await sent).url());
+  t.match(searchParams.getAll('services').join(), /^\W*db\W+edge\W*$/);
+  t.equal(searchParams.get('backup'), 'true');
   await page.waitForURL(/\/rollouts\/13$/);
-  t.same(asked.filter(Boolean), ['service.run', 'release.update']);
 });

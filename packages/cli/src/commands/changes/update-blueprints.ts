@@ -1,4 +1,4 @@
-import { type BlueprintUpdate, type Plan, ShoalError } from '@shoal/common';
+import { type Plan, ShoalError } from '@shoal/common';
 import type { Command } from 'commander';
 import { stepsText, updatesText } from '../../tasks/upgrade/text.js';
 import { action, type CommandContext } from '../../terminal/context.js';
@@ -21,20 +21,6 @@ function summary(plan: Plan, paint: Palette): string {
   return `${warningLines(plan.warnings, paint)}\n${nodesSummary(plan.nodes, paint)}`;
 }
 
-async function backUp(context: CommandContext, updates: readonly BlueprintUpdate[]): Promise<void> {
-  for (const { service: name } of updates.filter(({ needsBackup, isPinned }) => needsBackup && !isPinned)) {
-    context.progress(() => `Backing up ${name} ...\n`);
-    await context
-      .withClient((client) => client.call('service.run', { name, action: 'backup' }), { timeoutMs: hour })
-      .catch((cause: unknown) => {
-        const { message, hint = '' } = ShoalError.from(cause);
-        throw new ShoalError('upgrade-unconfirmed', `Nothing was updated. ${message}`, {
-          hint: `${hint}\nTo update without a backup, add --no-backup.`.trim(),
-        });
-      });
-  }
-}
-
 async function update(context: CommandContext, names: string[], flags: UpdateFlags): Promise<void> {
   const chosen = names.length > 0 ? { services: names } : {};
   const pending = await context.withClient((client) => client.call('release.list-updates', chosen));
@@ -52,11 +38,15 @@ async function update(context: CommandContext, names: string[], flags: UpdateFla
     throw new ShoalError('dry-run-refused', 'Nothing was updated, because nodes would refuse it');
   if (flags.dryRun) return context.show({ ...pending, plan }, () => '');
   if (!flags.yes) await confirm('Update these services?');
-  if (flags.backup) await backUp(context, updates);
-  await context.withClient(async (client) => {
-    const services = plan.blueprints.map(({ service }) => service);
-    await followApplied(context, client, await client.call('release.update', { services }), flags);
+  const { backup } = flags;
+  const databases = updates.filter(({ needsBackup, isPinned }) => backup && needsBackup && !isPinned);
+  if (databases.length > 0)
+    context.progress(() => `Backing up ${databases.map(({ service }) => service).join(', ')} ...\n`);
+  const services = plan.blueprints.map(({ service }) => service);
+  const applied = await context.withClient((client) => client.call('release.update', { services, backup }), {
+    timeoutMs: 300_000 + databases.length * hour,
   });
+  await context.withClient((client) => followApplied(context, client, applied, flags));
 }
 
 /** `shoal blueprint update`. */

@@ -53,5 +53,12 @@ export interface ReleaseOperations {
   /** What `release.update` would do, with a dry run on the nodes. */
   'release.plan-update': { input: SomeServices; output: Plan };
   /** Their secrets and images stay as they are, and a followed Git branch isn't paused. */
-  'release.update': { input: SomeServices & CommitOptions; output: ApplyResult };
+  'release.update': {
+    input: SomeServices &
+      CommitOptions & {
+        /** First back up the databases that have a repository. Nothing is updated if that fails, or if the caller disconnects meanwhile. @default true */
+        backup?: boolean;
+      };
+    output: ApplyResult;
+  };
 }

@@ -83,20 +83,18 @@ function UpdateDialog({
       ]),
     [],
   );
-  const [backsUp, setBacksUp] = useState(true);
+  const [backup, setBackup] = useState(true);
   const databases = (query.data?.[0].updates ?? [])
     .filter(({ needsBackup }) => needsBackup)
     .map(({ service }) => service);
-  const toBackUp = backsUp ? databases : [];
   const submit = async () => {
-    for (const name of toBackUp) await call('service.run', { name, action: 'backup' });
-    navigate(`/rollouts/${(await call('release.update', { services })).revision}`);
+    navigate(`/rollouts/${(await call('release.update', { services, backup })).revision}`);
   };
   return (
     <FormDialog
       title={`Update ${services.length === 1 ? services[0] : `${services.length} services`}?`}
       action="Update"
-      busyAction={toBackUp.length > 0 ? 'Backing up…' : 'Update'}
+      busyAction={backup && databases.length > 0 ? 'Backing up…' : 'Update'}
       disabled={query.data === undefined}
       submit={submit}
       onClose={onClose}
@@ -115,7 +113,7 @@ function UpdateDialog({
         )}
       </QueryResult>
       {databases.length > 0 && (
-        <Checkbox checked={backsUp} onChange={setBacksUp}>
+        <Checkbox checked={backup} onChange={setBackup}>
           Back up {databases.join(', ')} first. Keep this page open until the update starts.
         </Checkbox>
       )}

@@ -1,5 +1,6 @@
 import { type ApplyResult, blueprintFilesOf } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
+import { until } from '@shoal/common/testing/until';
 import { type Test, t } from 'tap';
 import type { Actor } from '../../base/callers/actor.js';
 import type { RunningController } from '../../controller.js';
@@ -33,8 +34,8 @@ function scene(controller: RunningController) {
   return {
     ...controller.parts,
     done,
-    upgradeShoal: (version: string) =>
-      library.add(blueprintFilesOf({ 'blueprint.yaml': blueprint.replace('1.0.0', version) }, 'web'), admin),
+    upgradeShoal: (version: string, text = blueprint) =>
+      library.add(blueprintFilesOf({ 'blueprint.yaml': text.replace('1.0.0', version) }, 'web'), admin),
     apply: (services: object) => done(apply(controller, specOf(services))),
     update: (services?: string[], actor = admin) =>
       done(blueprintUpdater.update({ ...(services && { services }) }, actor)),
@@ -117,6 +118,41 @@ t.test('without keepBlueprints, a whole spec updates all services', async (t) =>
   await c.apply({ a: web(), b: web() });
   t.same(await c.versions(), ['1.1.0', '1.1.0']);
   t.notMatch(await c.text(), 'blueprintVersion');
+});
+
+t.test('a database is backed up first, and stays as it is if that fails or the caller leaves', async (t) => {
+  const controller = await start(t, fixture(t));
+  const [agent] = await agents(t, controller, ['n1'], false, true);
+  const c = scene(controller);
+  const repository = 'parameters:\n  backupRepository: {type: object, description: where backups go}';
+  const action = 'kind: sql-database\nactions: [{name: backup, description: Back up, command: [/bin/true]}]';
+  const database = `${blueprint.replace('parameters:', repository)}${action}`;
+  await c.upgradeShoal('1.1.0', database);
+  await c.apply({ db: web('one', { params: { backupRepository: { path: '/backups' } } }) });
+  await c.upgradeShoal('1.2.0', database);
+  await t.rejects(c.update(), { message: /^Nothing was updated. No connected node/, hint: /^To update/ });
+  agent?.sendReport({ services: [{ service: 'db', process: 'running', health: 'healthy' }] });
+  await until('the database to run', () => c.nodes.view('n1').services.length > 0);
+  const requests = () => agent?.received.flatMap(({ action }) => action ?? []) ?? [];
+  const update = async (error: string, meanwhile = (_: AbortController): void => {}) => {
+    const [caller, before] = [new AbortController(), requests().length];
+    const result = c.blueprintUpdater.update({}, admin, caller.signal);
+    await until('the backup', () => requests().length > before);
+    meanwhile(caller);
+    agent?.send({ actionResult: { id: requests()[before]?.id ?? '', error } });
+    return result;
+  };
+  await t.rejects(update('disk full'), { message: /^Nothing was updated.*disk full/, hint: /--no-backup/ });
+  await t.rejects(
+    update('', (caller) => caller.abort()),
+    { message: /^Nothing was updated.*disconnected/ },
+  );
+  t.same(await c.versions(), ['1.1.0']);
+  await c.done(update(''));
+  t.same(await c.versions(), ['1.2.0']);
+  await c.upgradeShoal('1.3.0', database);
+  await c.done(c.blueprintUpdater.update({ backup: false }, admin));
+  t.same([await c.versions(), requests().map(({ action }) => action)], [['1.3.0'], Array(3).fill('backup')]);
 });
 
 t.test("an update doesn't pause Git, and later commits keep it", { skip: needs('git') }, async (t) => {

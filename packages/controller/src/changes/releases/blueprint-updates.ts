@@ -27,6 +27,9 @@ export interface BlueprintUpdaterDeps {
   readonly resolver: Pick<SpecResolver, 'foreign'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
+  readonly operations: () => {
+    call(name: string, input: object, actor: Actor, signal: AbortSignal): Promise<unknown>;
+  };
 }
 
 type Selection = OperationInput<'release.list-updates'>;
@@ -54,20 +57,46 @@ export class BlueprintUpdater {
     return this.#deps.planner.plan({ ...(await this.#change(selection, actor)), onNodes: true }, actor);
   }
 
-  /** @throws ShoalError like `list` and `SpecChanges.apply`; `blueprint-pinned` */
+  /** @throws ShoalError like `list` and `SpecChanges.apply`; `blueprint-pinned`, `upgrade-unconfirmed` */
   async update(
-    { services, ...options }: OperationInput<'release.update'>,
+    { services, backup = true, ...options }: OperationInput<'release.update'>,
     actor: Actor,
+    signal: AbortSignal = new AbortController().signal,
   ): Promise<ApplyResult> {
-    const change = await this.#change({ ...(services && { services }) }, actor);
+    const selection = { ...(services && { services }) };
+    if (backup) await this.#backUp(selection, actor, signal);
+    const change = await this.#change(selection, actor);
     if (change.updates.length === 0) return { revision: change.editOf, changed: false };
     const reason = options.reason || `updates the blueprints of ${listed(change.updates, 5)}`;
     const audited = { operation: 'release.update', input: { services: change.updates } };
     return this.#deps.specChanges.apply({ ...options, ...change, reason, audited }, actor);
   }
 
+  async #backUp(selection: Selection, actor: Actor, signal: AbortSignal): Promise<void> {
+    const { updates } = await this.#unpinned(selection, actor);
+    try {
+      for (const { service: name } of updates.filter(({ needsBackup }) => needsBackup)) {
+        // As an operation, it gets an audit record.
+        await this.#deps.operations().call('service.run', { name, action: 'backup' }, actor, signal);
+        if (signal.aborted) throw new Error('The caller disconnected during the backup.');
+      }
+    } catch (cause) {
+      const { message, reason, hint = '' } = ShoalError.from(cause);
+      // Other hints are about the flags of `shoal service run`.
+      const output = reason === 'action-failed' ? hint : '';
+      throw new ShoalError('upgrade-unconfirmed', `Nothing was updated. ${message}`, {
+        hint: `${output}\nTo update without a backup, add --no-backup (API: "backup": false).`.trim(),
+      });
+    }
+  }
+
   async #change(selection: Selection, actor: Actor) {
-    const { updates, text: spec, file, revision: editOf } = await this.#pending(selection, actor);
+    const { updates, text: spec, file, revision: editOf } = await this.#unpinned(selection, actor);
+    return { spec, file, editOf, updates: updates.map(({ service }) => service) };
+  }
+
+  async #unpinned(selection: Selection, actor: Actor) {
+    const { updates, ...snapshot } = await this.#pending(selection, actor);
     const pinned = updates.find(({ service, isPinned }) => isPinned && selection.services?.includes(service));
     if (pinned) {
       const { service, blueprint, from } = pinned;
@@ -75,12 +104,7 @@ export class BlueprintUpdater {
         hint: `Remove @${from} there. That change updates it.`,
       });
     }
-    return {
-      spec,
-      file,
-      editOf,
-      updates: updates.flatMap(({ service, isPinned }) => (isPinned ? [] : service)),
-    };
+    return { ...snapshot, updates: updates.filter(({ isPinned }) => !isPinned) };
   }
 
   async #pending({ services }: Selection, actor: Actor) {

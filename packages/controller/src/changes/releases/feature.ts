@@ -63,7 +63,7 @@ const operations: Rows<ReleaseOperations, OperationDeps> = {
     scope: 'checked',
     http: { method: 'POST', path: '/blueprint-updates' },
     audit: { input: (input) => input, writtenByPart: ({ changed }) => changed },
-    run: (input, { parts, actor }) => parts.blueprintUpdater.update(input, actor),
+    run: (input, { parts, actor, signal }) => parts.blueprintUpdater.update(input, actor, signal),
   },
 };
 

@@ -10132,6 +10132,12 @@ export const operationSchemas: Readonly<Record<OperationName, OperationSchemas>>
           enum: ['one-by-one', 'batches', 'canary', 'all-at-once'],
           description: 'Use this strategy instead of the one in the spec. The spec stays as it is.',
         },
+        backup: {
+          type: 'boolean',
+          description:
+            'First back up the databases that have a repository. Nothing is updated if that fails, or if the caller disconnects meanwhile.',
+          default: true,
+        },
       },
       additionalProperties: false,
     },
