@@ -22,20 +22,6 @@ const statusShows = (what: string, holds: (status: StatusView) => boolean) =>
   lab.waitFor(() => cluster.ask<StatusView>('status').then(holds, () => false), { what, timeoutMs: 180_000 });
 const nodeIsBack = () => statusShows('the node to be back', ({ nodes }) => nodes['ok'] === 1);
 
-t.test('a running controller is backed up and restored, and the restore is undone', async (t) => {
-  await run('printf hunter2hunter2 | shoal secret set first');
-  t.comment((await run(backUp('shoal backup key'))).stdout);
-  await run('printf hunter3hunter3 | shoal secret set second');
-  const started = Date.now();
-  t.comment((await run(restore)).stdout);
-  t.comment(`restored in ${Date.now() - started} ms`);
-  t.same(await secrets(), ['first']);
-  await run(procedure('Undo a restore', {}, 'guides/restore.md')('replaced'));
-  t.same(await secrets(), ['first', 'second']);
-  t.equal((await run('find /var/lib/shoal/controller ! -user shoal -o ! -group shoal')).stdout, '');
-  await nodeIsBack();
-});
-
 t.test('the schedule reports a missing folder, and works once it exists', async (t) => {
   await run(
     `cat >> /etc/shoal/controller.yaml <<'END'\n${schedule('folder:')}END\nsystemctl restart shoal-controller`,
@@ -48,6 +34,23 @@ t.test('the schedule reports a missing folder, and works once it exists', async 
   t.match((await run('shoal backup')).stdout, 'Saved and checked: /var/backups/shoal/');
   t.equal((await cluster.ask<BackupFileView[]>('backup', 'ls')).length, 2);
   t.comment((await run('shoal backup ls; shoal status')).stdout);
+});
+
+t.test('a running controller is backed up and restored, and the restore is undone', async (t) => {
+  await run('printf hunter2hunter2 | shoal secret set first');
+  t.comment((await run(backUp('shoal backup key'))).stdout);
+  await run('printf hunter3hunter3 | shoal secret set second');
+  const started = Date.now();
+  t.comment((await run(restore)).stdout);
+  t.comment(`restored in ${Date.now() - started} ms`);
+  t.same(await secrets(), ['first']);
+  await run(procedure('Undo a restore', {}, 'guides/restore.md')('replaced'));
+  t.same(await secrets(), ['first', 'second']);
+  t.equal((await run('find /var/lib/shoal/controller ! -user shoal -o ! -group shoal')).stdout, '');
+  await nodeIsBack();
+  t.equal((await cluster.ask<StatusView>('status')).backup?.isPaused, true, 'a restore pauses the schedule');
+  await run('shoal backup');
+  t.notOk((await cluster.ask<StatusView>('status')).backup?.isPaused, 'until someone asks for a backup');
 });
 
 t.test('a new installation becomes the cluster of a scheduled backup', async (t) => {
