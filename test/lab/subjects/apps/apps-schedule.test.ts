@@ -105,6 +105,10 @@ t.test(
       'ls /etc/systemd/system /etc/systemd/system/timers.target.wants; systemctl list-timers',
     );
     t.notMatch(left?.stdout, /jobs_(all|bad|slow)/, 'removed tasks leave no unit');
+    const marks = () => Promise.all(nodes.map((node) => node.exec('ls /run/shoal-tasks')));
+    await lab.waitFor(async () => (await marks()).every(({ stdout }) => !/(bad|slow)\.chosen/.test(stdout)), {
+      what: 'the marks of removed tasks to go',
+    });
   },
 );
 

@@ -236,12 +236,13 @@ export class NodeTasks {
   async #markTurns(): Promise<void> {
     const { host, facts } = this.#options;
     if (this.#factsChanged.signal.aborted) this.#factsChanged = new AbortController();
-    const tasks = this.#inForce();
+    const [tasks, former] = [this.#inForce(), this.#turns];
     this.#turns = new Map(
       tasks
         .filter(({ scheduledOn }) => scheduledOn === 'one')
-        .map((task) => [taskKey(task), this.#turns.get(taskKey(task)) ?? new TaskTurn(task, host.clock)]),
+        .map((task) => [taskKey(task), former.get(taskKey(task)) ?? new TaskTurn(task, host.clock)]),
     );
+    for (const [key, { task }] of former) if (!this.#turns.has(key)) await markChosen(task, false);
     for (const task of tasks) {
       const turn = this.#turns.get(taskKey(task));
       if (turn !== undefined) await markChosen(task, turn.look(facts()));

@@ -20,13 +20,13 @@ type Facts = Pick<TemplateFacts, 'members' | 'node' | 'isRejoining' | 'hasLeft'>
 
 /** Decides whether this node runs a task that is scheduled on one node, so that two nodes never have a valid mark. */
 export class TaskTurn {
-  readonly #task: TaskName;
+  readonly task: TaskName;
   readonly #clock: Pick<Clock, 'now' | 'elapsed'>;
   #last: { readonly node: string | undefined; readonly now: number; readonly elapsed: number } | undefined;
   #waitsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(task: TaskName, clock: Pick<Clock, 'now' | 'elapsed'>) {
-    this.#task = task;
+    this.task = task;
     this.#clock = clock;
   }
 
@@ -38,7 +38,7 @@ export class TaskTurn {
 
   /** Whether it is this node's turn. A node that hasn't found the others again after its start leaves it to them. */
   look(facts: Facts): boolean {
-    const node = facts.isRejoining ? undefined : taskNode(this.#task, facts.members);
+    const node = facts.isRejoining ? undefined : taskNode(this.task, facts.members);
     const [now, elapsed] = [this.#clock.now(), this.#clock.elapsed()];
     const last = this.#last;
     this.#last = { node, now, elapsed };
@@ -54,7 +54,7 @@ export class TaskTurn {
       former !== undefined && !members.some(({ name, isOffline }) => name === former && !isOffline);
     if (isGone) return hasLeft?.(former) ? waitMs.left : waitMs.lost;
     const others = members.filter(({ name }) => name !== node.name);
-    const hasRival = (former ?? node.name) !== node.name || taskNode(this.#task, others) !== undefined;
+    const hasRival = (former ?? node.name) !== node.name || taskNode(this.task, others) !== undefined;
     if (!hasRival) return 0;
     // Another node may have taken over, and this host's timer now starts the run that it has missed.
     return wasPaused ? waitMs.lost : waitMs.online;
