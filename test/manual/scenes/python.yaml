@@ -5,5 +5,5 @@ setup: |
   shoal apply tutorial.yaml
   shoal service rm balancer --yes
   shoal service rm shop --yes
-varies:
-  shoal deploy: '(?<=revision )\d+|cluster, '
+varies: # The page shows a cluster that never ran the tutorial.
+  shoal deploy: '(?<=revision )\d+|^\+ (cluster|create|certificate shop).*\n'
