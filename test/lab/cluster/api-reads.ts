@@ -26,7 +26,7 @@ export async function readEverything(
     if (stream || !http.startsWith(route)) continue;
     const { name = '', ...query } = inputs[operation] ?? {};
     const response = await get(
-      `${http.slice(route.length).replace(':name', name)}?${new URLSearchParams(query)}`,
+      `${http.slice(route.length).replace(/:name|:service/, name)}?${new URLSearchParams(query)}`,
     );
     const body = (await response.json()) as { tokens?: TokenView[] };
     // Adding a controller creates one.

@@ -53,7 +53,7 @@ class Journey {
       'node.balancers': { name: 'node-2' },
       'node.check-removal': { name: 'node-2' },
       'route.list': { service: 'web' },
-      'release.list': { service: 'web' },
+      'release.list': { name: 'web' },
       'service.get': { name: 'web' },
       'service.report': { name: 'web' },
       'blueprint.get': { name: 'note' },
