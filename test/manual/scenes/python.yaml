@@ -6,4 +6,4 @@ setup: |
   shoal service rm balancer --yes
   shoal service rm shop --yes
 varies: # The page shows a cluster that never ran the tutorial.
-  shoal deploy: '(?<=revision )\d+|^\+ (cluster|create|certificate shop).*\n'
+  shoal deploy: '(?<=revision )\d+|^\+ (cluster|create|certificate shop).*\n|^To undo it.*\n'
