@@ -165,9 +165,8 @@ export class Manifests {
     const content = withDecisions({ spec, blueprints: setOf(byName), secrets }, record);
     this.#contents.set(revision, content);
     const committed = this.#committed;
-    if (committed?.record.number !== revision || committed.record.createdAt !== record.createdAt) return;
-    this.#previews.set(content, committed.cache);
-    this.#committed = undefined;
+    if (committed?.record.number === revision && committed.record.createdAt === record.createdAt)
+      this.#previews.set(content, committed.cache);
   }
 
   /** Marks a revision as just prepared; false if it isn't prepared. */
@@ -244,6 +243,7 @@ export class Manifests {
     if (content === undefined) throw new ShoalError('internal', `Revision ${revision} was not prepared`);
     const compiler = new SpecCompiler(content, this.#clusterId, revision, this.#previews.get(content));
     this.#previews.delete(content);
+    if (this.#committed?.record.number === revision) this.#committed = undefined;
     this.#makeRoom();
     this.#compilers.set(revision, { compiler, lastUse: this.#uses });
     return compiler;
