@@ -22,13 +22,14 @@ import host
 url, version, secret = urlsplit(sys.argv[1]), *sys.argv[2:4]
 home = tempfile.TemporaryDirectory()
 host.HOME, host.AUTHORITY = Path(home.name), None
-# The development mode has no TLS.
-http.client.HTTPSConnection = lambda *to, context, timeout: http.client.HTTPConnection(*to, timeout=timeout)
 
 import provide  # noqa: E402
 import realms  # noqa: E402
-from admin import Admin  # noqa: E402
+from admin import Admin, Connection  # noqa: E402
 from judge import Refused  # noqa: E402
+
+# The development mode has no TLS.
+Connection.connect = http.client.HTTPConnection.connect
 
 SETTINGS = {"address": url.hostname, "options": {"https-port": url.port}, "version": version}
 SETTINGS["moreOptions"] = {}
