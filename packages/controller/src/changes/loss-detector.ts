@@ -96,10 +96,9 @@ export class LossDetector {
       const leaving = places
         .filter((place) => !isOn(service, place) && (isOn(had, place) || hasReached(place)))
         .map((place) => place.name);
-      if (leaving.length === 0) return [];
-      // Instances that only move aren't lost.
-      if ((service?.count ?? -1) >= (had?.count ?? places.filter((place) => isOn(had, place)).length))
-        return [];
+      const instancesBefore = had?.count ?? places.filter((place) => isOn(had, place)).length;
+      const isMove = service?.count !== undefined && service.count >= instancesBefore;
+      if (leaving.length === 0 || isMove) return [];
       const blueprint = service && blueprints.get(service.blueprint);
       const voters = votersOf(service, blueprint);
       const stays = (place: NodePlace): boolean =>

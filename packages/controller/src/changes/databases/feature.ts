@@ -1,12 +1,11 @@
-import { type Actor, byController } from '../../base/callers/actor.js';
+import { byController } from '../../base/callers/actor.js';
+import type { Operations } from '../../base/callers/operations.js';
 import { feature } from '../../records/feature/feature.js';
 import { DatabaseLogins, type DatabaseLoginsDeps, databasesKey } from './database-logins.js';
 import { disableAction } from './removed-databases.js';
 
 interface Deps extends Omit<DatabaseLoginsDeps, 'disable'> {
-  readonly operations: () => {
-    call(name: string, input: object, actor: Actor, signal: AbortSignal): Promise<unknown>;
-  };
+  readonly operations: () => Operations;
 }
 
 export const databases = feature({

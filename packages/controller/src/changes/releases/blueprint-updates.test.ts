@@ -21,6 +21,8 @@ const owner = (service: string): Actor => ({
   scope: { services: [service] },
 });
 
+const { signal } = new AbortController();
+
 /** Treats `web` as built in. */
 function scene(controller: RunningController) {
   const { library, manifests, rollouts, blueprintUpdater, revisions, status } = controller.parts;
@@ -38,7 +40,7 @@ function scene(controller: RunningController) {
       library.add(blueprintFilesOf({ 'blueprint.yaml': text.replace('1.0.0', version) }, 'web'), admin),
     apply: (services: object) => done(apply(controller, specOf(services))),
     update: (services?: string[], actor = admin) =>
-      done(blueprintUpdater.update({ ...(services && { services }) }, actor)),
+      done(blueprintUpdater.update({ ...(services && { services }) }, actor, signal)),
     async versions() {
       const { spec, blueprints } = await manifests.content(rollouts.head.active);
       return Object.values(spec.services).map((service) => blueprints.get(service.blueprint)?.version);
@@ -72,7 +74,7 @@ t.test('services keep their version through changes, and a new one gets the newe
   });
   t.same(await c.update(), ['a', 'b']);
   t.same([await c.versions(), await c.notices()], [['1.1.0', '1.1.0', '1.1.0'], []]);
-  t.same(await c.blueprintUpdater.update({}, admin), { revision: 4, changed: false });
+  t.same(await c.blueprintUpdater.update({}, admin, signal), { revision: 4, changed: false });
 });
 
 t.test('a team updates its own service, and neither old nor exported files change that', async (t) => {
@@ -151,7 +153,7 @@ t.test('a database is backed up first, and stays as it is if that fails or the c
   await c.done(update(''));
   t.same(await c.versions(), ['1.2.0']);
   await c.upgradeShoal('1.3.0', database);
-  await c.done(c.blueprintUpdater.update({ backup: false }, admin));
+  await c.done(c.blueprintUpdater.update({ backup: false }, admin, signal));
   t.same([await c.versions(), requests().map(({ action }) => action)], [['1.3.0'], Array(3).fill('backup')]);
 });
 

@@ -10,10 +10,12 @@ import {
   updateSteps,
 } from '@shoal/common';
 import type { Actor } from '../../base/callers/actor.js';
+import type { Operations } from '../../base/callers/operations.js';
 import { outsideScope } from '../../base/callers/outside-scope.js';
 import type { BlueprintLibrary } from '../../records/blueprints/blueprint-library.js';
 import { versionedServices } from '../../records/blueprints/known-faults.js';
 import { asWritten } from '../../records/manifests/manifests.js';
+import type { Snapshot } from '../edits/restore-services.js';
 import type { ServiceEdits } from '../edits/service-edits.js';
 import { withExtenders } from '../edits/subset.js';
 import { pendingUpdates } from '../pending-updates.js';
@@ -27,12 +29,19 @@ export interface BlueprintUpdaterDeps {
   readonly resolver: Pick<SpecResolver, 'foreign'>;
   readonly planner: Pick<SpecPlanner, 'plan'>;
   readonly specChanges: Pick<SpecChanges, 'apply'>;
-  readonly operations: () => {
-    call(name: string, input: object, actor: Actor, signal: AbortSignal): Promise<unknown>;
-  };
+  readonly operations: () => Operations;
 }
 
 type Selection = OperationInput<'release.list-updates'>;
+
+type Pending = Snapshot & Pick<BlueprintUpdates, 'updates'>;
+
+const changeOf = ({ updates, text: spec, file, revision: editOf }: Pending) => ({
+  spec,
+  file,
+  editOf,
+  updates: updates.map(({ service }) => service),
+});
 
 /** Gives services the newest versions of their blueprints, and changes nothing else. */
 export class BlueprintUpdater {
@@ -54,32 +63,33 @@ export class BlueprintUpdater {
 
   /** @throws ShoalError like `update` */
   async plan(selection: Selection, actor: Actor): Promise<Plan> {
-    return this.#deps.planner.plan({ ...(await this.#change(selection, actor)), onNodes: true }, actor);
+    const change = changeOf(await this.#unpinned(selection, actor));
+    return this.#deps.planner.plan({ ...change, onNodes: true }, actor);
   }
 
   /** @throws ShoalError like `list` and `SpecChanges.apply`; `blueprint-pinned`, `upgrade-unconfirmed` */
   async update(
     { services, backup = true, ...options }: OperationInput<'release.update'>,
     actor: Actor,
-    signal: AbortSignal = new AbortController().signal,
+    signal: AbortSignal,
   ): Promise<ApplyResult> {
     const selection = { ...(services && { services }) };
-    if (backup) await this.#backUp(selection, actor, signal);
-    const change = await this.#change(selection, actor);
+    const pending = await this.#unpinned(selection, actor);
+    const databases = backup ? pending.updates.filter(({ needsBackup }) => needsBackup) : [];
+    for (const { service } of databases) await this.#backUp(service, actor, signal);
+    // The spec may have changed during a backup.
+    const change = changeOf(databases.length > 0 ? await this.#unpinned(selection, actor) : pending);
     if (change.updates.length === 0) return { revision: change.editOf, changed: false };
     const reason = options.reason || `updates the blueprints of ${listed(change.updates, 5)}`;
     const audited = { operation: 'release.update', input: { services: change.updates } };
     return this.#deps.specChanges.apply({ ...options, ...change, reason, audited }, actor);
   }
 
-  async #backUp(selection: Selection, actor: Actor, signal: AbortSignal): Promise<void> {
-    const { updates } = await this.#unpinned(selection, actor);
+  async #backUp(name: string, actor: Actor, signal: AbortSignal): Promise<void> {
     try {
-      for (const { service: name } of updates.filter(({ needsBackup }) => needsBackup)) {
-        // As an operation, it gets an audit record.
-        await this.#deps.operations().call('service.run', { name, action: 'backup' }, actor, signal);
-        if (signal.aborted) throw new Error('The caller disconnected during the backup.');
-      }
+      // As an operation, it gets an audit record.
+      await this.#deps.operations().call('service.run', { name, action: 'backup' }, actor, signal);
+      if (signal.aborted) throw new Error('The caller disconnected during the backup.');
     } catch (cause) {
       const { message, reason, hint = '' } = ShoalError.from(cause);
       // Other hints are about the flags of `shoal service run`.
@@ -88,11 +98,6 @@ export class BlueprintUpdater {
         hint: `${output}\nTo update without a backup, add --no-backup (API: "backup": false).`.trim(),
       });
     }
-  }
-
-  async #change(selection: Selection, actor: Actor) {
-    const { updates, text: spec, file, revision: editOf } = await this.#unpinned(selection, actor);
-    return { spec, file, editOf, updates: updates.map(({ service }) => service) };
   }
 
   async #unpinned(selection: Selection, actor: Actor) {

@@ -1,9 +1,10 @@
 import type { AdditionOperations } from '@shoal/common';
+import type { Operations } from '../../base/callers/operations.js';
 import { feature } from '../../records/feature/feature.js';
 import type { Rows } from '../../records/feature/rows.js';
 import { additionKey, additionOutputKey, additionsPrefix } from './addition-store.js';
 import { Additions, type AdditionsDeps } from './additions.js';
-import { type Operations, sshTools } from './ssh-tools.js';
+import { sshTools } from './ssh-tools.js';
 import { readHostList, withoutPassword } from './targets.js';
 
 export interface OperationDeps {

@@ -12,9 +12,10 @@ import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import { startSshd } from '@shoal/hosts/testing/ssh/sshd';
 import t, { type Test } from 'tap';
+import type { Operations } from '../../base/callers/operations.js';
 import { newHost } from './addition.js';
 import { ann, createScene } from './additions.test.support.js';
-import { type Operations, sshTools } from './ssh-tools.js';
+import { sshTools } from './ssh-tools.js';
 
 const skip = needs('sshd');
 const ownKeys = '# a last line without its end';

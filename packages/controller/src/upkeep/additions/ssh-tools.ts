@@ -3,6 +3,7 @@ import type { AddCluster } from '@shoal/hosts/add';
 import type { CheckCluster } from '@shoal/hosts/check';
 import type { Connect, Ssh } from '@shoal/hosts/ssh';
 import type { Actor } from '../../base/callers/actor.js';
+import type { Operations } from '../../base/callers/operations.js';
 import type { AdditionHost } from './addition.js';
 import { deleteScript } from './key-pair.js';
 import type { HostTools } from './work.js';
@@ -16,12 +17,6 @@ export interface HostAccess {
   readonly proxy: () => NewHostProxy | undefined;
   readonly sudoPassword: string | undefined;
   readonly signal: AbortSignal;
-}
-
-/** Runs the controller's own operations, with their audit records. */
-export interface Operations {
-  call(name: string, input: unknown, actor: Actor, signal: AbortSignal): Promise<unknown>;
-  watch(name: string, input: unknown, actor: Actor, signal: AbortSignal): AsyncIterable<unknown>;
 }
 
 /** They replace remedies that refer to the files of an operator's own SSH. */
