@@ -65,7 +65,7 @@ export async function* follow(text: string, scene: Scene, testbed: Testbed): Asy
       }
       for (const [key, script] of pending)
         if (names(key, block, command) && pending.delete(key)) await setUp(testbed, script);
-      const varies = lookUp(scene.varies, block, command);
+      const varies = lookUp({ ...scene.varies, ...(testbed.nodes && scene.variesOnHosts) }, block, command);
       const attempt = () => run(command, hostOf(command), lookUp(scene.input, block, command), varies);
       const end = performance.now() + (repeatable.test(command.text) ? repeatForMs : 0);
       let outcome = await attempt();

@@ -32,6 +32,8 @@ export interface Scene {
   readonly onNode: ByCommand;
   /** Commands whose output differs between runs, each with a regular expression for what isn't compared. */
   readonly varies: ByCommand;
+  /** Like `varies`, but only on the lab's hosts. */
+  readonly variesOnHosts: ByCommand;
   /** Commands that can't run in this test, each with the reason. */
   readonly skip: ByCommand;
   /** Commands that only run on the lab's hosts, each with the reason. */
@@ -51,6 +53,7 @@ const defaults: Scene = {
   input: {},
   onNode: {},
   varies: {},
+  variesOnHosts: {},
   skip: {},
   needsHosts: {},
 };

@@ -5,5 +5,5 @@ setup: |
   shoal apply tutorial.yaml
   shoal service rm balancer --yes
   shoal service rm shop --yes
-varies: # The page shows a cluster that never ran the tutorial.
+variesOnHosts: # The page shows a cluster that never ran the tutorial.
   shoal deploy: '(?<=revision )\d+|^\+ (cluster|create|certificate shop).*\n|^To undo it.*\n'
