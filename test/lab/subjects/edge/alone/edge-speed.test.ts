@@ -22,8 +22,8 @@ t.test(
     };
     t.equal(
       figures.length,
-      2 * 2 * (3 * 2 + 3 + 11),
-      'two for each balancer: 3 peers at 2 sizes, 3 cases of virtual hosts, and 11 of rules',
+      2 * 2 * (3 * 2 + 2 + 3 + 11),
+      'two for each balancer: 3 peers at 2 sizes, 2 cases of TLS, 3 of virtual hosts, and 11 of rules',
     );
     for (const { name, value, ratio } of figures) {
       t.ok(value > 0 && ratio.value > 0, name);
