@@ -53,6 +53,12 @@ async function during(
   return report;
 }
 
+/** Like `during`, for work that interrupts the logins in progress: those of ten seconds may fail. */
+async function despite(t: Test, what: string, work: () => Promise<unknown>): Promise<void> {
+  const { failed } = await during(t, what, work);
+  t.ok(failed <= 10 * perSecond, 'few logins fail', { failed });
+}
+
 async function inARow(): Promise<true> {
   for (const _ of nodes) await identity.logIn();
   return true;
@@ -130,7 +136,7 @@ t.test('steady logins succeed, and are counted and logged', async (t) => {
 });
 
 t.test('logins continue after kill -9 of a Keycloak', async (t) => {
-  await during(t, 'kill -9 of a Keycloak', async () => {
+  await despite(t, 'kill -9 of a Keycloak', async () => {
     await lab.host('node2').exec('systemctl kill --signal=KILL keycloak-id');
     await lab.waitFor(async () => (await identity.command(first, 'status')).code !== 0, { what: 'its end' });
     await settled();
@@ -139,14 +145,14 @@ t.test('logins continue after kill -9 of a Keycloak', async (t) => {
 
 t.test("logins continue after a power cut of the database's primary", async (t) => {
   const primary = await settled();
-  await during(t, 'power cut of the primary, with its Keycloak and load balancer', () => cutPower(primary));
+  await despite(t, 'power cut of the primary, with its Keycloak and load balancer', () => cutPower(primary));
   await primary.boot();
 });
 
 t.test('logins continue after a power cut of a load balancer', async (t) => {
   const primary = await settled();
   const host = nodes.find((node) => node !== primary) as Host;
-  await during(t, 'power cut of a load balancer, with its Keycloak and replica', () => cutPower(host));
+  await despite(t, 'power cut of a load balancer, with its Keycloak and replica', () => cutPower(host));
   await host.boot();
   await settled();
 });
@@ -201,5 +207,5 @@ t.test('logins continue while one rollout restarts the databases and Keycloak', 
     'services.db.params.settings': { shared_buffers: '200MB' },
     'services.id.params.settings': {},
   };
-  await during(t, 'database and Keycloak in one rollout', () => identity.apply(change));
+  await despite(t, 'database and Keycloak in one rollout', () => identity.apply(change));
 });
