@@ -32,9 +32,9 @@ const hostBound = program(
 const repeatable =
   /^(?:(?:ssh \S+ )?cat |curl \S+\/healthz$|dig |promtool query|files-\S+ deleted|shoal (?:logs|status|events|drift$|recovery show|service (?:ls|report|run \S+ status)))/;
 const repeatForMs = 60_000;
-/** Prompts that only a terminal gets, and progress that a quick command leaves out. */
+/** Lines that depend on whether the input is a terminal, and progress that a quick command leaves out. */
 const optionalLines =
-  /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: *|^Waiting for .* \.\.\.\n/gm;
+  /^.*(\(not shown\)|Repeat it|Password of \S+): *\n|^Enter LDAP Password: *|^.*standard input is ignored\.\n|^Waiting for .* \.\.\.\n/gm;
 /** The lines of a rollout that depend on the hosts and their speed: steps with their diffs, phases, and evidence. */
 const hostLines =
   /^ {2}(?:(?:\S+ )?[\w-]+\/\S+ .*\n(?: {4}.*\n)*|still waiting for .*\n|[\w-]+: [a-z]+ing [\w -]+\n)|^[\w-]+: (?:verified on|not verified|warning).*\n/gm;
