@@ -127,8 +127,12 @@ export async function capture(
     nodes.flatMap(({ address, privateAddress = address }) => [address, privateAddress]),
   );
   const ports = Object.keys(seen.flows).flatMap((flow) => {
-    const [from = '', to = '', port] = flow.split(' ');
-    return addresses.has(from) && addresses.has(to) ? Number(port) : [];
+    const [from = '', to = '', source, destination] = flow.split(' ');
+    // A server learns that a neighbor's connection has ended only when it next sends on it.
+    const isReplyToNeighbor =
+      Number(source) < Number(destination) && nodes.some(({ privateAddress }) => privateAddress === to);
+    if (isReplyToNeighbor || !addresses.has(from) || !addresses.has(to)) return [];
+    return Math.min(Number(source), Number(destination));
   });
   return {
     revealing: Object.values(seen.words).reduce((sum, count) => sum + count, 0),
