@@ -5,6 +5,7 @@ setup: |
   shoal backup key > /mnt/backups/shoal-backup.key
   shoal backup --output /mnt/backups/cluster.age
   apply_shop Welcome
+  sleep 1 # The controller gathers changes for a moment before it sends nodes their copy.
   systemctl disable --now shoal-controller
   # on c2
   cp /opt/shoal-packages/*.deb /mnt/backups/* .

@@ -3,6 +3,7 @@ setup: |
   shoal backup key > shoal-backup.key
   shoal backup --output cluster.age
   apply_shop Welcome
+  sleep 1 # The controller gathers changes for a moment before it sends nodes their copy.
 before:
   # The page shows both choices.
   recovery apply: |
