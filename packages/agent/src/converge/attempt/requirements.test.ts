@@ -147,9 +147,17 @@ t.test('after a step that may add a repository, the package step itself decides'
   const source: Step = { type: 'exec', id: 'source', command: ['cp', saved, list], undo: ['rm', list] };
   const script: Step = { type: 'exec', id: 'source', command: ['true'] };
   const file: Step = { type: 'link', id: 'source', path: '/etc/apt/sources.list.d/toy.list', target: saved };
+  const setting = (content: string): Step => ({
+    type: 'file',
+    id: 'source',
+    path: '/etc/apt/apt.conf.d/50toy',
+    content,
+  });
+  const keep = 'APT::NeverAutoRemove { "^web$"; };\n';
   const web = wants('web', { minVersion: '1' });
   for (const steps of [
     [source, web],
+    [setting(`${keep}Dir::Etc::SourceParts "/opt/sources";\n`), web],
     [file, web],
     [script, wants('web')],
   ]) {
@@ -158,6 +166,7 @@ t.test('after a step that may add a repository, the package step itself decides'
   }
   for (const steps of [
     [web, source],
+    [setting(keep), web],
     [script, web],
     [{ ...script, id: firewallLoadStep }, wants('web')],
     [{ ...source, check: ['true'] }, web],

@@ -67,9 +67,12 @@ async function sourceChangeBefore(
   return undefined;
 }
 
+const onlyKeepsPackages = /^APT::NeverAutoRemove .*\n?$/;
+
 /** Any command may add a repository. A blueprint with a `minVersion` must name the package manager in such a command. */
 function mayChangeSources(step: RenderedStep, { steps }: RenderedService): boolean {
   if (step.type === 'package') return /(?<!lsb)-(release|repos?|keyring|apt)\b/.test(step.name);
+  if (step.type === 'file' && onlyKeepsPackages.test(step.content)) return false;
   if (step.type !== 'exec') return 'path' in step && /^\/etc\/(apt|dnf|yum)\b/.test(step.path);
   // The agent adds this one before the blueprint's steps.
   if (step.id === firewallLoadStep) return false;
