@@ -1,6 +1,7 @@
 """`capture.py WORD...` reads all packets that enter the lab's bridges, until its input ends.
 
-It prints how many had each word, and how many went between two addresses, by their ports. Resets aren't counted.
+It prints how many had each word, and how many went between two addresses, by their ports.
+Resets aren't counted.
 """
 
 import json
