@@ -10,9 +10,19 @@ import {
   signDocument,
 } from '@shoal/common';
 import { until } from '@shoal/common/testing/until';
-import t from 'tap';
+import t, { type Test } from 'tap';
 import { manifest, world } from './agent.test.support.js';
 import type { FakeController } from './fake-controller.test.support.js';
+
+/** Sends each offer, and expects a request for the full manifest with its reason. */
+async function assertUnusable(t: Test, controller: FakeController, bad: [Offer, RegExp][]): Promise<void> {
+  const asked = (): string[] => controller.messages.flatMap(({ fullOffer }) => fullOffer?.reason ?? []);
+  for (const [index, [offer, reason]] of bad.entries()) {
+    controller.send({ offer });
+    await until('the request for the full manifest', () => asked().length === index + 1);
+    t.match(asked()[index], reason);
+  }
+}
 
 t.test('accepts only manifests that the cluster signed for this node', async (t) => {
   const { controller, start } = await world(t);
@@ -79,12 +89,7 @@ t.test('a compressed manifest counts only with a valid head for this node and co
     [offerOf(good.subarray(0, 5)), /can't be decompressed/],
     [offerOf(compressContent(Buffer.alloc(17 * 1024 * 1024))), /can't be decompressed/],
   ];
-  const asked = (): string[] => controller.messages.flatMap(({ fullOffer }) => fullOffer?.reason ?? []);
-  for (const [index, [offer, reason]] of bad.entries()) {
-    controller.send({ offer });
-    await until('the request for the full manifest', () => asked().length === index + 1);
-    t.match(asked()[index], reason);
-  }
+  await assertUnusable(t, controller, bad);
   controller.send({ offer: offerOf(good) });
   await until('the offer', () => converger.offers.length > 0);
   t.strictSame(
@@ -114,12 +119,7 @@ t.test('a head for several nodes counts only for those that it lists', async (t)
     [offerOf({ ...head, content: 'a'.repeat(64) }), /doesn't match the signed hash/],
     [offerOf({ ...head, revision: 9 }), /contains revision 9/],
   ];
-  const asked = (): string[] => controller.messages.flatMap(({ fullOffer }) => fullOffer?.reason ?? []);
-  for (const [index, [offer, reason]] of bad.entries()) {
-    controller.send({ offer });
-    await until('the request for the full manifest', () => asked().length === index + 1);
-    t.match(asked()[index], reason);
-  }
+  await assertUnusable(t, controller, bad);
   controller.send({ offer: offerOf(head) });
   await until('the offer', () => converger.offers.length > 0);
   t.strictSame(
