@@ -254,3 +254,35 @@ t.test('while the disk is full, events wait', async (t) => {
   await scene.pass(timeline, 1);
   t.same(await textsOf(timeline), ['The controller started', 'web fails', 'a joined', 'a was drained']);
 });
+
+t.test('a list has what happened just before it was asked for', async (t) => {
+  const scene = new Scene();
+  const timeline = await scene.open(t);
+  scene.set(['a'], {});
+  timeline.add({ kind: 'alert', text: 'web fails' });
+  t.same(await textsOf(timeline), ['The controller started', 'web fails', 'a joined']);
+});
+
+t.test('while writes hang, a list has the stored events', async (t) => {
+  const scene = new Scene();
+  const timeline = await scene.open(t);
+  const transact = scene.store.transact.bind(scene.store);
+  let thaw = (): void => undefined;
+  const thawed = new Promise<void>((resolve) => {
+    thaw = resolve;
+  });
+  scene.store.transact = (transaction) => thawed.then(() => transact(transaction));
+  scene.set(['a'], {});
+  t.same(await textsOf(timeline), ['The controller started']);
+  thaw();
+  t.same(await textsOf(timeline), ['The controller started', 'a joined']);
+});
+
+t.test('a list during the shutdown leaves the time of the stop', async (t) => {
+  const scene = new Scene();
+  const first = await scene.open(t);
+  await first.stop();
+  await textsOf(first);
+  scene.now += 7_200_000;
+  t.equal((await textsOf(await scene.open(t))).at(-1), 'The controller started after being off for 2 h');
+});

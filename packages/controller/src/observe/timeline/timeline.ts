@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { type EventView, type Logger, SerialQueue, version } from '@shoal/common';
 import type { EventRetentionConfig } from '../../base/config/base-config.js';
 import type { Store } from '../../base/store/store.js';
@@ -39,6 +40,7 @@ export class Timeline {
   readonly #queue = new SerialQueue();
   #prunedAt = 0;
   #isFailing = false;
+  #isStopped = false;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -114,11 +116,15 @@ export class Timeline {
     for (const { stored } of found) stored(events.length);
   }
 
-  /** The newest matching events, newest first. `truncated`: there are older ones. */
-  list(
+  /**
+   * The newest matching events, newest first. `truncated`: there are older ones. It looks for new events first, so that
+   * callers find what they have just done, but doesn't wait for a store that hangs.
+   */
+  async list(
     filter: EventFilter,
     limit: number,
   ): Promise<{ readonly events: readonly EventView[]; readonly truncated: boolean }> {
+    if (!this.#isStopped) await Promise.race([this.update(), pause(lookMs)]);
     return this.#log.list(filter, limit);
   }
 
@@ -133,6 +139,7 @@ export class Timeline {
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     clearInterval(this.#timer);
     await this.#queue.run(() => this.#update(true));
     this.endFollowers();
