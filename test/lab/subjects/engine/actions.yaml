@@ -91,6 +91,8 @@ attempt/recovery:
 attempt/rehearse:
   a bad change is found and undone while load balancers avoid the service:
     toy: config:done start run:done drain drain:done config:done reload run:done rehearsal:failed config:undone reload service:undone undrain drain:done
+  a new load balancer that refuses all connections fails:
+    toy: config:done start run:done rehearsal:failed drain stop config:undone undrain config:done start run:done rehearsal:done
   the report names the evidence, and the steps that can not be undone:
     toy: config:done start run:done migrate(true) migrate:done config:done reload run:done rehearsal:done migrate(true) migrate:done config:done reload run:done rehearsal:failed config:undone migrate:undone reload service:undone config:done reload run:done
   a service with clients of its own leaves its port only if that is accepted:
@@ -110,6 +112,10 @@ attempt/requirements:
     toy: default-jre(apt-get) default-jre:done fail(false) fail:failed fail:undone default-jre(apt-get) default-jre:undone default-jre(apt-get) default-jre:done default-jre(apt-get) default-jre:done
   a new requirement that is met neither restarts a service nor checks its health:
     toy: config:done start run:done
+  a virtual package with one provider is installed, and several are listed:
+    toy: libvips(apt-get) libvips:done imitation(apt-get) imitation:done real(apt-get) real:done
+  a version from belowVersion on is only installed by name:
+    toy: gateway(apt-get) gateway:done gateway(apt-get) gateway:done
 attempt/superseded:
   an attempt that drains is given up for another manifest:
     toy: config:done start run:done drain undrain drain:done
@@ -122,7 +128,7 @@ attempt/superseded:
   a third manifest is converged to once the second one is taken back:
     toy: null
   an offer that would not be acted upon interrupts nothing:
-    toy: config:done start run:done config:failed drain drain:done config:done reload run:done undrain drain:done gate:done
+    toy: config:done start run:done config:failed drain drain:done config:done reload run:done undrain drain:done gate:done config:failed
   a download that never ends is left:
     toy: config:done start run:done drain drain:done slow:undone service:undone undrain drain:done
 attempt/traffic-evidence:
@@ -210,11 +216,11 @@ drain/drain:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
     lb: config:done start run:done config:done reload run:done
   a load balancer on the same node hears of the draining before the service goes:
-    lb: config:done start run:done config:done reload run:done config:done reload run:done config:done reload run:done config:done reload
+    lb: config:done start run:done config:done reload run:done config:done reload run:done config:done reload run:done config:done reload run:done
     toy: null
 drain/hand-over:
   a service hands over before a restart and before its removal, and can refuse:
-    toy: config:done start run:done hand-over(sh) hand-over:done drain drain:done config:done reload run:done undrain drain:done hand-over(sh) config:failed hand-over(sh) remove:failed hand-over(sh) hand-over:done drain drain:done stop remove:done
+    toy: config:done start run:done hand-over(sh) hand-over:done drain drain:done config:done reload run:done undrain drain:done hand-over(sh) config:failed hand-over(sh) remove:failed hand-over(sh) hand-over:done drain drain:done stop remove:done undrain
   a new service hands over before a rollback removes it:
     toy: config:done start run:done health:failed hand-over(sh) hand-over:done drain stop config:undone undrain
   a rollback waits for the quorum and hands over, unless the new version is unhealthy:
@@ -233,15 +239,15 @@ drain/open-requests:
 drain/outer:
   maintenance on a node with a health port waits for outer load balancers too:
     toy: config:done start run:done
-  a service that passes health on waits for outer load balancers, before and after:
-    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
   without an outer load balancer, a service that gets requests restarts without waiting:
     toy: config:done start run:done config:done reload run:done
+  a service that passes health on waits for outer load balancers, before and after:
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done
 drain/taken-back:
   traffic that is worse than before takes the change back, drained again:
     toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done gate:failed drain drain:done config:undone reload service:undone undrain drain:done
   a change that is tried again is judged by what was before it was tried first:
-    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done gate:failed drain drain:done config:undone reload service:undone undrain drain:done drain drain:done config:done
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done gate:failed drain drain:done config:undone reload service:undone undrain drain:done drain drain:done config:done reload run:done undrain drain:done gate:failed drain drain:done config:undone reload service:undone undrain drain:done
   a service that doesn’t become healthy is drained until its old self is:
     toy: config:done start run:done drain drain:done config:done reload run:done health:failed config:undone reload service:undone undrain drain:done
   changed members that break a service are taken back, and leave nothing drained:
@@ -273,7 +279,7 @@ drift/drift:
   a new manifest overwrites what drifted, and its process takes it:
     toy: config:done start run:done marker:done config:done reload run:done
   members that come and go are no drift, nor is it looked at while an attempt is under way:
-    toy: members:done config:done start run:done
+    toy: members:done config:done start run:done members:done
   after a restart of the agent it is seen again:
     toy: config:done start run:done
   after a restart it counts on while its service can not be looked at:
@@ -287,7 +293,7 @@ follow/follow:
     lb: null
 loop/restart-scheduler:
   changed members restart a service in its turn, and what need not wait does not:
-    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload
+    toy: config:done start run:done drain drain:done config:done reload run:done undrain drain:done drain drain:done config:done reload run:done undrain drain:done
     edge: config:done start run:done config:done reload run:done config:done reload run:done
 loop/retry-schedule:
   what fails for a reason that passes is tried again until it works:
@@ -296,6 +302,9 @@ loop/retry-schedule:
     toy: get:failed get:undone
   "an offer ends the wait: the same one tries now, another one takes its place":
     toy: get:failed get:undone get:failed get:undone get:done config:done start run:done
+  a part keeps waiting while another is applied, until it has a higher attempt:
+    toy: get:failed get:undone get:done config:done start run:done
+    other: config:done start run:done
 ahead/fetch-ahead:
   a download from before the turn touches nothing, and is not repeated:
     toy: get:done config:done start run:done get:done restart run:done

@@ -52,7 +52,7 @@ async function record(t: Test, file: string): Promise<void> {
 
 const counts = { compared: 0, varying: 0 };
 
-/** These tests run in real time, and can end before their last action. So a file that differs gets up to three runs. */
+/** These tests run in real time, where a slow machine can merge two changes. So a file that differs gets up to three runs. */
 async function compare(t: Test, file: string): Promise<void> {
   const runs = [await play(t, file)];
   for (const [test, services] of Object.entries(recorded[file] ?? {})) {

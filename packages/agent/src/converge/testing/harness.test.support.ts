@@ -11,7 +11,7 @@ import type { Converger } from '../converger.js';
 import type { TemplateFacts } from '../model/facts.js';
 import type { ConvergerOptions } from '../options.js';
 import { probeAfterReload } from './old-workers.test.support.js';
-import { createRecordedConverger } from './record-actions.test.support.js';
+import { createRecordedConverger, recordLastActions } from './record-actions.test.support.js';
 
 /** What a tap test offers that the harness needs. */
 export interface TestCase {
@@ -123,7 +123,7 @@ export async function startHost(t: TestCase, options: TestHostOptions): Promise<
       return until('the attempt to end', () => endedWith(converger.report(), hash));
     },
   };
-  t.teardown(() => converger.stop());
+  t.teardown(() => recordLastActions(converger, dataDir).then(() => converger.stop()));
   made?.(converger);
   await converger.start();
   return host;

@@ -1,8 +1,11 @@
 import { appendFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { listIfExists } from '@shoal/common';
+import { until } from '@shoal/common/testing/until';
 import { runCommand, wrapping } from '../../host/command.js';
 import { ProcessSupervisor } from '../../supervise/process-supervisor.js';
 import type { ProcessSpec } from '../../supervise/supervisor.js';
+import { convergePaths } from '../context/paths.js';
 import type { Converger } from '../converger.js';
 import { createConverger } from '../create-converger.js';
 import type { ConvergerOptions } from '../options.js';
@@ -15,6 +18,8 @@ const recording = process.env['SHOAL_TEST_ACTIONS'];
 const marker = 'recorded: ';
 /** Of the convergers that run, by data directory. */
 const notes = new Map<string, Note>();
+/** A change that hasn't ended by then waits for something, such as the end of its gate. In milliseconds. */
+const lastActionsMs = 5000;
 
 for (const verb of recording ? (['start', 'stop', 'restart', 'reload'] as const) : []) {
   const act = ProcessSupervisor.prototype[verb];
@@ -67,4 +72,13 @@ export function createRecordedConverger(test: string | undefined, options: Conve
     return stop();
   };
   return converger;
+}
+
+/** A test can end in the middle of a change. This lets the change go on, so that the recording doesn't depend on the moment. */
+export async function recordLastActions(converger: Converger, dataDir: string): Promise<void> {
+  const deadline = performance.now() + lastActionsMs;
+  const isAtRest = async (): Promise<boolean> =>
+    (await listIfExists(convergePaths(dataDir).workers)).length === 0 &&
+    ['IDLE', 'FAILED'].includes(String(converger.report().state));
+  await until('the last actions', () => !notes.has(dataDir) || performance.now() > deadline || isAtRest());
 }
