@@ -240,3 +240,16 @@ t.test('the controller is killed and a node loses power during a migration', asy
   );
   t.comment(`the migration as its witness saw it: ${(await heard('v7')).join(', ')}`);
 });
+
+t.test('the disk becomes read-only during a migration', async (t) => {
+  await apply(spec('v8', 'sleep 8', {}, together), '--detach');
+  const node = lab.host((await begun('v8')).split(' ')[2] ?? '');
+  await node.exec('mount --bind -o ro /var/lib/shoal /var/lib/shoal');
+  await ended();
+  t.match(await lastRun(), { result: 'succeeded', node: node.name });
+  await node.exec('umount --lazy /var/lib/shoal');
+  await said('rollout', 'retry');
+  t.equal((await ended()).status, 'succeeded');
+  t.strictSame(await heard('v8'), [`begin v8 ${node.name}`, 'end v8']);
+  t.strictSame(await versions(), ['v8', 'v8']);
+});

@@ -7,6 +7,9 @@ export interface TaskName {
 /** For what must not outlast a boot. */
 export const taskRuntimeDirectory: string = '/run/shoal-tasks';
 
+/** Has the parts of runs' records that the disk didn't take, because it was read-only or full. */
+export const unsavedRunsDirectory: string = `${taskRuntimeDirectory}/unsaved`;
+
 /** Has a directory for each recent run, with the last segments of its output, which are numbered from 0. */
 export const liveOutputDirectory: string = `${taskRuntimeDirectory}/output`;
 /** The size of each of these segments except the last. */

@@ -4,6 +4,7 @@ import {
   segmentBytes,
   taskMarkSeconds,
   taskRuntimeDirectory,
+  unsavedRunsDirectory,
 } from '../model/task-names.js';
 
 /** A shell function that stores its input in the directory $1. If that is full, the task must still be able to write. */
@@ -27,8 +28,9 @@ export const taskRecorder: string = `# Written by Shoal. Changes are overwritten
 directory=$1 key=$2 mode=$3 id=$4
 unit=shoal-task-$key.service runtime=${taskRuntimeDirectory}/$key
 umask 077
-mkdir -p "$directory" ${taskRuntimeDirectory} && cd "$directory" || exit
-note() { printf '%s\\n' "$@" >> "$run.run" && sync "$run.run" .; }
+unsaved=${unsavedRunsDirectory}
+mkdir -p "$directory" "$unsaved" && cd "$directory" || exit
+note() { printf '%s\\n' "$@" >> "$run.run" && sync "$run.run" . || printf '%s\\n' "$@" >> "$unsaved/$run.run"; }
 # Rust's date refuses or ignores a width, as in %3N.
 now() { echo $(($(date +%s%N) / 1000000)); }
 finish() { note "$@" "ended=$(now)"; exit 0; }
@@ -80,7 +82,9 @@ if [ -e "$run.args" ]; then cat "$run.args"; fi > "$runtime.args" || finish Resu
 live=${liveOutputDirectory}/$run
 rm -rf "${liveOutputDirectory}/$key".*
 mkdir -p "$live"
-{ tee /dev/fd/7 < "$runtime.pipe" | write_segments "$live"; } 7>&1 | tail -c ${taskOutputBytes + 1} > "$run.out" &
+out=$run.out
+true > "$out" || out=$unsaved/$out
+{ tee /dev/fd/7 < "$runtime.pipe" | write_segments "$live"; } 7>&1 | tail -c ${taskOutputBytes + 1} > "$out" &
 exec 8> "$runtime.pipe"
 start
 exec 8>&-

@@ -269,8 +269,11 @@ export class NodeTasks {
       // An attempt that is resumed must find its run, or it would start another.
       if (run.result === 'running' || (run.trigger === 'rollout' && !isFollowed)) continue;
       if (!isReachable && later.length < mostWaiting) continue;
-      await this.#files.remove(run);
-      this.#reported.delete(run.id);
+      // On a read-only disk, the later runs must still be reported.
+      await this.#files.remove(run).then(
+        () => this.#reported.delete(run.id),
+        (err: unknown) => this.#options.logger.warn({ err }, "a run's record could not be removed"),
+      );
     }
   }
 

@@ -20,6 +20,27 @@ t.test('a run that was cut off is unknown, whatever it had begun to write', asyn
   t.match(await files.list(), [{ ...name, result: 'unknown', durationMs: undefined }]);
 });
 
+t.test("what the disk didn't take completes a run, and is removed with it", async (t) => {
+  const root = t.testdir({
+    saved: { 'shop_migrate.abc.run': `${begun}Result=exit` },
+    unsaved: {
+      'shop_migrate.abc.run': 'Result=exit-code\nExecMainStatus=3\nended=1500\n',
+      'shop_migrate.abc.out': 'no such table\n',
+      'shop_tick.def.run': 'trigger=schedule\nstarted=2000\nResult=success\nended=2100\n',
+    },
+  });
+  const files = new RunFiles(join(root, 'saved'), join(root, 'unsaved'));
+  const runs = await files.list();
+  t.match(runs, {
+    length: 2,
+    0: { ...name, detail: 'it exited with 3' },
+    1: { id: 'def', result: 'succeeded' },
+  });
+  t.equal(await files.output(name), 'no such table\n');
+  for (const run of runs) await files.remove(run);
+  t.same([await files.list(), await files.output(name)], [[], '']);
+});
+
 t.test('output that was cut loses its first line, which may be the rest of a secret', async (t) => {
   const directory = t.testdir();
   await writeFile(join(directory, 'shop_migrate.abc.out'), `${'ame7731'.padEnd(16_380)}\nlast`);

@@ -8,7 +8,7 @@ import {
   writeFileAtomic,
 } from '@shoal/common';
 import { shellWord } from '../model/task-arguments.js';
-import { type TaskName, taskKey } from '../model/task-names.js';
+import { type TaskName, taskKey, unsavedRunsDirectory } from '../model/task-names.js';
 
 /** A run of a task. */
 export interface RunName extends TaskName {
@@ -48,15 +48,20 @@ export function parseRun(name: RunName, text: string): RecordedRun {
 /** The files that `render/task-recorder.ts` writes. */
 export class RunFiles {
   readonly #directory: string;
+  readonly #unsaved: string;
 
-  constructor(directory: string) {
+  constructor(directory: string, unsaved: string = unsavedRunsDirectory) {
     this.#directory = directory;
+    this.#unsaved = unsaved;
   }
 
   /** Oldest first. */
   async list(): Promise<RecordedRun[]> {
     const runs: RecordedRun[] = [];
-    for (const file of await readdir(this.#directory).catch(() => [])) {
+    const files = await Promise.all(
+      [this.#directory, this.#unsaved].map((one) => readdir(one).catch(() => [])),
+    );
+    for (const file of new Set(files.flat())) {
       const [, service = '', task = '', id] = /^([^_.]+)_([^_.]+)\.(\w+)\.run$/.exec(file) ?? [];
       const run = id === undefined ? undefined : await this.read({ service, task, id });
       if (run !== undefined) runs.push(run);
@@ -65,13 +70,13 @@ export class RunFiles {
   }
 
   async read({ service, task, id }: RunName): Promise<RecordedRun | undefined> {
-    const text = await readIfExists(this.#path({ service, task }, `${id}.run`));
+    const text = await this.#text({ service, task }, `${id}.run`);
     return text === undefined ? undefined : parseRun({ service, task, id }, text);
   }
 
   /** If it is cut, its first line goes, which could begin in the middle of a secret. */
   async output(run: RunName): Promise<string> {
-    const text = (await readIfExists(this.#path(run, `${run.id}.out`))) ?? '';
+    const text = (await this.#text(run, `${run.id}.out`)) ?? '';
     if (Buffer.byteLength(text) <= taskOutputBytes) return text;
     return text.replace(/^.*/, `(earlier output isn't kept; the limit is ${taskOutputBytes / 1024} KiB)`);
   }
@@ -95,8 +100,9 @@ export class RunFiles {
   }
 
   async remove(run: RunName): Promise<void> {
-    for (const ending of ['args', 'out', 'run'])
-      await rm(this.#path(run, `${run.id}.${ending}`), { force: true });
+    for (const directory of [this.#directory, this.#unsaved])
+      for (const ending of ['args', 'out', 'run'])
+        await rm(this.#path(run, `${run.id}.${ending}`, directory), { force: true });
   }
 
   /** While a task is paused, its timer starts nothing. */
@@ -106,7 +112,14 @@ export class RunFiles {
     await appendFile(this.#path(task, 'paused'), '');
   }
 
-  #path(task: TaskName, ending: string): string {
-    return join(this.#directory, `${taskKey(task)}.${ending}`);
+  /** A file with its unsaved part, which repeats a line that the disk has cut short. */
+  async #text(task: TaskName, ending: string): Promise<string | undefined> {
+    const saved = await readIfExists(this.#path(task, ending));
+    const unsaved = await readIfExists(this.#path(task, ending, this.#unsaved));
+    return saved && unsaved ? `${saved}\n${unsaved}` : (unsaved ?? saved);
+  }
+
+  #path(task: TaskName, ending: string, directory: string = this.#directory): string {
+    return join(directory, `${taskKey(task)}.${ending}`);
   }
 }
