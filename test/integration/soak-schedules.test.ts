@@ -3,6 +3,7 @@ import t from 'tap';
 import { actions } from '../lab/subjects/soak/actions.js';
 import {
   checkBlame,
+  checkLostRuns,
   checkRepeats,
   checkRequests,
   checkRestarts,
@@ -105,6 +106,15 @@ t.test('only a bad release may be blamed', async (t) => {
       }),
     );
   t.same(['switchover', 'bad-release'].map(blamedAfter), ['false-blame', '']);
+});
+
+t.test("only a reboot may cost a task's result", async (t) => {
+  const problems = ['task-failed: Task migrate of shop has an unknown result on n1 (the node lost power)'];
+  const lostAfter = (action: string) =>
+    checks(
+      checkLostRuns({ ...history([], fault(action, 0, 9, 'none')), statuses: [{ at: 5000, problems }] }),
+    );
+  t.same(['read-only-disk', 'power'].map(lostAfter), ['false-blame', '']);
 });
 
 t.test('an application restarts only for its own changes, or with its host', async (t) => {

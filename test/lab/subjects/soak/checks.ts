@@ -26,6 +26,7 @@ const cacheLoss = { beforeMs: 2000, afterMs: 10_000 };
  * status reports both.
  */
 const withoutSuccessor = /no replica is known to have all its writes|a hung disk caused a failover recently/;
+const rebootActions = ['power', 'system-update'];
 
 type Interval = Pick<Span, 'from' | 'to'>;
 
@@ -129,6 +130,13 @@ export function checkBlame({ statuses, spans }: History): Finding[] {
   return [{ check: 'false-blame', text: `an undo was offered at ${timeOfDay(wrong.at)}: ${wrong.blame}` }];
 }
 
+/** Only a host that went down loses the result of a task. */
+export function checkLostRuns({ statuses, spans }: History): Finding[] {
+  if (spans.some(({ action }) => rebootActions.includes(action))) return [];
+  const text = statuses.flatMap(({ problems }) => problems).find((one) => one.includes('lost power'));
+  return text === undefined ? [] : [{ check: 'false-blame', text }];
+}
+
 /** An application only gets new processes from its own changes, from an action aimed at it, or with its host. */
 export function checkRestarts({ requests, spans }: History): Finding[] {
   return applications.flatMap((application): Finding[] => {
@@ -137,7 +145,7 @@ export function checkRestarts({ requests, spans }: History): Finding[] {
         ({ action, target, hosts }) =>
           releaseActions[application].includes(action) ||
           target?.endsWith(application) ||
-          (['power', 'system-update'].includes(action) && hosts.includes(node)),
+          (rebootActions.includes(action) && hosts.includes(node)),
       );
     const own = requestsTo(application, requests);
     const first = new Map(own.toReversed().map(({ node, pid }) => [node, pid]));

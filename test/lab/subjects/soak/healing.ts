@@ -1,4 +1,4 @@
-import { isRolloutEnded, type RecoveryView, type StatusView } from '@shoal/common';
+import { isRolloutEnded, type RecoveryView, type StatusView, type TaskRunView } from '@shoal/common';
 import { clients } from './clients.js';
 import { type Application, requestsTo } from './history.js';
 import type { Operator } from './operator.js';
@@ -43,10 +43,16 @@ export async function takeDecisions(testbed: Testbed, operator: Operator): Promi
   if (git !== undefined) await operator.unfollow();
   for (const { status, revision } of rollouts ?? (rollout ? [rollout] : []))
     if (status === 'paused') await operator.shoal(`rollout resume --revision ${revision}`);
-  // A bad run stays reported for five minutes, unless a person repeats it. The schedule must have recovered first.
-  if (notices.some(({ code }) => code.startsWith('task-')) && (await progressOf(testbed)).hasTaskRun)
-    await operator.shoal('task run shop report');
+  if (notices.some(({ code }) => code.startsWith('task-'))) await repeatTasks(testbed, operator);
   for (const { node } of drained) await operator.shoal(`node undrain ${node}`);
+}
+
+async function repeatTasks(testbed: Testbed, operator: Operator): Promise<void> {
+  // The shop's migration can run twice.
+  for (const { id, result } of await testbed.cluster.ask<TaskRunView[]>('task', 'runs', 'shop', 'migrate'))
+    if (result === 'unknown') await operator.shoal(`task resolve shop ${id} failed`);
+  // A bad run stays reported for five minutes, unless a person repeats it. The schedule must have recovered first.
+  if ((await progressOf(testbed)).hasTaskRun) await operator.shoal('task run shop report');
 }
 
 async function progressOf(testbed: Testbed): Promise<Record<'isWorking' | 'hasTaskRun', boolean>> {

@@ -4,6 +4,7 @@ import { waitFor } from '../../machine/wait-for.js';
 import { actions, type Context } from './actions.js';
 import {
   checkBlame,
+  checkLostRuns,
   checkRepeats,
   checkRequests,
   checkRestarts,
@@ -90,7 +91,7 @@ export class Soak {
       for (const { check, text } of [...checkRequests(own), ...checkStatus(own)])
         findings.push({ check, text: `${application}: ${text}` });
     }
-    findings.push(...checkBlame(history), ...checkRestarts(history));
+    findings.push(...checkBlame(history), ...checkLostRuns(history), ...checkRestarts(history));
     findings.push(...(await this.#checkRollouts(history, began)));
     findings.push(...(await this.#checkStores(history)), ...this.#operator.findings.splice(0));
     return { ...history, findings, timeline: timeline(history, this.#entries.splice(0)) };
