@@ -201,3 +201,17 @@ t.test('in a partition each side runs it, and the record says so', async (t) => 
   const isMarked = async () => inMinute(await runs('tick'), at).filter(({ doubled }) => doubled).length === 2;
   t.ok(await lab.waitFor(isMarked, { what: 'both runs', timeoutMs: 90_000 }));
 });
+
+t.test('a run on a read-only disk is reported with its output', async (t) => {
+  await apply({ loud: everyMinute('loud', { nodes: 'each' }, 'echo oh no; exit 4') });
+  const node = lab.host('node1');
+  await node.exec('mount --bind -o ro /var/lib/shoal /var/lib/shoal');
+  const at = minute() + 1;
+  const ended = async () =>
+    inMinute(await runs('loud'), at).find((run) => run.node === node.name && run.result !== 'running');
+  const run = await lab.waitFor(ended, { what: 'its run', timeoutMs: 120_000 });
+  t.match(run, { result: 'failed', detail: 'it exited with 4' });
+  t.match(await shown('task', 'show', 'jobs', run.id), 'oh no');
+  const isRemoved = async () => (await node.exec('ls /run/shoal-tasks/unsaved')).stdout === '';
+  await lab.waitFor(isRemoved, { what: 'its record to leave the memory' });
+});
