@@ -7,7 +7,7 @@ import { startWitness } from './apps-witness.js';
 
 // A task before rollouts, on two nodes behind HAProxy: once for each version, also when things fail.
 
-const cluster = await createCluster({ nodes: ['lb', 'web1', 'web2'] });
+const cluster = await createCluster({ nodes: ['lb', 'web1', 'web2'], memoryDisks: true });
 t.teardown(async () => {
   if (!t.passing()) t.comment(await cluster.journals());
   await cluster.destroy();
@@ -252,4 +252,17 @@ t.test('the disk becomes read-only during a migration', async (t) => {
   t.equal((await ended()).status, 'succeeded');
   t.strictSame(await heard('v8'), [`begin v8 ${node.name}`, 'end v8']);
   t.strictSame(await versions(), ['v8', 'v8']);
+});
+
+t.test('a migration that fails on a full disk keeps its output', async (t) => {
+  await apply(spec('v9', 'sleep 8; echo no room for the index; exit 5', {}, together), '--detach');
+  const node = lab.host((await begun('v9')).split(' ')[2] ?? '');
+  await node.fillDisk(true);
+  t.equal((await ended()).status, 'failed');
+  const run = await lastRun();
+  t.match(run, { result: 'failed', detail: 'it exited with 5', node: node.name });
+  t.match(await said('task', 'show', 'web', run?.id ?? ''), 'no room for the index');
+  await node.fillDisk(false);
+  t.match(await apply(spec('v9', 'true', {}, together)), /^0:/);
+  t.strictSame(await versions(), ['v9', 'v9']);
 });

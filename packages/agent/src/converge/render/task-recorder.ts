@@ -31,6 +31,7 @@ umask 077
 unsaved=${unsavedRunsDirectory}
 mkdir -p "$directory" "$unsaved" && cd "$directory" || exit
 note() { printf '%s\\n' "$@" >> "$run.run" && sync "$run.run" . || printf '%s\\n' "$@" >> "$unsaved/$run.run"; }
+keep_output() { tee "$run.out" "$unsaved/$run.out" > /dev/null && rm -f "$unsaved/$run.out"; }
 # Rust's date refuses or ignores a width, as in %3N.
 now() { echo $(($(date +%s%N) / 1000000)); }
 finish() { note "$@" "ended=$(now)"; exit 0; }
@@ -82,9 +83,7 @@ if [ -e "$run.args" ]; then cat "$run.args"; fi > "$runtime.args" || finish Resu
 live=${liveOutputDirectory}/$run
 rm -rf "${liveOutputDirectory}/$key".*
 mkdir -p "$live"
-out=$run.out
-true > "$out" || out=$unsaved/$out
-{ tee /dev/fd/7 < "$runtime.pipe" | write_segments "$live"; } 7>&1 | tail -c ${taskOutputBytes + 1} > "$out" &
+{ tee /dev/fd/7 < "$runtime.pipe" | write_segments "$live"; } 7>&1 | tail -c ${taskOutputBytes + 1} | keep_output &
 exec 8> "$runtime.pipe"
 start
 exec 8>&-

@@ -22,7 +22,7 @@ t.test('a run that was cut off is unknown, whatever it had begun to write', asyn
 
 t.test("what the disk didn't take completes a run, and is removed with it", async (t) => {
   const root = t.testdir({
-    saved: { 'shop_migrate.abc.run': `${begun}Result=exit` },
+    saved: { 'shop_migrate.abc.run': `${begun}Result=exit`, 'shop_migrate.abc.out': 'no su' },
     unsaved: {
       'shop_migrate.abc.run': 'Result=exit-code\nExecMainStatus=3\nended=1500\n',
       'shop_migrate.abc.out': 'no such table\n',
@@ -39,6 +39,14 @@ t.test("what the disk didn't take completes a run, and is removed with it", asyn
   t.equal(await files.output(name), 'no such table\n');
   for (const run of runs) await files.remove(run);
   t.same([await files.list(), await files.output(name)], [[], '']);
+});
+
+t.test('output is read from the disk if the memory had no room for it', async (t) => {
+  const root = t.testdir({
+    saved: { 'shop_migrate.abc.out': 'no such table\n' },
+    unsaved: { 'shop_migrate.abc.out': 'no su' },
+  });
+  t.equal(await new RunFiles(join(root, 'saved'), join(root, 'unsaved')).output(name), 'no such table\n');
 });
 
 t.test('output that was cut loses its first line, which may be the rest of a secret', async (t) => {

@@ -70,13 +70,15 @@ export class RunFiles {
   }
 
   async read({ service, task, id }: RunName): Promise<RecordedRun | undefined> {
-    const text = await this.#text({ service, task }, `${id}.run`);
-    return text === undefined ? undefined : parseRun({ service, task, id }, text);
+    // The unsaved part repeats a line that the disk has cut short.
+    const parts = await this.#texts({ service, task }, `${id}.run`);
+    return parts.length === 0 ? undefined : parseRun({ service, task, id }, parts.join('\n'));
   }
 
   /** If it is cut, its first line goes, which could begin in the middle of a secret. */
   async output(run: RunName): Promise<string> {
-    const text = (await this.#text(run, `${run.id}.out`)) ?? '';
+    // Both copies get all of it, until one has no more room.
+    const [text = ''] = (await this.#texts(run, `${run.id}.out`)).sort((a, b) => b.length - a.length);
     if (Buffer.byteLength(text) <= taskOutputBytes) return text;
     return text.replace(/^.*/, `(earlier output isn't kept; the limit is ${taskOutputBytes / 1024} KiB)`);
   }
@@ -112,11 +114,11 @@ export class RunFiles {
     await appendFile(this.#path(task, 'paused'), '');
   }
 
-  /** A file with its unsaved part, which repeats a line that the disk has cut short. */
-  async #text(task: TaskName, ending: string): Promise<string | undefined> {
+  /** A file on the disk and its namesake in memory, as far as they exist. */
+  async #texts(task: TaskName, ending: string): Promise<string[]> {
     const saved = await readIfExists(this.#path(task, ending));
     const unsaved = await readIfExists(this.#path(task, ending, this.#unsaved));
-    return saved && unsaved ? `${saved}\n${unsaved}` : (unsaved ?? saved);
+    return [saved, unsaved].filter((text) => text !== undefined);
   }
 
   #path(task: TaskName, ending: string, directory: string = this.#directory): string {
