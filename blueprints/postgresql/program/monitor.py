@@ -220,7 +220,7 @@ class Monitor:
             hung = switchover.hung_disks({name: self.members.get(name) for name in answering})
             return switchover.stuck_problem(switchover.succession(Etcd()), {*answering} - {*hung})
         except Refused as error:
-            return f"there is no primary, and none can be chosen: {error}"
+            return f"this node reaches no primary, and can't choose one: {error}"
 
     def _sample_others(self) -> list[Sample]:
         """Asks only the known primary as long as this node streams from it."""

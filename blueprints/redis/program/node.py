@@ -200,7 +200,7 @@ class Node:
         if was_elected and self._was_elected:
             self.take_over()
         # A replica stays healthy during a normal failover, so that load balancers keep it.
-        return self.problem if states[0].is_exact and waited < 3 * FAILOVER_AFTER else f"there is no primary: {reason}"
+        return self.problem if states[0].is_exact and waited < 3 * FAILOVER_AFTER else f"this node reaches no primary: {reason}"
 
     def give_up(self, names: list[str]) -> None:
         """These nodes count as left until they answer again."""
