@@ -32,7 +32,9 @@ async function sceneOf(t: Test, port: number, clock: Clock = hasty): Promise<Sce
   });
   await new Promise<void>((resolve) => server.listen(port, '127.40.0.1', resolve));
   t.teardown(() => server.close());
-  const host = await startHost(t, { dataDir: join(directory, 'data'), clock });
+  // A wait is randomized down to half of this, and must stay above the threshold of `patient`.
+  const retry = { first: 10_000, longest: 120_000 };
+  const host = await startHost(t, { dataDir: join(directory, 'data'), clock, retry });
   const sha256 = createHash('sha256').update(content).digest('hex');
   const url = `http://127.40.0.1:${port}/package`;
   const scene: Scene = {
