@@ -1,2 +1,2 @@
 /** The version of Shoal, the same as in `package.json`. */
-export const version: string = '0.4.0';
+export const version: string = '0.5.0';

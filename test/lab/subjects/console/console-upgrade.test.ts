@@ -15,7 +15,7 @@ import { buildsMount, makeBuilds, nextVersion } from '../../cluster/upgrade-buil
 // Root trusts a key once. From then on, packages come from a browser or from another computer.
 
 const slow = { timeout: 400_000 };
-const commands = procedure('Sign the packages', { '0.4.0': nextVersion }, 'guides/signed-packages.md');
+const commands = procedure('Sign the packages', { '0.5.0': nextVersion }, 'guides/signed-packages.md');
 const index = '/var/lib/shoal/packages/index.json';
 
 /** Skips the controller's own checks: its user sends a package straight to root's helper. Returns the answer. */

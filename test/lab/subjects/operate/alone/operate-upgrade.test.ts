@@ -15,7 +15,7 @@ const nodeCount = Number(process.env['SHOAL_LAB_NODES'] ?? 10);
 const requestsPerSecond = Number(process.env['SHOAL_LAB_RATE'] ?? 500);
 const backends = Array.from({ length: nodeCount - 1 }, (_, index) => `web${index + 1}`);
 const documented = (heading: string, values = {}) =>
-  procedure(heading, { '0.4.0': nextVersion, ...values }, 'guides/upgrade.md');
+  procedure(heading, { '0.5.0': nextVersion, ...values }, 'guides/upgrade.md');
 const stage = documented('Stage now, and upgrade later')('shoal upgrade add');
 /** From this version on, the installed command runs the new version's checks, so nothing is unpacked. */
 const upgrade = documented('Upgrade the controller and the agents', { 'new/usr/bin/': '' })('--yes');
@@ -114,7 +114,7 @@ t.test('a broken build is rolled back on every host that got it', async (t) => {
 });
 
 t.test('once a key is trusted, unsigned packages are refused', async (t) => {
-  const signing = procedure('Sign the packages', { '0.4.0': nextVersion }, 'guides/signed-packages.md');
+  const signing = procedure('Sign the packages', { '0.5.0': nextVersion }, 'guides/signed-packages.md');
   await inBuild(
     'good',
     `mkdir /root/signed && cp *.deb /root/signed && cd /root/signed\n${signing('key create')}${signing('trust')}`,
