@@ -3,10 +3,10 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectory, cached } from '../machine/base.js';
 
+/** 0.4.0. */
+export const lastRelease = 'bc860c9f323de4a8e8da2ef8d3ea2ae470a2877f';
 /** 0.3.0. */
-export const lastRelease = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
-/** 0.2.0. */
-export const releaseBeforeLast = '46fb25b166a3fb0abcc5a68c2228b861a3ea1a9c';
+export const releaseBeforeLast = 'bb5e8e596a47260794f0ff8c83ae5560079ba62e';
 const repository = join(import.meta.dirname, '../../../..');
 
 /**
