@@ -9,11 +9,11 @@ import { placeFile } from './base/roster/roster.js';
 import { getJson } from './base/store/json.js';
 import { keys } from './base/store/keys.js';
 import type { Store } from './base/store/store.js';
-import { migrateStore, thisProgram } from './base/store/store-version.js';
 import type { StartContext } from './config.js';
 import { type ClusterIdentity, openClusterIdentity } from './records/cluster/cluster-identity.js';
 import { keyFile, readKey, writeKey } from './records/vault/sealing-key.js';
 import { prepareDirectoryForEtcd, refuseMovedStore } from './recovery/backup/shared-store.js';
+import { migrateStore, thisProgram } from './recovery/migrations/migrate-store.js';
 
 /** Problems that go away without a change of the configuration. */
 const passing: readonly string[] = [

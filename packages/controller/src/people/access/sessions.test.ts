@@ -2,7 +2,7 @@ import { ShoalError } from '@shoal/common';
 import t from 'tap';
 import { putJson } from '../../base/store/json.js';
 import { MemoryStore } from '../../base/store/memory-store.js';
-import { migrateStore, thisProgram } from '../../base/store/store-version.js';
+import { migrateStore, thisProgram } from '../../recovery/migrations/migrate-store.js';
 import { cheapHash, refusal, Team } from './access.test.support.js';
 import { hashOf } from './secrets.js';
 import { createSessions, maxSessionsPerUser } from './sessions.js';
@@ -52,7 +52,7 @@ t.test('users and sessions of store format 1 keep working', async (t) => {
   t.has(await sessions.find('browser', 'cookie', { touch: true }), { user, session });
   t.equal((await users.list()).length, 1);
   await t.rejects(
-    migrateStore(store, { version: '0.1.0', migrations: [] }, async () => {}),
+    migrateStore(store, { version: '0.1.0', chain: [] }, async () => {}),
     refusal('store-format-newer'),
   );
 });

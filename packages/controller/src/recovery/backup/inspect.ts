@@ -1,7 +1,7 @@
 import { type BackupContentView, ShoalError, version } from '@shoal/common';
 import { keys } from '../../base/store/keys.js';
-import { storeFormat } from '../../base/store/store-version.js';
 import { fingerprintOf, keyFile } from '../../records/vault/sealing-key.js';
+import { storeFormat } from '../migrations/migrate-store.js';
 import { notABackup } from './archive.js';
 import { type BackupHeader, type BackupRecord, backupLayout } from './records.js';
 

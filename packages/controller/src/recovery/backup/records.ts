@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
 import { readIfExists, writeFileAtomic } from '@shoal/common';
 import type { Store } from '../../base/store/store.js';
-import { readStoreVersion, type StoreVersion } from '../../base/store/store-version.js';
 import { keyFile } from '../../records/vault/sealing-key.js';
+import { readStoreVersion, type StoreVersion } from '../migrations/migrate-store.js';
 import { backupKeyFile } from './backup-key.js';
 
 /** The version of `BackupRecord`. */

@@ -5,7 +5,7 @@ import { type CopyProgress, copyData, type DataSize } from '../../base/store/cop
 import { getJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import { migrateStore, type Program, thisProgram } from '../../base/store/store-version.js';
+import { formatOf, migrateStore, type Program, thisProgram } from '../migrations/migrate-store.js';
 import { readClusterFiles, writeClusterFiles } from './records.js';
 import { applyStagedData } from './replace-data.js';
 import { keepCopy, storeFileIn, withStore } from './store-copies.js';
@@ -86,7 +86,7 @@ export async function prepareSharedStore(
 ): Promise<void> {
   await refuseMovedStore(store);
   await migrateStore(store, program, async ({ version, format }) => {
-    if (format > program.migrations.length) return;
+    if (format === formatOf(program)) return;
     const copy = await keepCopy(dataDir, `${version}-etcd`, now, (to) => copyToDirectory(store, dataDir, to));
     logger.info({ copy, from: version, to: program.version }, 'store copied before this version uses it');
   });

@@ -10,7 +10,7 @@ import {
   readStoreVersion,
   storeFormat,
   thisProgram,
-} from '../../base/store/store-version.js';
+} from '../migrations/migrate-store.js';
 import { checkSpace, openToRead } from './disk.js';
 import { timeStamp } from './names.js';
 import { applyStagedData, stageData } from './replace-data.js';

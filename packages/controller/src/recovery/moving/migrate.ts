@@ -10,7 +10,6 @@ import { placeFile } from '../../base/roster/roster.js';
 import type { CopyProgress, DataSize } from '../../base/store/copy.js';
 import { keys } from '../../base/store/keys.js';
 import type { Store } from '../../base/store/store.js';
-import { checkStoreFormat } from '../../base/store/store-version.js';
 import { auditWrite } from '../../records/audit/audit.js';
 import { openChainedStore } from '../../records/audit/chained-store.js';
 import { openSealingKey, requireSealingKey } from '../../records/vault/sealing-key.js';
@@ -29,6 +28,7 @@ import { applyStagedData, hasStagedData, stageData } from '../backup/replace-dat
 import { copyToDirectory, movedError } from '../backup/shared-store.js';
 import { storeFileIn, withStore } from '../backup/store-copies.js';
 import { writeStorePointer } from '../backup/store-pointer.js';
+import { checkStoreFormat } from '../migrations/migrate-store.js';
 import { explainAccess, openConfigEditor } from './config-file.js';
 
 /** Where to move the cluster of this host's controller. */

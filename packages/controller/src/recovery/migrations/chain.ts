@@ -1,0 +1,20 @@
+import type { Store } from '../../base/store/store.js';
+import { giveUsersIds } from './user-ids.js';
+
+/**
+ * Converts stored data. It must be safe to repeat, because an interrupted conversion starts again. It must also
+ * accept missing keys, because a node's copy of the state has only some (see `readSnapshot`).
+ */
+export type Migration = (store: Store) => Promise<void>;
+
+/** A migration, and the first format that doesn't need it. */
+export type Step = readonly [format: number, migrate: Migration];
+
+/**
+ * All migrations, in the order in which they run. The last one has the format of this version. The releases up to
+ * 0.4.0 recorded their formats 2 to 5 all as 2, so the steps to format 6 accept each of them.
+ */
+export const chain: readonly Step[] = [
+  [2, giveUsersIds],
+  [6, async () => {}],
+];
