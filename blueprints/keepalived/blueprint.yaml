@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/schemas/blueprint.schema.json
 name: keepalived
-version: 1.3.0
+version: 1.4.0
 kind: floating-address
 description: Floating IP addresses for two or more load balancers, which move when one fails, is drained or restarts
 checks: checks.liquid

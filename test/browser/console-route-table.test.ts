@@ -1,5 +1,6 @@
 import type { Rights } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
+import { oldBlueprintFiles } from '@shoal/common/testing/old-blueprints';
 import { loggedIn } from '@shoal/controller/testing/callers';
 import { specWith, twoSites } from '@shoal/controller/testing/two-sites';
 import { test } from 'tap';
@@ -36,9 +37,11 @@ const balancers = {
 };
 
 test('the table of routes for large, old and shared load balancers', {
-  skip: needs('chromium'),
+  skip: needs('chromium', 'git', 'git-history'),
 }, async (t) => {
   const { controller, rollOut } = await twoSites(t);
+  for (const files of oldBlueprintFiles('nginx-lb@1.2.0'))
+    await controller.parts.library.add(files, { name: 'ann', role: 'admin', door: 'grpc' });
   await rollOut(
     specWith(({ services }) => Object.assign(services, balancers)),
     'hold',

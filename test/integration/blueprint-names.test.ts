@@ -1,6 +1,12 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { builtinBlueprintsDir, loadBlueprints, releasedByName } from '@shoal/common';
+import {
+  builtinBlueprintsDir,
+  loadBlueprints,
+  parseReleasedHashes,
+  releasedByName,
+  releasedFile,
+} from '@shoal/common';
 import t from 'tap';
 
 const root = join(import.meta.dirname, '../../..');
@@ -74,7 +80,7 @@ t.test('the search finds comparisons, patterns and lists', async (t) => {
 });
 
 t.test('a new version declares its kind, which is that of its released versions', async (t) => {
-  for (const { name, version, kind } of builtIn)
-    if (!existsSync(join(root, `blueprints/released/${name}-${version}`)))
-      t.equal(kind, releasedByName(name)?.kind ?? kind ?? 'a kind', `${name}@${version}`);
+  const released = parseReleasedHashes(readFileSync(join(builtinBlueprintsDir(), releasedFile), 'utf8'));
+  for (const { name, version, kind } of builtIn.filter((one) => !released.has(`${one.name}@${one.version}`)))
+    t.equal(kind, releasedByName(name)?.kind ?? kind ?? 'a kind', `${name}@${version}`);
 });

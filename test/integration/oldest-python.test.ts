@@ -1,5 +1,5 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { nodesNeed, python, pythonOnNodes } from './python.js';
@@ -27,11 +27,8 @@ t.test('it has all names that the programs import', { skip: needs('oldest-python
     );
     return stdout + stderr;
   };
-  const newest = readdirSync(join(import.meta.dirname, '../../../.blueprints')).filter(
-    (name) => !/^\.|\d$/.test(name),
-  );
-  for (const blueprint of newest) t.equal(missingIn(blueprint), '', blueprint);
-  t.match(missingIn('keepalived-1.0.0'), /(?=.*datetime\.UTC)(?=.*sys\.exception)/s);
+  for (const { name } of (await loadBlueprints([builtinBlueprintsDir()])).list())
+    t.equal(missingIn(name), '', name);
 });
 
 for (const [blueprint, files] of Object.entries(tests)) {

@@ -15,17 +15,9 @@ export const oldPython: ReadonlyMap<string, string> = new Map(
     .map((line) => [line.slice(66), line.slice(0, 64)]),
 );
 
-/** The Python files of a Git work tree that aren't ignored, released, old, copies of old ones, or links. */
+/** The Python files of a Git work tree that aren't ignored, old, copies of old ones, or links. */
 export function newPython(cwd: string): string[] {
-  const list = [
-    'ls-files',
-    '-z',
-    '--cached',
-    '--others',
-    '--exclude-standard',
-    '*.py',
-    ':!blueprints/released',
-  ];
+  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.py'];
   const digests = new Set(oldPython.values());
   const digestOf = (file: string) =>
     createHash('sha256')

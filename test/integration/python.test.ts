@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
@@ -9,14 +9,9 @@ import { newPython, oldPython, pythonFaults } from './python-checks.js';
 const root = join(import.meta.dirname, '../../..');
 
 t.test('all Python passes pyflakes', { skip: needs('python3', 'pyflakes') }, async (t) => {
-  // Released programs are templates, and may have Liquid in them.
-  const sources = readdirSync(join(root, 'blueprints')).filter((name) => !/^released$|\.md$/.test(name));
-  const folders = [
-    ...sources.map((name) => `blueprints/${name}`),
-    'blueprint-kit',
-    'test/lab',
-    'test/integration',
-  ].map((folder) => join(root, folder));
+  const folders = ['blueprints', 'blueprint-kit', 'test/lab', 'test/integration'].map((folder) =>
+    join(root, folder),
+  );
   const { status, stdout, stderr } = python(['-m', 'pyflakes', ...folders]);
   t.equal(status, 0, `${stdout}${stderr}`);
 });
@@ -56,8 +51,7 @@ t.test('the checks find faults in new files, and only there', { skip }, async (t
           'untyped.py': untyped,
         },
       },
-      copy: { program: { 'main.py': readFileSync(join(root, 'blueprint-kit/1/kit_host.py')) } },
-      released: { 'redis-0.0.1': { templates: { 'main.py': 'import os\n' } } },
+      copy: { program: { 'main.py': readFileSync(join(root, 'blueprint-kit/kit_host.py')) } },
     },
     test: { 'helper.py': untyped, 'unused.py': 'import os\n' },
   });

@@ -4,15 +4,14 @@ import { installed, type NeedName } from '@shoal/common/testing/needs';
 
 /**
  * Runs Debian's Python, or with `SHOAL_TEST_PYTHON=oldest` Python 3.10, after the words of `wrapper`. It can import the
- * program of this blueprint (`NAME` or `NAME-VERSION`), and the kit.
+ * program of this blueprint, and the kit.
  */
 export function python(
   args: readonly string[],
   blueprint = '',
   wrapper: readonly string[] = [],
 ): { status: number | null; stdout: string; stderr: string } {
-  const program = /\d$/.test(blueprint) ? `released/${blueprint}/templates` : `${blueprint}/program`;
-  const folders = [join('blueprints', program), 'blueprint-kit/4', 'blueprint-kit/2', 'blueprint-kit/1'];
+  const folders = [join('blueprints', blueprint, 'program'), 'blueprint-kit'];
   const interpreter =
     process.env['SHOAL_TEST_PYTHON'] === 'oldest'
       ? installed<{ python3: string }>('oldest-python').python3

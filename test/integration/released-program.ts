@@ -3,11 +3,12 @@ import {
   copyFileSync,
   existsSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 
@@ -38,14 +39,11 @@ export async function releasedProgram(commit: string): Promise<string> {
   const paths = ['packages', 'blueprints', 'blueprint-kit', 'examples', 'tsconfig.base.json'];
   const input = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 2 ** 28 });
   execFileSync('tar', ['-x', '-C', share], { input });
-  useReleasedBlueprints(share);
-  const worker = ['observe/telemetry', 'telemetry']
-    .map((folder) => join(share, 'packages/controller/src', folder, 'search/worker-main.ts'))
-    .find(existsSync);
   await build({
     entryPoints: {
       shoal: join(share, 'packages/cli/src/main.ts'),
-      'log-worker': worker ?? '',
+      'log-worker': join(share, 'packages/controller/src/observe/telemetry/search/worker-main.ts'),
+      builder: join(share, 'packages/common/src/model/blueprint-loader/build-blueprints.ts'),
     },
     outdir: directory,
     outExtension: { '.js': '.cjs' },
@@ -62,26 +60,19 @@ export async function releasedProgram(commit: string): Promise<string> {
     },
     banner: { js: 'const __url = require("node:url").pathToFileURL(__filename).href;' },
   });
+  await buildBlueprintsOf(share, join(directory, 'builder.cjs'));
   const keys = 'trusted-license-keys.json';
   copyFileSync(join(share, 'packages/common', keys), join(directory, keys));
   writeFileSync(done, '');
   return program;
 }
 
-/** From 0.2.0, a commit has only the sources of its blueprints. This checkout has them as they were released. */
-function useReleasedBlueprints(share: string): void {
-  const folder = join(share, 'blueprints');
-  if (!existsSync(join(folder, 'shared'))) return;
-  const newest = readdirSync(folder)
-    .filter((name) => existsSync(join(folder, name, 'blueprint.yaml')))
-    .map(
-      (name) =>
-        `${name}-${/^version: (.*)/m.exec(readFileSync(join(folder, name, 'blueprint.yaml'), 'utf8'))?.[1]}`,
-    );
-  const versions = new Set([...readdirSync(join(folder, 'released')), ...newest]);
-  rmSync(folder, { recursive: true });
-  mkdirSync(folder);
-  execFileSync('cp', ['-rL', ...versions, folder], { cwd: join(root, 'blueprints/released') });
+/** Replaces the sources of a commit's blueprints with what its own builder makes of them. */
+async function buildBlueprintsOf(share: string, builder: string): Promise<void> {
+  const [sources, built] = [join(share, 'blueprints'), join(share, 'built')];
+  await createRequire(import.meta.url)(builder).buildBlueprints(sources, built);
+  rmSync(sources, { recursive: true });
+  renameSync(built, sources);
 }
 
 /** Takes Shoal's packages from the commit's sources, and each library from where this checkout has it. */

@@ -1,1 +1,1 @@
-../../../blueprint-kit/2/kit_http.py
+../../../blueprint-kit/kit_http.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_command.py
+../../../blueprint-kit/kit_command.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_monitor.py
+../../../blueprint-kit/kit_monitor.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/3/kit_peers.py
+../../../blueprint-kit/kit_peers.py

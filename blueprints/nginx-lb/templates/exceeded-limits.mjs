@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/exceeded-limits.mjs
+../../../blueprint-kit/exceeded-limits.mjs

@@ -1,1 +1,1 @@
-../../../blueprint-kit/3/kit_logins.py
+../../../blueprint-kit/kit_logins.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/3/kit_password.py
+../../../blueprint-kit/kit_password.py

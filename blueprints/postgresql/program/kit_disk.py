@@ -1,1 +1,1 @@
-../../../blueprint-kit/4/kit_disk.py
+../../../blueprint-kit/kit_disk.py

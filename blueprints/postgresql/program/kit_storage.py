@@ -1,1 +1,1 @@
-../../../blueprint-kit/4/kit_storage.py
+../../../blueprint-kit/kit_storage.py

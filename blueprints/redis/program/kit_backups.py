@@ -1,1 +1,1 @@
-../../../blueprint-kit/2/kit_backups.py
+../../../blueprint-kit/kit_backups.py

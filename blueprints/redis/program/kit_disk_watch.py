@@ -1,1 +1,1 @@
-../../../blueprint-kit/4/kit_disk_watch.py
+../../../blueprint-kit/kit_disk_watch.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/1/kit_host.py
+../../../blueprint-kit/kit_host.py

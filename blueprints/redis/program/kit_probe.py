@@ -1,1 +1,1 @@
-../../../blueprint-kit/3/kit_probe.py
+../../../blueprint-kit/kit_probe.py

@@ -1,1 +1,1 @@
-../../../blueprint-kit/4/kit_restore.py
+../../../blueprint-kit/kit_restore.py

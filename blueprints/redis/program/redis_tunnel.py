@@ -1,1 +1,1 @@
-../../../blueprint-kit/3/redis_tunnel.py
+../../../blueprint-kit/redis_tunnel.py

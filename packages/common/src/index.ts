@@ -149,6 +149,7 @@ export { blueprintSchema } from './model/blueprint-loader/blueprint-schema.js';
 export * from './model/blueprint-loader/lint-blueprint.js';
 export * from './model/blueprint-loader/load-blueprints.js';
 export * from './model/blueprint-loader/parse-blueprint.js';
+export * from './model/blueprint-loader/released-hashes.js';
 export * from './model/blueprint-loader/remembered-blueprints.js';
 export * from './model/blueprint-loader/sample-params.js';
 export * from './model/certificates/challenges.js';

@@ -319,6 +319,7 @@ export async function openCore(deps: CoreDeps, stops: ShutdownStack): Promise<Co
     license,
     releases,
     blueprints: () => library.current(),
+    releasedHashes: () => library.releasedHashes(),
     isKept: (blueprint) => defaults.get('keepBlueprints') && library.isBuiltin(blueprint),
   });
   const serviceEdits = new ServiceEdits({ taskRuns, revisions, manifests, rollouts, nodes });

@@ -30,7 +30,7 @@ const mismatches = noticeMismatches({
   sources: ['common', 'controller', 'console'].map((name) => sourcesIn(`packages/${name}/src`)).join('\n'),
   services: services.map((service) => ({ ...service, sources: sourcesIn(service.from) })),
   warningBlueprints: readdirSync(join(root, 'blueprints'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== 'released')
+    .filter((entry) => entry.isDirectory())
     .map(({ name }) => `blueprints/${name}`)
     .filter((path) => sourcesIn(path).includes('Shoal-Warning')),
 });

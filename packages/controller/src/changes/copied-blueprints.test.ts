@@ -19,11 +19,14 @@ import {
   withImplied,
   withKind,
 } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
+import { oldBlueprints } from '@shoal/common/testing/old-blueprints';
 import t from 'tap';
 import { admin } from '../controller.test.support.js';
 import { countedCluster } from './counts.test.support.js';
 
 const builtIn = await loadBlueprints([builtinBlueprintsDir()]);
+const needsHistory = needs('git', 'git-history');
 const [secret, certificate] = [{ secret: 'password' }, { certificate: 'all' }];
 const on = (node: string, blueprint: string, params: object = {}) =>
   ({ blueprint, nodes: [node], params }) as ServiceSpec;
@@ -115,7 +118,8 @@ async function effects(text: string, blueprints: BlueprintSet): Promise<unknown>
 }
 
 t.test('a renamed copy of each version compiles like its original', async (t) => {
-  for (const original of builtIn.list()) {
+  const old = needsHistory ? [] : await oldBlueprints();
+  for (const original of [...old, ...builtIn.list()]) {
     const { name, version, parameters } = original;
     const copy = withKind(renamed(original));
     t.strictSame([kindOf(copy), originOf(copy)?.adapter], [kindOf(original), originOf(original)?.adapter]);
@@ -125,26 +129,30 @@ t.test('a renamed copy of each version compiles like its original', async (t) =>
     const isPlain = kindOf(original) === 'load-balancer' && !JSON.stringify(parameters).includes('"login"');
     const given = isPlain ? { service: 'wiki', port: 8080, backendPort: 8080 } : service?.params;
     const params = Object.fromEntries(Object.entries(given ?? {}).filter(([one]) => one in parameters));
-    const blueprints = createBlueprintSet([...builtIn.list(), copy]);
+    const blueprints = createBlueprintSet([...builtIn.list(), original, copy]);
     const using = (blueprint: string) =>
       effects(specText({ ...services, [key]: { ...service, params, blueprint } }), blueprints);
     t.strictSame(await using(copy.name), await using(`${name}@${version}`), `${name}@${version}`);
   }
 });
 
-t.test('copies in a revision of 0.3.0 keep the hashes that it gave them', async (t) => {
-  const stored = ['haproxy@1.6.0', 'oauth2-proxy@1.1.0', 'keycloak@1.2.0', 'app@1.1.0'].flatMap(
-    (name) => builtIn.get(name) ?? [],
-  );
-  const blueprints = createBlueprintSet([...stored, ...stored.map(renamed)]);
-  const texts = [specText({ ...login, lb: on('a', 'copy-of-haproxy', routes) }), copied(specText(login))];
-  const hashes = texts.flatMap((text) => {
-    const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
-    const sources = { spec, blueprints, secrets, clusterId: 'c', revision: 1 };
-    return nodes.slice(0, 2).map((node) => manifestHash(compileManifest({ ...sources, node })).slice(0, 12));
-  });
-  t.strictSame(hashes, ['176f4e4f6a4e', 'fb0766f0520f', 'be1df6c1d041', 'a37afcd192a5']);
-});
+t.test(
+  'copies in a revision of 0.3.0 keep the hashes that it gave them',
+  { skip: needsHistory },
+  async (t) => {
+    const stored = await oldBlueprints('haproxy@1.6.0', 'oauth2-proxy@1.1.0', 'keycloak@1.2.0', 'app@1.1.0');
+    const blueprints = createBlueprintSet([...stored, ...stored.map(renamed)]);
+    const texts = [specText({ ...login, lb: on('a', 'copy-of-haproxy', routes) }), copied(specText(login))];
+    const hashes = texts.flatMap((text) => {
+      const spec = withImplied(parseSpec(text, 'cluster.yaml'), blueprints);
+      const sources = { spec, blueprints, secrets, clusterId: 'c', revision: 1 };
+      return nodes
+        .slice(0, 2)
+        .map((node) => manifestHash(compileManifest({ ...sources, node })).slice(0, 12));
+    });
+    t.strictSame(hashes, ['176f4e4f6a4e', 'fb0766f0520f', 'be1df6c1d041', 'a37afcd192a5']);
+  },
+);
 
 t.test('uploaded copies are checked and planned like their originals', async (t) => {
   const cluster = await countedCluster(t, Object.fromEntries(nodes.map(({ name, site }) => [name, site])));

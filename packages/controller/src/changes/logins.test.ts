@@ -151,7 +151,6 @@ t.test('mistakes are reported at their line', async (t) => {
   const cases: [string, string, RegExp][] = [
     ['keycloak: id', 'keycloak: idd', /:18:\d+: .*unknown service "idd".*did you mean "id"/],
     ['keycloak: id', 'keycloak: wiki', /:18:\d+: .*needs the blueprint keycloak 1.1.0 or newer, but has app/],
-    ['blueprint: keycloak', 'blueprint: keycloak@1.0.0', /:18:\d+: .*but has keycloak@1.0.0/],
     ['realm: staff', 'realm: staf', /:18:\d+: .*has no realm "staf".*did you mean "staff"/],
     [own, 'keycloak: id', /:18:\d+: .*set realm too/],
     [own, `${own}, ${outside}`, /:18:\d+: .*either keycloak or issuer/],

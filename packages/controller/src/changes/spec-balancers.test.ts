@@ -50,9 +50,9 @@ t.test(
     const running = [first, balancer('two', 'haproxy', '[b]', 8010)];
     await report(a, 'a', 'systemd');
     await report(b, 'b', 'process');
-    await t.rejects(plan(first, balancer('two', 'haproxy@1.4.0', 'all', 8010)), {
+    await t.rejects(plan(first, balancer('two', 'haproxy', 'all', 8010)), {
       message:
-        'c.yaml:4:43: services "one" and "two" both need haproxy.service on node a; run them on different nodes',
+        'c.yaml:4:37: services "one" and "two" both need haproxy.service on node a; run them on different nodes',
     });
     await t.rejects(plan('web: { blueprint: nginx, nodes: [a] }', balancer('lb', 'nginx-lb', 'all', 8000)), {
       message: /^c\.yaml:4:\d+: services "web" and "lb" both need nginx\.service on node a/,

@@ -43,12 +43,14 @@ import type { Rollouts } from '../fleet/rollout/rollouts.js';
 import { faultNotices } from '../records/blueprints/known-faults.js';
 import type { CertificateStore } from '../records/certificates/certificate-store.js';
 import { asWritten, type Manifests, type RevisionContent } from '../records/manifests/manifests.js';
+import { activeRevision } from '../records/manifests/revisions.js';
 import type { Vault } from '../records/vault/vault.js';
 import { type OpenedAttachments, withAttached } from './attachments.js';
 import type { SpecWithBlueprints } from './blueprint-changes.js';
 import { type BlueprintChoice, chooseBlueprints } from './choose-blueprints.js';
 import { forceEdits } from './edits/restore-services.js';
 import type { EditRequest, MergedEdit } from './edits/service-edits.js';
+import { faultyPins } from './faulty-pins.js';
 import { pendingUpdates } from './pending-updates.js';
 import { portChanges } from './port-changes.js';
 import { noContent } from './scopes/spec-effect.js';
@@ -96,6 +98,7 @@ export interface SpecCheckerDeps {
   /** The blueprints that specs can use now. */
   readonly blueprints: () => Promise<BlueprintSet>;
   readonly isKept: BlueprintChoice['isKept'];
+  readonly releasedHashes: () => Promise<ReadonlySet<string>>;
 }
 
 /** Checks specs against the cluster: its blueprints, nodes, secrets, certificates and license. */
@@ -138,6 +141,7 @@ export class SpecChecker {
       running.map((content) => content.spec),
       document,
     );
+    await this.#checkPins({ spec, blueprints }, running, document);
     let warnings: readonly Problem[];
     try {
       warnings = checkSpec(spec, blueprints, this.#context(running, hidden, attached), document);
@@ -163,6 +167,20 @@ export class SpecChecker {
       ...siteLossWarnings({ spec, blueprints }, nodes.places()),
     ];
     return { spec, blueprints, warnings: all, document, text: completed.text };
+  }
+
+  async #checkPins(
+    next: SpecWithBlueprints,
+    running: readonly RevisionContent[],
+    document: YamlDocument,
+  ): Promise<void> {
+    const { manifests, rollouts, releasedHashes } = this.#deps;
+    const specsOf = async (service: string): Promise<Spec[]> => {
+      const active = activeRevision(rollouts.head, service);
+      return [...running, ...(active === 0 ? [] : [await manifests.content(active)])].map(({ spec }) => spec);
+    };
+    const problems = await faultyPins(next, { specsOf, released: await releasedHashes() }, document);
+    if (problems.length > 0) throw problemsError(problems, 'spec-invalid');
   }
 
   /** Forms and the manual describe the newest blueprint, but a service may have an older one. */

@@ -3,7 +3,7 @@ import { filesSubject, uploads } from './directory-files-subject.js';
 import { DirectoryLab } from './directory-lab.js';
 import { openldapSubject, suffix } from './directory-openldap-subject.js';
 
-// The blueprints openldap and files keep their data through an upgrade, a new first node and an emptied folder.
+// The blueprints openldap and files keep their data through a removal, a new first node and an emptied folder.
 
 t.setTimeout(900_000);
 const nodes = ['n1', 'n2'];
@@ -21,16 +21,11 @@ const both = (on: string[], params: string[] = []) => [ldap.spec(on, params), fi
 const listing = async (host: typeof n1): Promise<string> => (await host.exec(['ls', uploads])).stdout;
 
 t.test('a new first node gets the data of a service that was removed', { bail: true }, async (t) => {
-  const released = both(['n2']).map((part) => ({
-    ...part,
-    services: part.services.replace(/blueprint: (openldap|files)\n/, 'blueprint: $1@1.0.0\n'),
-  }));
-  await directory.apply(released);
+  await directory.apply(both(['n2']));
   const ann = `cn=ann,${suffix}`;
   await ldap.change('n2', `dn: ${ann}\nobjectClass: person\nsn: Ann\n\n`);
   await ldap.change('n2', `dn: cn=staff,${suffix}\nobjectClass: groupOfNames\nmember: ${ann}\n\n`);
   await n2.exec(`cd ${uploads} && touch a b c`);
-  await directory.apply(both(['n2']));
   await directory.apply([{ ...ldap.spec(nodes), services: '{}' }]);
   await directory.apply(both(nodes, ['memberOf: true']));
   await ldap.settled(nodes);

@@ -22,9 +22,8 @@ export const siteOf = (node: string): string => node.replace(/-\d$/, '');
 /** PostgreSQL over several sites. On the first node of `east` and of `west`, an application writes through its local proxy. */
 export class DatabaseSites {
   readonly cluster: Cluster;
-  /** Of the database in the next spec. Default: all, and the newest version. */
+  /** Of the database in the next spec. Default: all. */
   nodes: readonly string[];
-  blueprint = 'postgresql';
 
   private constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -58,7 +57,7 @@ rollout: { strategy: all-at-once, nodeDeadline: 4m, gate: { observe: 0s } }
 create: { secrets: [db], certificates: { db: { hosts: [postgresql.internal] } } }
 services:
   db:
-    blueprint: ${this.blueprint}
+    blueprint: postgresql
     nodes: [${this.nodes}]
     params: { certificate: { certificate: db }, databases: { shop: { password: { secret: db } } }, ${params} }
   shop:

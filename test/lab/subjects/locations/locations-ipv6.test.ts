@@ -41,13 +41,6 @@ t.test('each member announces its IPv6 address', async (t) => {
   }
 });
 
-t.test('a load balancer that refuses all connections fails its rollout', slow, async (t) => {
-  const edge = { blueprint: 'haproxy@1.6.0', nodes: ['node2'], params: { service: 'page' } };
-  const { code, stdout, stderr } = await cluster.apply(specOf({ page, edge }), 'IPv4 only', { check: false });
-  t.not(code, 0);
-  t.match(stdout + stderr, `refuses all connections at http://[${addressOf('node2')}]:80`);
-});
-
 t.test('nginx and nginx-lb listen on IPv6', slow, async (t) => {
   const front = { blueprint: 'nginx-lb', nodes: ['node2'], params: { service: 'page' } };
   await cluster.apply(specOf({ page, front }), 'nginx');

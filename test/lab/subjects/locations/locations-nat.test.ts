@@ -49,12 +49,12 @@ page:
 `,
 };
 
-t.test('a plan refuses what would bind the public address', { timeout: 200_000 }, async (t) => {
+t.test('a plan refuses floating addresses behind NAT', { timeout: 200_000 }, async (t) => {
   await cluster.controller.write(
     '/root/refused.yaml',
     `cluster: shoal
 services:
-  page: { blueprint: nginx@1.6.0, nodes: [n1, n3], params: { listenPort: 8080, listenOn: node } }
+  page: { blueprint: nginx, nodes: [n1, n3], params: { listenPort: 8080, listenOn: node } }
   edge: { blueprint: haproxy, nodes: [n2], params: { service: page } }
   floating: { blueprint: keepalived, nodes: [n2], params: { service: edge, addresses: [172.31.0.200] } }
 `,
@@ -63,10 +63,7 @@ services:
   const { code, stdout, stderr } = await cluster.shoal(plan, { check: false, timeoutMs: 180_000 });
   t.comment(stdout + stderr);
   t.equal(code, 7);
-  t.same(
-    [...stdout.matchAll(/can't be opened at ([\d.]+)/g)].map(([, address]) => address),
-    [n1.address],
-  );
+  t.notMatch(stdout, /can't be opened at/);
   t.match(stdout, /refused: .*Floating addresses .VRRP. don't work through NAT/);
 });
 

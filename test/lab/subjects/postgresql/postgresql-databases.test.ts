@@ -1,7 +1,6 @@
 import type { RolloutView } from '@shoal/common';
 import t from 'tap';
 import { createCluster } from '../../cluster/cluster.js';
-import { procedure } from '../../cluster/procedure.js';
 import { ensureFrameworksLayers } from '../deploy/frameworks-layer.js';
 
 // Extensions and removed databases, with the primary on the node that a rollout reaches last.
@@ -18,9 +17,9 @@ t.teardown(async () => {
 });
 
 const password = { secret: 'password' };
-const databases: Record<string, object> = { shop: { password }, old: { password } };
+const databases: Record<string, object> = { shop: { password } };
 const params: Record<string, unknown> = { certificate: { certificate: 'db' }, databases };
-const db = { blueprint: 'postgresql@1.1.0', nodes: ['n3'], params };
+const db = { blueprint: 'postgresql', nodes: ['n3'], params };
 const services: Record<string, object> = { db };
 const create = { certificates: { db: { hosts: ['postgresql.internal'] } } };
 
@@ -43,24 +42,12 @@ async function query(user: string, database: string, input = "select 'ok'"): Pro
 }
 const disabled = /not permitted to log in/;
 
-t.test('a database that was removed earlier gets a notice', { bail: true }, async (t) => {
+t.test("the login of a listed database can't be disabled", { bail: true }, async (t) => {
   await shoal('secret set password', 'sesame7731');
-  await apply();
-  delete databases['old'];
-  t.match(await apply(), /Its\s+user\s+can\s+still\s+log\s+in/);
-  db.blueprint = 'postgresql';
   await apply();
   await asSuperuser(`create user mine password 'sesame7731'; create database mine owner mine;`);
   db.nodes = ['n1', 'n2', 'n3'];
   await apply();
-  const notice = async () => /can still log in: [^"]*/.exec(await shoal('status --json'))?.[0];
-  t.match(await until('the notice', notice), /in: old \(.*shoal service run db disable-login database=old/);
-  t.equal(await query('old', 'old'), 'ok');
-  await cluster.controller.exec(
-    procedure('After an upgrade from 1.1.0', { '=app': '=old' }, 'guides/postgresql-databases.md')('shoal'),
-  );
-  t.match(await query('old', 'old'), disabled);
-  await until('the end of the notice', async () => (await notice()) === undefined);
   await t.rejects(shoal('service run db disable-login database=shop'), /still has the database shop/);
 });
 

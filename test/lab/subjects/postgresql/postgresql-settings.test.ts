@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import t, { type Test } from 'tap';
 import { DatabaseCluster, databaseSpec, describeWrites } from '../../cluster/database.js';
 
-// What changes of PostgreSQL's settings cost, beginning with the blueprint of 0.3.0. Later, `fresh` is a new service.
+// What changes of PostgreSQL's settings cost. `fresh` is a second service, on a single node.
 
 const database = await DatabaseCluster.startThree();
 const { cluster } = database;
@@ -53,17 +53,10 @@ async function switchoversIn(t: Test, work: () => Promise<unknown>): Promise<num
   return count;
 }
 
-t.test("0.3.0's blueprint is set up", { bail: true }, async (t) => {
-  const old = databaseSpec({ params: '' }).replace('blueprint: postgresql', 'blueprint: postgresql@1.2.0');
-  await cluster.apply(old, 'test', patiently);
+t.test('the services are set up', { bail: true }, async (t) => {
+  await cluster.apply(spec('{}'), 'test', patiently);
   await until('the database', () => database.query('create table rows (id int primary key, text text)'));
   t.match(await database.settled('db1'), { primary: 'db1' }, 'by its name, the primary would restart first');
-});
-
-t.test('the upgrade to this blueprint', { bail: true }, async (t) => {
-  const oneByOne = spec('{}').replace('all-at-once', 'one-by-one');
-  t.equal(await switchoversIn(t, () => cluster.apply(oneByOne, 'test', patiently)), 1);
-  t.same(await onAll('show shared_buffers'), ['128MB', '128MB', '128MB'], 'it keeps its memory');
 });
 
 t.test('a new service sizes its memory, and has its locale and its limit for a database', async (t) => {

@@ -1,7 +1,7 @@
 import t from 'tap';
 import { DatabaseSites, siteOf } from '../locations/database-sites.js';
 
-// The life of an older PostgreSQL service over several sites: its upgrade, a voter, a minority of two, and its removal.
+// The life of a PostgreSQL service over several sites: its synchronous replica, a voter, a minority of two, and its removal.
 
 t.setTimeout(1_400_000);
 const database = await DatabaseSites.start(t, {
@@ -12,23 +12,18 @@ const database = await DatabaseSites.start(t, {
 const { cluster } = database;
 const { lab } = cluster;
 const home = '/var/lib/postgresql/shoal-db';
-const status = async () => (await cluster.shoal(['status'], { check: false })).stdout;
 const filesOn = async (node: string) => (await lab.host(node).exec(`ls ${home}`)).stdout;
 const lostWrites = async () =>
   database.missing(await database.writes('west'), (await database.settled()).primary);
 
-t.test('an upgrade only adds a notice, and following it restarts nothing', { bail: true }, async (t) => {
-  [database.blueprint, database.nodes] = ['postgresql@1.2.0', ['east-1', 'east-2', 'west-1']];
-  await database.setUp('');
-  database.blueprint = 'postgresql';
-  await database.apply(database.spec(''));
-  await database.until('the notice', async () => (await status()).includes('synchronousReplica: other-site'));
+t.test('the synchronous replica moves to another site without a restart', { bail: true }, async (t) => {
+  database.nodes = ['east-1', 'east-2', 'west-1'];
+  await database.setUp('synchronousReplica: any-site');
   const { primary } = await database.settled();
   const pid = await lab.host(primary).mainPid('postgresql-db');
   await database.apply(database.spec('synchronousReplica: other-site'));
   t.not(siteOf((await database.settled()).synchronous), siteOf(primary));
   t.equal(await lab.host(primary).mainPid('postgresql-db'), pid);
-  await database.until('the notice to end', async () => !(await status()).includes('synchronousReplica'));
   t.same(await lostWrites(), []);
 });
 

@@ -38,11 +38,11 @@ const params: BalancerParams = {
     },
   ],
 };
-const released = (folder: string) => loadBlueprint(`${builtinBlueprintsDir()}/${folder}`);
-const oldNginx = await released('nginx-lb-1.4.0');
+const builtin = (name: string) => loadBlueprint(`${builtinBlueprintsDir()}/${name}`);
+const oldNginx = { name: 'nginx-lb', version: '1.4.0', parameters: {} };
 const edge: Balancer = {
   service: 'edge',
-  blueprint: await released('haproxy-1.5.0'),
+  blueprint: await builtin('haproxy'),
   nodes: ['a'],
   params,
 };

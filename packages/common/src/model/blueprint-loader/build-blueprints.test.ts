@@ -7,14 +7,15 @@ import { renderTemplate } from '../template/render-template.js';
 import { areBlueprintsBuilt } from './blueprint-directory.js';
 import { buildBlueprints } from './build-blueprints.js';
 import { loadBlueprints } from './load-blueprints.js';
+import { blueprintHash, parseBlueprint } from './parse-blueprint.js';
 
 type Fixture = Parameters<Test['testdir']>[0] & object;
 
 const port = 'port: { type: integer, description: Port, default: 80 }\n';
 
 /** A blueprint.yaml whose first parameter is in line 5. */
-const definition = (parameters = `  ${port}`, steps = '', version = '1.0.0') => `name: web
-version: ${version}
+const definition = (parameters = `  ${port}`, steps = '') => `name: web
+version: 1.0.0
 description: A web server
 parameters:
 ${parameters}variables: { program: /opt/web }
@@ -71,16 +72,16 @@ t.test('a program gets its steps, and reaches the host as it was written', async
     t.equal(await renderTemplate(readFileSync(join(output, 'web/templates', name), 'utf8'), name, {}), text);
 });
 
-t.test('released versions are copied, unless a source builds to the same', async (t) => {
-  const old = `#note Not a source.\n${definition(undefined, '', '0.9.0')}`;
+t.test('a released version must build to the same content', async (t) => {
+  const texts = new Map([['blueprint.yaml', definition()]]);
+  const released = `web@1.0.0 ${blueprintHash(await parseBlueprint({ place: 'web', texts }))}\n`;
   const [sources, output] = folders(t, {
-    released: { 'web-0.9.0': { 'blueprint.yaml': old }, 'web-1.0.0': { 'blueprint.yaml': definition() } },
+    'released.txt': released,
     shared: { 'port.yaml': port },
     web: { 'blueprint.yaml': definition('  #include shared/port.yaml\n') },
   });
   await buildBlueprints(sources, output);
-  t.strictSame(readdirSync(output), ['.checked.json', '.sources', 'web', 'web-0.9.0']);
-  t.equal(readFileSync(join(output, 'web-0.9.0/blueprint.yaml'), 'utf8'), old);
+  t.equal(readFileSync(join(output, 'released.txt'), 'utf8'), released);
   writeFileSync(join(sources, 'shared/port.yaml'), port.replace('80', '81'));
   await t.rejects(buildBlueprints(sources, output), {
     message: /^web\/blueprint.yaml:1:1: version 1.0.0 is released, .*; raise its version$/,

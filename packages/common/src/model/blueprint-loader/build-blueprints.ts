@@ -6,8 +6,9 @@ import type { LoadedBlueprint } from '../blueprint/blueprint-set.js';
 import { areSame, blueprintFile } from './blueprint-files.js';
 import { checkedFile, digestOfTexts } from './checked-blueprints.js';
 import { type FlatSource, flattenSource } from './flatten-source.js';
-import { inspectBlueprint, parseBlueprint } from './parse-blueprint.js';
-import { readTree, type SourceTree, sourcesStamp, subtree, treeDigest } from './source-tree.js';
+import { blueprintHash, inspectBlueprint } from './parse-blueprint.js';
+import { parseReleasedHashes, releasedFile } from './released-hashes.js';
+import { readTree, type SourceTree, sourcesStamp, treeDigest } from './source-tree.js';
 
 interface Built {
   readonly folder: string;
@@ -16,22 +17,16 @@ interface Built {
 }
 
 /**
- * Builds the sources and released versions in `sources` to one folder each in `output`, and checks them.
+ * Builds the blueprints in `sources` to one folder each in `output`, and checks them.
  * Throws `invalid_input` with the problems, at their paths below `sources`, and then writes nothing.
  */
 export async function buildBlueprints(sources: string, output: string): Promise<void> {
   const tree = readTree(sources);
   const built = await buildSources(tree);
-  const released = subtree(tree, 'released');
-  for (const folder of topFolders(released)) {
-    if (built.some(({ blueprint }) => folder === releasedName(blueprint))) continue;
-    const texts = subtree(released, folder);
-    built.push({ folder, texts, blueprint: await parseBlueprint({ place: `released/${folder}`, texts }) });
-  }
   const files = built.flatMap(({ folder, texts }) =>
     [...texts].map(([path, text]) => [`${folder}/${path}`, text] as const),
   );
-  replaceTree(output, new Map(files));
+  replaceTree(output, new Map([...files, [releasedFile, tree.get(releasedFile) ?? '']]));
   const checked = built.map(({ texts, blueprint }) => [
     digestOfTexts({ texts }),
     { ...blueprint, directory: '' },
@@ -41,12 +36,13 @@ export async function buildBlueprints(sources: string, output: string): Promise<
 }
 
 async function buildSources(tree: SourceTree): Promise<Built[]> {
-  const names = topFolders(tree).filter((name) => name !== 'released' && name !== 'shared');
+  const names = topFolders(tree).filter((name) => name !== releasedFile && name !== 'shared');
   const flats = names.map((folder) => ({ folder, ...flattenSource(tree, folder) }));
   refuseAny(flats.flatMap(({ problems }) => problems));
   const problems = [...tree.keys()]
-    .filter((path) => !path.startsWith('released/') && !flats.some(({ used }) => used.has(path)))
+    .filter((path) => path !== releasedFile && !flats.some(({ used }) => used.has(path)))
     .map((path) => at(path, `nothing uses this file; ${unusedAdvice(path)}, or delete it`));
+  const released = parseReleasedHashes(tree.get(releasedFile) ?? '');
   const built: Built[] = [];
   for (const { folder, files } of flats) {
     const texts = new Map([...files].map(([path, lines]) => [path, lines.map(({ text }) => text).join('')]));
@@ -54,8 +50,8 @@ async function buildSources(tree: SourceTree): Promise<Built[]> {
     problems.push(...found.map((problem) => inSource(problem, folder, files)));
     if (blueprint === undefined) continue;
     built.push({ folder, texts, blueprint });
-    const released = subtree(tree, `released/${releasedName(blueprint)}`);
-    if (released.size > 0 && !areSame(released, texts)) {
+    const hash = released.get(`${blueprint.name}@${blueprint.version}`);
+    if (hash !== undefined && hash !== blueprintHash(blueprint)) {
       const message = `version ${blueprint.version} is released, but this source builds to something else; raise its version`;
       problems.push(at(`${folder}/${blueprintFile}`, message));
     }
@@ -94,7 +90,6 @@ function refuseAny(problems: readonly Problem[]): void {
 }
 
 const at = (file: string, message: string): Problem => ({ message, position: { file, line: 1, column: 1 } });
-const releasedName = ({ name, version }: LoadedBlueprint): string => `${name}-${version}`;
 const topFolders = (tree: SourceTree): string[] => [
   ...new Set([...tree.keys()].map((path) => path.replace(/\/.*/, ''))),
 ];

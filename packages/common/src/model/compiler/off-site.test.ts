@@ -51,7 +51,6 @@ t.test(
 t.test('services without data of their own, or with their own repository, stay as they are', async (t) => {
   const spec = completed({
     web: { blueprint: 'nginx', nodes: 'all' },
-    old: { ...app('a'), blueprint: 'app@1.1.0' },
     moving: { blueprint: 'app', count: 2 },
     reader: {
       blueprint: 'container',

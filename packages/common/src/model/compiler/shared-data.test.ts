@@ -62,8 +62,6 @@ t.test("the spec's own order stays, and so does a spec with an older blueprint",
     implied({ shop, uploads: { ...files(params), needs: ['shop'] } }).services['shop']?.needs,
     undefined,
   );
-  const older = parseSpec(textOf({ shop, uploads: { ...files(params), blueprint: 'files@1.2.0' } }), 'x');
-  t.equal(withImplied(older, blueprints), older);
 });
 
 t.test('mistakes in paths and in sharing are named', async (t) => {

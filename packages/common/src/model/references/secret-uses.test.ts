@@ -92,7 +92,7 @@ t.test('a private key in the spec is warned of, wherever it is and whatever the 
     );
   };
   const [certificate, key] = ['-----BEGIN CERTIFICATE-----\nx\n', '-----BEGIN EC PRIVATE KEY-----\nMARK\n'];
-  for (const blueprint of ['haproxy', 'nginx-lb', 'nginx-lb@1.4.0']) {
+  for (const blueprint of ['haproxy', 'nginx-lb']) {
     const found = await warnings(blueprint, { tlsCertificate: certificate, tlsKey: key });
     t.same(
       found.map((one) => one.split(' ')[0]),
@@ -119,7 +119,7 @@ t.test('tlsKey is a secret parameter, and no warning is left once it refers to a
 t.test('a warning says that a secret is readable only if its value gets there', async (t) => {
   const builtin = await loadBlueprints([builtinBlueprintsDir()]);
   const secret = { secret: 'a' };
-  for (const blueprint of ['haproxy', 'nginx-lb', 'haproxy@1.5.0', 'nginx-lb@1.5.0']) {
+  for (const blueprint of ['haproxy', 'nginx-lb']) {
     const warnings = (route: object) => {
       const sites = [
         { hosts: ['a.example'], backend: 'app', routes: [{ path: '/admin', backend: 'app', ...route }] },

@@ -40,7 +40,7 @@ t.test('faulty specs are told with file, line and column', async (t) => {
     [spec('blueprint: mail\nnodes: all'), 'cluster.yaml:4:16: unknown blueprint "mail"; available: web'],
     [
       spec('blueprint: web@2.0.0\nnodes: all'),
-      'cluster.yaml:4:16: blueprint "web" has no version 2.0.0; available: 1.0.0',
+      'cluster.yaml:4:16: blueprint "web" has no version 2.0.0 here; available: 1.0.0. Remove "@2.0.0", and write only "blueprint: web"',
     ],
     [
       spec('blueprint: web\nnodes: [n3]\nparams: {root: /}'),

@@ -116,7 +116,7 @@ export function checkSpec(
     checkNodes(service, ['services', name], context, report);
     const blueprint = blueprints.get(service.blueprint);
     if (blueprint === undefined) {
-      report(['services', name, 'blueprint'], unknownBlueprint(service.blueprint, blueprints));
+      report(['services', name, 'blueprint'], unknownBlueprint(service, blueprints));
       continue;
     }
     checkExtends(service, blueprint, ['services', name, 'extends'], spec, report);
@@ -235,12 +235,13 @@ function unknownName(
     : `unknown ${kind} "${name}"${meantOrKnown(name, known)}`;
 }
 
-function unknownBlueprint(wanted: string, blueprints: BlueprintSet): string {
-  const [name = '', version] = wanted.split('@');
+function unknownBlueprint(service: ServiceSpec, blueprints: BlueprintSet): string {
+  const [name = '', version] = service.blueprint.split('@');
   const known = blueprints.list();
   const versions = known.filter((blueprint) => blueprint.name === name).map((blueprint) => blueprint.version);
   if (versions.length > 0) {
-    return `blueprint "${name}" has no version ${version}; available: ${versions.join(', ')}`;
+    const pin = service.blueprintVersion === version ? 'blueprintVersion' : `@${version}`;
+    return `blueprint "${name}" has no version ${version} here; available: ${versions.join(', ')}. Remove "${pin}", and write only "blueprint: ${name}"`;
   }
   const names = [...new Set(known.map((blueprint) => blueprint.name))];
   return `unknown blueprint "${name}"${meantOrKnown(name, names)}`;

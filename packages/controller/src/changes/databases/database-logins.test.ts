@@ -1,4 +1,6 @@
-import { builtinBlueprintsDir, loadBlueprints } from '@shoal/common';
+import { builtinBlueprintsDir, createBlueprintSet, loadBlueprints } from '@shoal/common';
+import { needs } from '@shoal/common/testing/needs';
+import { oldBlueprints } from '@shoal/common/testing/old-blueprints';
 import t from 'tap';
 import { MemoryStore } from '../../base/store/memory-store.js';
 import { logger } from '../../controller.test.support.js';
@@ -7,10 +9,10 @@ import { removedDatabaseWarnings } from './removed-databases.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
 
-function revision(names: string[], blueprint = 'postgresql') {
+function revision(names: string[]) {
   const service = (own: string[]) => {
     const databases = Object.fromEntries(own.map((name) => [name, { password: 'x' }]));
-    return { blueprint, nodes: ['a'], params: { databases } };
+    return { blueprint: 'postgresql', nodes: ['a'], params: { databases } };
   };
   return { blueprints, spec: { cluster: 'c', services: { db: service(names), other: service(['blog']) } } };
 }
@@ -70,12 +72,20 @@ t.test('a failure is reported until a retry succeeds', async (t) => {
 });
 
 t.test('the plan says what happens to the login', async (t) => {
-  const old = revision(['shop'], 'postgresql@1.1.0');
   t.match(removedDatabaseWarnings(both, one), [/blog is removed from db.*can't log in/]);
-  t.match(removedDatabaseWarnings(both, old), [/can still log in/]);
   t.same(removedDatabaseWarnings(one, both), []);
-  t.same(await scene().after([both], [old]), []);
 });
+
+t.test(
+  "a stored blueprint that can't disable logins isn't asked to",
+  { skip: needs('git', 'git-history') },
+  async (t) => {
+    const stored = createBlueprintSet(await oldBlueprints('postgresql@1.1.0'));
+    const old = { ...revision(['shop']), blueprints: stored };
+    t.match(removedDatabaseWarnings(both, old), [/can still log in/]);
+    t.same(await scene().after([both], [old]), []);
+  },
+);
 
 t.test("another service's rollout doesn't keep a removed login alive", async (t) => {
   const [disabled, active] = [[] as string[], [both]];

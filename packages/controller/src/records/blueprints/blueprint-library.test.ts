@@ -239,13 +239,13 @@ t.test("a new leader reads the operator's blueprints again, but not the built-in
 t.test('a copy that was uploaded before there were kinds gets one, and can be uploaded again', async (t) => {
   const { library, store } = libraryOf(t);
   const texts = Object.fromEntries(
-    (await readBlueprintFolder(join(builtinBlueprintsDir(), 'haproxy-1.0.0'))).texts,
+    (await readBlueprintFolder(join(builtinBlueprintsDir(), 'haproxy'))).texts,
   );
-  const renamed = texts['blueprint.yaml']?.replace(/^name: /m, '$&my-') ?? '';
+  const renamed = texts['blueprint.yaml']?.replace(/^name: /m, '$&my-').replace(/^kind: .*\n/m, '') ?? '';
   const files = blueprintFilesOf({ ...texts, 'blueprint.yaml': renamed }, 'upload');
   const { kind: _, ...stored } = await parseBlueprint(files);
   const hash = blueprintHash(stored);
-  const record = putJson(keys.uploadedBlueprint('my-haproxy@1.0.0'), { hash, at: 1, by: 'anna' });
+  const record = putJson(keys.uploadedBlueprint(`my-haproxy@${stored.version}`), { hash, at: 1, by: 'anna' });
   await store.transact({ writes: [putJson(keys.blueprint(hash), stored), record] });
   t.equal((await library.current()).get('my-haproxy')?.kind, 'load-balancer');
   t.match(await library.add(files, actor), { added: false });

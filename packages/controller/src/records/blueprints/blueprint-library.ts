@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import {
   type AddedBlueprint,
   type BlueprintDetail,
@@ -15,6 +16,7 @@ import {
   type Problem,
   parseBlueprint,
   problemsError,
+  releasedFile,
   rememberBlueprints,
   type ScannedBlueprints,
   type SerialQueue,
@@ -27,6 +29,7 @@ import { getJson, listJson, putJson } from '../../base/store/json.js';
 import { keys } from '../../base/store/keys.js';
 import type { StagedChange } from '../../base/store/staged.js';
 import type { Store } from '../../base/store/store.js';
+import { earlierVersions, releasedHashes } from './earlier-versions.js';
 
 /**
  * A stored upload, key `uploaded-blueprints/<name>@<version>`. The content is stored with that of revisions.
@@ -85,7 +88,8 @@ export async function preloadBlueprints(builtin: string, directories: readonly s
 }
 
 /**
- * The blueprints that specs can use: built-in ones, those in configured directories, and uploaded ones.
+ * The blueprints that specs can use: built-in ones, those in configured directories, and uploaded ones. Shoal
+ * ships only the newest version of each built-in one. The earlier ones that this cluster has used are in the store.
  *
  * A version always has the same content. If an update of Shoal brings a version that an operator had uploaded
  * before, the uploaded one is used, because revisions may depend on it.
@@ -173,6 +177,11 @@ export class BlueprintLibrary {
     return directory.startsWith(`${this.#deps.builtin}/`);
   }
 
+  /** The hashes of all built-in blueprints that a release has shipped. */
+  releasedHashes(): Promise<ReadonlySet<string>> {
+    return releasedHashes(this.#deps.builtin);
+  }
+
   async builtinNames(): Promise<ReadonlySet<string>> {
     return new Set((await this.#builtins()).blueprints.map(({ name }) => name));
   }
@@ -194,8 +203,11 @@ export class BlueprintLibrary {
   }
 
   async #builtins(): Promise<ScannedBlueprints> {
-    const { builtin } = this.#deps;
-    this.#builtin ??= preloaded.get(builtin) ?? (await scanBlueprints([builtin], parse));
+    if (this.#builtin !== undefined) return this.#builtin;
+    const { store, builtin } = this.#deps;
+    const { blueprints, problems } = preloaded.get(builtin) ?? (await scanBlueprints([builtin], parse));
+    const earlier = await earlierVersions(store, builtin, blueprints);
+    this.#builtin ??= { blueprints: [...earlier, ...blueprints], problems };
     return this.#builtin;
   }
 
@@ -297,7 +309,7 @@ function viewOf(
   return {
     kind: kindOf(loaded),
     ...{ name, version, description, source, hash, note },
-    place: source === 'uploaded' ? '' : directory,
+    place: source === 'uploaded' || basename(directory) === releasedFile ? '' : directory,
     newest: set.get(name) === loaded,
     usedBy: Object.keys(used).filter((service) => used[service] === hash),
     uploaded: upload === undefined ? null : { at: upload.at, by: upload.by },

@@ -1,6 +1,5 @@
 import { builtinBlueprintsDir, loadBlueprints, parseSpec, withImplied } from '@shoal/common';
 import t from 'tap';
-import { faultNotices } from '../../records/blueprints/known-faults.js';
 import { dataBackupNotices, dataBackups } from './data-backups.js';
 
 const blueprints = await loadBlueprints([builtinBlueprintsDir()]);
@@ -79,9 +78,9 @@ t.test('data is good once a current backup has left its host', async (t) => {
   t.same(judge('redis', [dump(1)]), ['local', null]);
   t.same(judge('redis', [dump(1), dump(0)]), ['ok', 1]);
   t.same(
-    judge('redis@1.2.0', [{ r_last_backup_timestamp_seconds: ago(1) }]),
+    judge('redis', [{ r_last_backup_timestamp_seconds: ago(1) }]),
     ['local', null],
-    'an old default',
+    "a stored blueprint doesn't report where its backup is",
   );
   t.same(judge('redis', [{ ...dump(1), ...copied(25) }], { offSite }), ['ok', 25]);
   t.same(
@@ -95,18 +94,4 @@ t.test('data is good once a current backup has left its host', async (t) => {
   t.same(judge('app', [copied(1), {}], { offSite }), ['unknown', 1]);
   t.same(judge('app', [{ ...copied(1), off_site_is_failing: 1 }], { offSite }), ['failing', 1]);
   t.same(judge('app', [copied(9)], { offSite: { ...offSite, restore: 'newest' } }), ['paused', 9]);
-});
-
-t.test('only blueprint versions with a known fault give a notice', async (t) => {
-  const noticesOf = (blueprint: string) => faultNotices(contentOf({ web: { blueprint, nodes: 'all' } }));
-  t.match(noticesOf('nginx@1.4.0'), [{ text: /^web uses nginx@1.4.0, .*logrotate.* Remove @1.4.0 / }]);
-  t.match(noticesOf('keycloak@1.0.0'), [{ text: /new groups.*device flow.*mail server/ }]);
-  t.match(noticesOf('krakend@1.4.0'), [{ text: /0 or below 1.*per `every`.*max_rate: 0/ }]);
-  t.match(noticesOf('postgresql@1.1.0'), [{ text: /lose confirmed writes/ }]);
-  t.notMatch(noticesOf('nginx@1.0.0')[0]?.text ?? '', 'logrotate');
-  t.same(
-    blueprints.list().flatMap(({ name }) => noticesOf(name)),
-    [],
-    'the newest versions have none',
-  );
 });

@@ -16,7 +16,6 @@ t.test('without a template, the ports for clients are the addresses', async (t) 
   const nodes = [v4, v6, { ...v4, name: 'new', address: '' }];
   t.strictSame(await addresses('nginx', { listenPort: 80 }, nodes), ['http://10.0.0.1', 'http://[fd00::2]']);
   t.strictSame(await addresses('postgresql', { listenPort: 5432 }, [v6]), ['[fd00::2]:5432']);
-  t.strictSame(await addresses('haproxy@1.4.0', { listenPort: 8080 }), ['http://10.0.0.1:8080']);
   t.strictSame(await addresses('redis-client', {}), [], 'it only listens on loopback');
 });
 

@@ -1,1 +1,0 @@
-../../../../blueprint-kit/1/exceeded-limits.mjs

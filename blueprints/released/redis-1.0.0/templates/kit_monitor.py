@@ -1,1 +1,0 @@
-../../../../blueprint-kit/1/kit_monitor.py

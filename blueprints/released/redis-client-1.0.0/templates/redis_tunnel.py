@@ -1,1 +1,0 @@
-../../../../blueprint-kit/1/redis_tunnel.py
