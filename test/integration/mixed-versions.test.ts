@@ -157,7 +157,7 @@ t.test(
   { skip: skip || needs('nginx', 'haproxy') },
   async (t) => {
     const [directory, network] = [await temporaryDirectory(t), await ownNetwork('127.91')];
-    const agents = [await releasedProgram(releasedCommits['0.2.0'])];
+    const agents = [await releasedProgram(releasedCommits['0.3.0'])];
     const shoal = await startCluster(t, directory, network, {
       command: current,
       controller: current,

@@ -12,10 +12,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 
-/** The releases that tests run beside this version. */
+/** The releases that tests run beside this version: the previous one, and one for a node that has missed that. */
 export const releasedCommits = {
-  '0.1.0': 'ef3ba15e7a4d7a1248bba3b90660fef3f93d04be',
-  '0.2.0': '46fb25b166a3fb0abcc5a68c2228b861a3ea1a9c',
   '0.3.0': 'bb5e8e596a47260794f0ff8c83ae5560079ba62e',
   '0.4.0': 'bc860c9f323de4a8e8da2ef8d3ea2ae470a2877f',
 } as const;
