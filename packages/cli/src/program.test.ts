@@ -237,7 +237,7 @@ test("a secret is read from standard input or a file, and errors don't contain i
   t.match(await set('', 'Bad Name'), { code: 2, output: /expected a secret name/ });
   t.match(await set('', 'key', '--file', join(directory, 'binary')), {
     code: 2,
-    output: /not a text file/,
+    output: /can't be read as UTF-8 text/,
   });
   t.match(await set('', 'key', '--file', join(directory, 'none')), { code: 4, output: /none doesn't exist/ });
   const asArgument = await set('', 'key', 'hunter2-argument');

@@ -58,9 +58,10 @@ function textOf(bytes: Buffer, where: string): string {
   try {
     return decodeText(bytes, where);
   } catch (thrown) {
-    const { code, reason, message, hint } = ShoalError.from(thrown);
-    const encode = 'Encode binary values, for example as base64, and decode them where they are used.';
-    throw new ShoalError(code, message, { reason, hint: hint ?? encode });
+    const { code, reason, message } = ShoalError.from(thrown);
+    const hint =
+      'Save the file as UTF-8. Encode a binary value, for example as base64, and decode it where it is used.';
+    throw new ShoalError(code, message, { reason, hint });
   }
 }
 

@@ -108,7 +108,7 @@ t.test('archives that reach out, or are none, are refused', async (t) => {
   t.match(complaint(archive({ name: 'README.md', text: 'x' })), /^a.tar.gz: no blueprint.yaml; expected/);
   t.match(
     refused({ name: 'templates/b', text: Buffer.from('name: é', 'latin1') }),
-    /templates\/b:1:7: not UTF-8 text; /,
+    /templates\/b:1:7: .* UTF-8 text/,
   );
   t.equal(complaint(Buffer.from('not gzip')), 'a.tar.gz: not a gzipped tar archive');
   t.equal(complaint(gzipSync(Buffer.alloc(512, 7))), 'a.tar.gz: not a tar archive: bad header at byte 0');

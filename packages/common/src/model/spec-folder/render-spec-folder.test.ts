@@ -194,7 +194,7 @@ t.test('binary, huge and endless content is refused', async (t) => {
   const page = withParams('{ body: !file page }');
   t.match(
     await refusal({ ...page, page: Buffer.from([0x89, 0x50, 0, 1]) }),
-    /web.yaml:5:27: .*d\/page:1:1: not a text file/,
+    /web.yaml:5:27: .*d\/page:1:\d: .* UTF-8 text/,
   );
   t.match(
     await refusal({ ...page, page: 'version https://git-lfs.github.com/spec/v1\n' }),

@@ -28,7 +28,7 @@ export const commonReasons = {
   'file-unreadable': 'failed_precondition',
   /** The file exceeds the size limit in the message. */
   'file-too-large': 'invalid_input',
-  /** The file isn't text in UTF-8 or UTF-16. */
+  /** The file isn't text in UTF-8, or in UTF-16 with a byte order mark. */
   'text-invalid': 'invalid_input',
   /** The YAML or JSON has a syntax error. */
   'yaml-invalid': 'invalid_input',

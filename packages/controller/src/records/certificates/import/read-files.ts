@@ -1,5 +1,5 @@
 import { KeyObject, type X509Certificate } from 'node:crypto';
-import { type CertificateFile, decodeText, plainText, withPlainLineEnds } from '@shoal/common';
+import { type CertificateFile, decodeLossy, plainText, withPlainLineEnds } from '@shoal/common';
 import { type Contents, type Found, type Part, type Source, unreadable } from './contents.js';
 import { decryptKey, looksLikeDer, readDer } from './read-der.js';
 
@@ -30,7 +30,8 @@ function readFile(bytes: Buffer, source: Source): Part[] {
     const command = 'keytool -importkeystore -srckeystore FILE -destkeystore new.p12 -deststoretype PKCS12';
     throw unreadable(source, 'is a Java key store', `Convert it, and add the result: ${command}`);
   }
-  const text = withPlainLineEnds(textOf(bytes));
+  // PEM is ASCII, so the encoding of the text around it doesn't matter.
+  const text = withPlainLineEnds(decodeLossy(bytes));
   if (text.includes('-----BEGIN ')) return readPem(text, source);
   const compact = text.replace(/\s/g, '');
   if (compact === '') throw unreadable(source, 'is empty');
@@ -39,15 +40,6 @@ function readFile(bytes: Buffer, source: Source): Part[] {
   // certbot's folders have one.
   if (/(^|[/\\])README(\.\w+)?$/i.test(source.file)) return [];
   throw unreadable(source, 'contains no certificate or key');
-}
-
-/** PEM is ASCII, so the encoding of the text around it doesn't matter. */
-function textOf(bytes: Buffer): string {
-  try {
-    return decodeText(bytes, '');
-  } catch {
-    return bytes.toString('latin1');
-  }
 }
 
 function readPem(text: string, source: Source): Part[] {
