@@ -67,7 +67,7 @@ export * from './base/files/file-parts.js';
 export * from './base/files/lock-directory.js';
 export * from './base/files/read-if-exists.js';
 export * from './base/files/sha256.js';
-export * from './base/files/tar-header.js';
+export * from './base/files/tar-entries.js';
 export * from './base/files/write-file-atomic.js';
 export * from './base/installation.js';
 export * from './base/log/logger.js';

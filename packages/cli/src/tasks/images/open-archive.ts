@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { formatBytes, parseTarHeader, ShoalError, spareBytes, tarBlockBytes } from '@shoal/common';
+import { formatBytes, ShoalError, spareBytes, tarBlockBytes, tarHeader } from '@shoal/common';
 import { ArchiveProblem, TarFile } from './tar-file.js';
 
 /** First bytes in hex. */
@@ -55,12 +55,12 @@ export async function openArchive(path: string, spool: string, signal: AbortSign
     const { head, all } = await peek(source);
     const isGzip = head.toString('hex').startsWith(magic.gzip);
     if (!isGzip) requireTar(head);
-    if (!isGzip && found?.isFile()) return await TarFile.open(path, signal);
+    if (!isGzip && found?.isFile()) return TarFile.open(path, signal);
     const checked = (parts: AsyncIterable<Buffer>) => checkedParts(parts, dirname(spool));
     if (isGzip)
       await pipeline(all, createGunzip({ chunkSize: 256 * 1024 }), checked, createWriteStream(spool));
     else await pipeline(all, checked, createWriteStream(spool));
-    return await TarFile.open(spool, signal);
+    return TarFile.open(spool, signal);
   } catch (thrown) {
     const { code } = thrown as NodeJS.ErrnoException;
     if (code === 'Z_BUF_ERROR') throw ArchiveProblem.damaged('is cut short: its compressed data ends early');
@@ -79,7 +79,7 @@ function noSuchFile(path: string): never {
 
 function requireTar(head: Buffer): void {
   if (head.length === 0) throw ArchiveProblem.damaged('is empty');
-  if (typeof parseTarHeader(head) === 'object') return;
+  if (tarHeader(head) !== undefined) return;
   const [, problem = "isn't a tar archive", hint] =
     others.find(([start]) => head.toString('hex').startsWith(start)) ?? [];
   throw new ArchiveProblem(problem, hint);

@@ -1,21 +1,10 @@
-import { createReadStream } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node:fs';
 import { posix } from 'node:path';
-import {
-  type ArchivedFile,
-  isTarExtension,
-  parseTarExtension,
-  parseTarHeader,
-  ShoalError,
-  type TarHeader,
-  tarBlockBytes,
-  tarPadded,
-} from '@shoal/common';
+import { type ArchivedFile, ShoalError, TarDamage, type TarEntry, tarEntries } from '@shoal/common';
 
 /** An image has a few entries for each layer. */
 const mostEntries = 10_000;
 const mostLinks = 8;
-const mostExtensionBytes = 1024 * 1024;
 
 /** What is wrong with an archive, as the rest of a sentence that starts with its name. */
 export class ArchiveProblem extends Error {
@@ -47,15 +36,11 @@ export class ArchiveProblem extends Error {
   }
 }
 
-interface Entry extends TarHeader {
-  readonly start: number;
-}
-
 /** An uncompressed tar archive on disk. Only its headers are held in memory. */
 export class TarFile {
   readonly #path: string;
   readonly #signal: AbortSignal;
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, TarEntry>();
 
   private constructor(path: string, signal: AbortSignal) {
     this.#path = path;
@@ -63,16 +48,23 @@ export class TarFile {
   }
 
   /** Throws ArchiveProblem if it is damaged or incomplete. */
-  static async open(path: string, signal: AbortSignal): Promise<TarFile> {
+  static open(path: string, signal: AbortSignal): TarFile {
     const tar = new TarFile(path, signal);
-    const handle = await open(path);
+    const descriptor = openSync(path, 'r');
+    const read = (start: number, size: number): Buffer => {
+      const bytes = Buffer.alloc(size);
+      readSync(descriptor, bytes, 0, size, start);
+      return bytes;
+    };
     try {
-      for await (const entry of entriesOf(handle)) {
-        tar.#entries.set(posix.join('/', entry.name).slice(1), entry);
+      for (const entry of tarEntries(fstatSync(descriptor).size, read)) {
+        tar.#entries.set(posix.join('/', entry.path).slice(1), entry);
         if (tar.#entries.size > mostEntries) throw tar.notAnImage();
       }
+    } catch (thrown) {
+      throw thrown instanceof TarDamage ? ArchiveProblem.damaged(thrown.message) : thrown;
     } finally {
-      await handle.close();
+      closeSync(descriptor);
     }
     return tar;
   }
@@ -81,10 +73,11 @@ export class TarFile {
   file(path: string, links: number = 0): ArchivedFile | undefined {
     const entry = this.#entries.get(posix.join('/', path).slice(1));
     if (entry === undefined || links > mostLinks) return undefined;
-    const { type, link, start, size } = entry;
-    if (type === '1') return this.file(link, links + 1);
-    if (type === '2') return this.file(posix.resolve('/', posix.dirname(path), link), links + 1);
-    return type === '0' ? { size, read: () => this.#read(start, size) } : undefined;
+    const { type, linkpath, start, size } = entry;
+    if (type === 'Link') return this.file(linkpath, links + 1);
+    if (type === 'SymbolicLink')
+      return this.file(posix.resolve('/', posix.dirname(path), linkpath), links + 1);
+    return type === 'File' ? { size, read: () => this.#read(start, size) } : undefined;
   }
 
   /** Names what the archive contains instead of an image. */
@@ -110,28 +103,4 @@ export class TarFile {
     }
     if (stream.bytesRead < size) throw ArchiveProblem.damaged('changed while it was read');
   }
-}
-
-async function* entriesOf(handle: FileHandle): AsyncIterable<Entry> {
-  const { size: total } = await handle.stat();
-  const read = async (position: number, length: number) =>
-    (await handle.read(Buffer.alloc(length), 0, length, position)).buffer;
-  let stated: Partial<TarHeader> = {};
-  for (let offset = 0; offset + tarBlockBytes <= total; ) {
-    const header = parseTarHeader(await read(offset, tarBlockBytes));
-    if (header === 'end') return;
-    if (header === undefined || (isTarExtension(header) && header.size > mostExtensionBytes))
-      throw ArchiveProblem.damaged(`is damaged at byte ${offset}`);
-    const entry = { ...header, ...(isTarExtension(header) ? {} : stated), start: offset + tarBlockBytes };
-    offset = entry.start + tarPadded(entry.size);
-    if (offset > total)
-      throw ArchiveProblem.damaged(`is cut short: it has ${total} bytes, expected more than ${offset}`);
-    if (isTarExtension(header))
-      stated = { ...stated, ...parseTarExtension(header, await read(entry.start, header.size)) };
-    else {
-      stated = {};
-      yield entry;
-    }
-  }
-  throw ArchiveProblem.damaged('is cut short: its end is missing');
 }

@@ -91,7 +91,7 @@ t.test('archives that reach out, or are none, are refused', async (t) => {
     'a.tar.gz: unsafe path "/etc/passwd"; paths must stay within the archive',
   );
   t.match(
-    refused({ name: 'PaxHeaders', type: 'x', text: '18 path=../../x\n' }, { name: 'x' }),
+    refused({ name: 'PaxHeaders', type: 'x', text: '16 path=../../x\n' }, { name: 'x' }),
     /unsafe path/,
   );
   t.equal(
@@ -111,10 +111,17 @@ t.test('archives that reach out, or are none, are refused', async (t) => {
     /templates\/b:1:7: .* UTF-8 text/,
   );
   t.equal(complaint(Buffer.from('not gzip')), 'a.tar.gz: not a gzipped tar archive');
-  t.equal(complaint(gzipSync(Buffer.alloc(512, 7))), 'a.tar.gz: not a tar archive: bad header at byte 0');
-  t.equal(complaint(gzipSync(entry({ name: 'blueprint.yaml' }))), 'a.tar.gz: truncated: the end is missing');
-  t.match(refused({ name: 'f', size: '77777777777\0' }), /truncated in the entry "f"$/);
-  t.match(refused({ name: 'f', size: '99999999999\0' }), /truncated in the entry "f"$/, 'no octal number');
+  t.equal(complaint(gzipSync(Buffer.alloc(512, 7))), 'a.tar.gz: the tar archive is damaged at byte 0');
+  t.equal(
+    complaint(gzipSync(entry({ name: 'blueprint.yaml' }))),
+    'a.tar.gz: the tar archive is cut short: its end is missing',
+  );
+  t.match(refused({ name: 'f', size: '77777777777\0' }), /the tar archive is cut short: it has \d+ bytes/);
+  t.match(
+    refused({ name: 'f', size: '99999999999\0' }),
+    /the tar archive is damaged at byte \d+$/,
+    'no octal number',
+  );
 });
 
 t.test('limits hold before anything is unpacked', async (t) => {

@@ -1,6 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { ShoalError } from '../../base/errors/shoal-error.js';
+import { TarDamage, type TarEntry, tarEntries } from '../../base/files/tar-entries.js';
 import {
   type BlueprintFiles,
   blueprintFile,
@@ -10,7 +11,6 @@ import {
   templatesFolder,
   tooLarge,
 } from './blueprint-files.js';
-import { readTar, type TarEntry } from './tar.js';
 
 /** Size limits of an archive, in bytes: packed, and unpacked with tar headers and padding. */
 const maxPacked = 1024 * 1024;
@@ -38,25 +38,36 @@ export async function readBlueprintArchive(path: string): Promise<BlueprintFiles
  */
 export function unpackBlueprint(archive: Uint8Array, place: string): BlueprintFiles {
   if (archive.length > maxPacked) throw tooLarge(place);
-  const entries = readTar(gunzip(archive, place), place, maxEntries);
+  const tar = gunzip(archive, place);
   const files = new Map<string, TarEntry>();
-  for (const entry of entries) {
+  for (const entry of entriesOf(tar, place)) {
     const path = safePath(entry, place);
-    if (entry.kind !== 'file' || path.split('/').some((part) => part.startsWith('._'))) continue;
+    if (entry.type !== 'File' || path.split('/').some((part) => part.startsWith('._'))) continue;
     if (files.has(path)) throw new ShoalError('blueprint-archive-entry', `${place}: duplicate entry ${path}`);
     files.set(path, entry);
   }
   const root = rootOf([...files.keys()], place);
   const texts: Record<string, string> = {};
-  for (const [path, { data }] of files) {
+  for (const [path, { start, size }] of files) {
     const name = path.slice(root.length);
     if (path.startsWith(root) && isBlueprintPath(name))
-      texts[name] = blueprintText(data, `${place}: ${path}`);
+      texts[name] = blueprintText(tar.subarray(start, start + size), `${place}: ${path}`);
   }
   return blueprintFilesOf(texts, place);
 }
 
-function gunzip(archive: Uint8Array, place: string): Uint8Array {
+function entriesOf(tar: Buffer, place: string): TarEntry[] {
+  try {
+    const entries = [...tarEntries(tar.length, (start, size) => tar.subarray(start, start + size))];
+    if (entries.length <= maxEntries) return entries;
+    throw new ShoalError('blueprint-too-large', `${place}: more than ${maxEntries} entries`);
+  } catch (thrown) {
+    if (!(thrown instanceof TarDamage)) throw thrown;
+    throw new ShoalError('blueprint-archive-corrupt', `${place}: the tar archive ${thrown.message}`);
+  }
+}
+
+function gunzip(archive: Uint8Array, place: string): Buffer {
   try {
     return gunzipSync(archive, { maxOutputLength: maxUnpacked });
   } catch (cause) {
@@ -67,14 +78,14 @@ function gunzip(archive: Uint8Array, place: string): Uint8Array {
 }
 
 /** The entry's path without a leading `./`. */
-function safePath({ name, kind }: TarEntry, place: string): string {
+function safePath({ path: name, type }: TarEntry, place: string): string {
   const shown = JSON.stringify(name);
-  if (kind === 'link')
+  if (type === 'Link' || type === 'SymbolicLink')
     throw new ShoalError(
       'blueprint-archive-entry',
       `${place}: ${shown} is a link; only files and directories are allowed`,
     );
-  if (kind === 'other')
+  if (type !== 'File' && type !== 'Directory')
     throw new ShoalError('blueprint-archive-entry', `${place}: ${shown} is neither a file nor a directory`);
   const parts = name.split('/').filter((part) => part !== '.' && part !== '');
   if (name.startsWith('/') || parts.includes('..') || /[\\\0]/.test(name))
