@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { dueTimes, parseSchedule } from '@shoal/common';
+import { parseSchedule } from '@shoal/common';
+import { dueTimes } from '@shoal/common/due-times';
 import { needs } from '@shoal/common/testing/needs';
 import t from 'tap';
 import { calendarEvents } from './render-tasks.js';

@@ -1,5 +1,6 @@
 import t from 'tap';
-import { dueTimes, isTimeZone, parseSchedule } from './schedule.js';
+import { dueTimes } from './due-times.js';
+import { isTimeZone, parseSchedule } from './schedule.js';
 
 function times(text: string, timeZone: string, from: string, to: string): string[] | string {
   const schedule = parseSchedule(text);

@@ -1,3 +1,8 @@
+/*
+ * Expressions are read here, because croner, cron-parser and cron-schedule each refuse or misread some that cron takes
+ * and that stored revisions may hold: a step beyond the field's range, Sunday as both 0 and 7, or `5/10`.
+ */
+
 /** The minutes that a cron expression names. Each list is sorted. */
 export interface Schedule {
   readonly minutes: readonly number[];
@@ -24,25 +29,16 @@ const fields = [
 const shorthands = new Map([
   ['@hourly', '0 * * * *'],
   ['@daily', '0 0 * * *'],
+  ['@midnight', '0 0 * * *'],
   ['@weekly', '0 0 * * 0'],
   ['@monthly', '0 0 1 * *'],
   ['@yearly', '0 0 1 1 *'],
+  ['@annually', '0 0 1 1 *'],
 ]);
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-
-/** The same schedule in a spelling that agents of every version read. */
-export function portableSchedule(text: string): string {
-  return text
-    .replace('@midnight', '@daily')
-    .replace('@annually', '@yearly')
-    .replace(/\b(mon|tue|wed|thu|fri|sat|[1-6])-(sun|0)\b(?=\S*\s*$)/gi, '$1-7');
-}
 
 /** Reads a cron expression, such as `30 3 * * mon-fri`. Returns the mistake as a text if it has one. */
 export function parseSchedule(text: string): Schedule | string {
-  const portable = portableSchedule(text).trim();
-  const words = (shorthands.get(portable) ?? portable).toLowerCase().split(/\s+/);
+  const words = (shorthands.get(text.trim()) ?? text.trim()).toLowerCase().split(/\s+/);
   if (words.length !== fields.length)
     return `expected minute, hour, day, month and weekday as in cron, such as "30 3 * * *", found ${JSON.stringify(text)}`;
   const lists: number[][] = [];
@@ -69,46 +65,11 @@ function parseRange(text: string, { least, most, names }: (typeof fields)[number
   const number = (word: string) =>
     /^\d+$/.test(word) ? Number(word) : names.includes(word) ? names.indexOf(word) + least : Number.NaN;
   const from = all ? least : number(first);
-  const to = last === undefined ? (all || step ? most : from) : number(last);
+  const end = last === undefined ? (all || step ? most : from) : number(last);
+  const to = names === weekdayNames && end === 0 && from > 0 && from < 7 ? 7 : end;
   if (!(least <= from && from <= to && to <= most)) return [];
   const by = Number(step ?? 1);
   return Array.from({ length: Math.floor((to - from) / by) + 1 }, (_, index) => from + index * by);
-}
-
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-/** What the clocks of a time zone show at a full minute, in the date's UTC fields. */
-function wallClock(at: number, timeZone: string): Date {
-  const format =
-    formats.get(timeZone) ?? new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
-  formats.set(timeZone, format);
-  const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(format.format(at)) ?? [];
-  return new Date(at + (sign === '-' ? -1 : 1) * (Number(hours) * hourMs + Number(minutes) * minuteMs));
-}
-
-/**
- * The times of a schedule after `after` and up to `until`, in ms since the epoch. It leaves out the hour that occurs
- * twice when summer time ends, because hosts may use either.
- */
-export function* dueTimes(
-  schedule: Schedule,
-  timeZone: string,
-  after: number,
-  until: number,
-): Generator<number> {
-  const { minutes, hours, days, months, weekdays, isEitherDay } = schedule;
-  for (let at = (Math.floor(after / minuteMs) + 1) * minuteMs; at <= until; at += minuteMs) {
-    const wall = wallClock(at, timeZone);
-    const matches = [days.includes(wall.getUTCDate()), weekdays.includes(wall.getUTCDay())];
-    const isDay =
-      months.includes(wall.getUTCMonth() + 1) &&
-      (isEitherDay ? matches.includes(true) : !matches.includes(false));
-    const isRepeated = (other: number) => wallClock(other, timeZone).getTime() === wall.getTime();
-    // A day can be an hour short.
-    if (!isDay) at += Math.max(0, 22 - wall.getUTCHours()) * hourMs;
-    if (!isDay || !hours.includes(wall.getUTCHours())) at += (59 - wall.getUTCMinutes()) * minuteMs;
-    else if (minutes.includes(wall.getUTCMinutes()) && ![at - hourMs, at + hourMs].some(isRepeated)) yield at;
-  }
 }
 
 /** Whether this is a name of the IANA time zone database, such as `Europe/Berlin`. */

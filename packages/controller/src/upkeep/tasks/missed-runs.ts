@@ -1,4 +1,5 @@
-import { dueTimes, groupBy, parseSchedule, sha256 } from '@shoal/common';
+import { groupBy, parseSchedule, sha256 } from '@shoal/common';
+import { dueTimes } from '@shoal/common/due-times';
 import type { ServiceTask } from '../../fleet/tasks/rollout-tasks.js';
 import type { RunRecord } from '../../fleet/tasks/run-record.js';
 
@@ -18,6 +19,14 @@ export function scheduledTimes(
 ): Iterable<number> {
   const parsed = schedule === undefined ? '' : parseSchedule(schedule);
   return typeof parsed === 'string' ? [] : dueTimes(parsed, timeZone, after, until);
+}
+
+/** The last `mostTimes` of them. It looks back in growing steps, because listing a week of minutes takes a second. */
+function lastTimes(task: ServiceTask, after: number, until: number, spanMs = mostTimes * 60_000): number[] {
+  const times = [...scheduledTimes(task, Math.max(after, until - spanMs), until)].slice(-mostTimes);
+  return times.length === mostTimes || until - spanMs <= after
+    ? times
+    : lastTimes(task, after, until, 4 * spanMs);
 }
 
 /** What identifies the time, and for `each` the node, that a run on a schedule counts for; undefined if it is late. */
@@ -44,9 +53,7 @@ export function missedRuns(
   const turns = new Set(runs.map((run) => turnKey(run, isOnEach)));
   // Older runs may have been deleted.
   const oldest = runs.length < keptRuns ? 0 : (runs.at(-1)?.startedAt ?? 0);
-  const times = [...scheduledTimes(task, Math.max(after, oldest, until - longestOutageMs), until)].slice(
-    -mostTimes,
-  );
+  const times = lastTimes(task, Math.max(after, oldest, until - longestOutageMs), until);
   const expected = isOnEach || nodes.length === 0 ? nodes : [''];
   const lasting = runs.filter(
     ({ result, durationMs }) => result === 'running' || (durationMs ?? 0) > punctualMs,
