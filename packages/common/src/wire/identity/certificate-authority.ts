@@ -4,7 +4,6 @@ import type { JsonGeneralName, JsonName, PublicKey } from '@peculiar/x509';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import { controllerServerName } from '../rpc/server-name.js';
 import { toPem } from './certificate-request.js';
-import { der, derTime, ecdsaWithSha256, signed, tag } from './der.js';
 import { validateNodeName } from './node-name.js';
 import type { OperatorRole } from './principal.js';
 import {
@@ -29,8 +28,6 @@ const wrongClockMs = 30 * dayMs;
 const caDays = 3650;
 /** Size limit of a signing request. One for a P-256 key has about 400 characters. */
 const maxRequestLength = 8192;
-/** The extensions of a CRL's entry: the reasonCode cessationOfOperation. Blueprints find entries by it. */
-const ceasedOperation = Buffer.from('300c300a0603551d1504030a0105', 'hex');
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' } as const;
 
@@ -135,23 +132,17 @@ export class CertificateAuthority {
 
   /** Issues a CRL as PEM. It is valid as long as the CA, because programs refuse all clients once it has expired. */
   async issueCrl(serials: readonly string[], now: number): Promise<string> {
-    // The library's generator compares each entry with all others, which takes 7 s for 5,000.
+    const { crlDer } = await import('./der.js');
     const { ca, keyIdentifier } = await readIssuer(this);
-    const at = derTime(new Date(now));
-    const entries = serials.map((serial) =>
-      der(tag.sequence, der(tag.integer, Buffer.from(serial, 'hex')), at, ceasedOperation),
-    );
-    const list = der(
-      tag.sequence,
-      der(tag.integer, Buffer.from([1])),
-      ecdsaWithSha256,
-      Buffer.from(ca.subjectName.toArrayBuffer()),
-      derTime(ca.notBefore),
-      derTime(ca.notAfter),
-      ...(entries.length === 0 ? [] : [der(tag.sequence, ...entries)]),
-      der(tag.context0, der(tag.sequence, Buffer.from(keyIdentifier.rawData))),
-    );
-    return toPem('X509 CRL', signed(list, this.keyPem));
+    const crl = {
+      issuer: ca.subjectName.toArrayBuffer(),
+      keyIdentifier: keyIdentifier.rawData,
+      thisUpdate: ca.notBefore,
+      nextUpdate: ca.notAfter,
+      revokedAt: new Date(now),
+      serials,
+    };
+    return toPem('X509 CRL', crlDer(crl, this.keyPem));
   }
 
   /**

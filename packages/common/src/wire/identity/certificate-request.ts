@@ -1,6 +1,5 @@
 import { generateKeyPair } from 'node:crypto';
 import { promisify } from 'node:util';
-import { der, signed, tag } from './der.js';
 
 /** A new private key with a certificate request for it. */
 export interface KeyAndCsr {
@@ -10,27 +9,17 @@ export interface KeyAndCsr {
   readonly csrPem: string;
 }
 
-/*
- * The X.509 library takes 14 MB of memory, and agents would need it only for this message. All fields except
- * the key are constant, so the request is encoded here.
- */
-
 /**
  * Creates an ECDSA P-256 key and a certificate signing request for it (PKCS#10, RFC 2986). The subject is
  * empty, because the controller names the node.
  */
 export async function createKeyAndCsr(): Promise<KeyAndCsr> {
   const { privateKey, publicKey } = await promisify(generateKeyPair)('ec', { namedCurve: 'P-256' });
-  const info = der(
-    tag.sequence,
-    der(tag.integer, Buffer.from([0])),
-    der(tag.sequence),
-    publicKey.export({ type: 'spki', format: 'der' }),
-    der(tag.context0),
-  );
+  const { signingRequestDer } = await import('./der.js');
+  const spki = publicKey.export({ type: 'spki', format: 'der' });
   return {
     keyPem: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    csrPem: toPem('CERTIFICATE REQUEST', signed(info, privateKey)),
+    csrPem: toPem('CERTIFICATE REQUEST', signingRequestDer(spki, privateKey)),
   };
 }
 
