@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { messageOf, plainText } from '@shoal/common';
+import { messageOf, plainText, readNetwork } from '@shoal/common';
 import { listed } from '@shoal/common/words';
 import { parse } from 'csv-parse/sync';
 import { type Entry, listError } from './entry.js';
@@ -103,11 +103,10 @@ export function csvEntries(
 
 /** Address managers write `192.0.2.11/24`. The address of an IPv4 network keeps its prefix, and is refused later. */
 function withoutPrefix(text: string): string {
-  const [, address = '', bits] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
+  const [, address = ''] = /^(.+)\/\d{1,3}$/.exec(text) ?? [];
   if (!isIPv4(address)) return isIPv6(address) ? address : text;
-  const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-  const hostBits = 32 - Number(bits);
-  return hostBits < 0 || (hostBits > 1 && number % 2 ** hostBits === 0) ? text : address;
+  const network = readNetwork(text);
+  return network === undefined || (network.prefix < 31 && network.text === text) ? text : address;
 }
 
 function rowsOf(

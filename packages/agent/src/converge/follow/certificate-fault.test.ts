@@ -15,7 +15,7 @@ t.test('why a file is no PEM file is told, with what to do', (t) => {
   t.equal(fault(`\ufeff${pem}`, 'utf16le'), '/a.pem is encoded as UTF-16. Save it as UTF-8');
   t.match(fault(pem.replaceAll('\n', '\r')), /has CR line endings/);
   t.equal(fault('shop.example'), `/a.pem isn't a PEM file: it has no "-----BEGIN"`);
-  t.match(fault('30820003020101', 'hex'), /not/);
+  t.match(fault('30820003020101', 'hex'), /must be in the format PEM/);
   t.end();
 });
 

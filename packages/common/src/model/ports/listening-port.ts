@@ -1,4 +1,5 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
+import ipaddr from 'ipaddr.js';
 import { ShoalError } from '../../base/errors/shoal-error.js';
 import type { PortDefinition } from '../blueprint/blueprint.js';
 
@@ -26,11 +27,7 @@ export function plainAddress(text: string): string {
   if (bare === '' || bare === '*') return everyIPv4;
   if (bare === 'localhost') return '127.0.0.1';
   if (!isIPv6(bare) || bare.includes('%')) return bare.toLowerCase();
-  const short = new URL(`http://[${bare}]`).hostname.slice(1, -1);
-  const mapped = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(short);
-  if (mapped === null) return short;
-  const [high = 0, low = 0] = mapped.slice(1).map((part) => Number.parseInt(part, 16));
-  return [high >> 8, high & 255, low >> 8, low & 255].join('.');
+  return ipaddr.process(bare).toString();
 }
 
 /** Whether two programs that listen on these normalized addresses conflict. */

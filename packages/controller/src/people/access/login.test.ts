@@ -28,9 +28,9 @@ t.test('an IPv6 network counts as one address', async (t) => {
   await t.rejects(team.checkLogin('ann', password, '2001:0DB8:0:0:1:2:3:4'), limited);
   t.same(['2001:db8::1:2:3:4:5', '::ffff:192.0.2.1', 'fe80::1%eth0', '::', ''].map(addressGroup), [
     '2001:db8:0:1::/64',
-    '192.0.2.1',
-    'fe80:0:0:0::/64',
-    '0:0:0:0::/64',
+    '192.0.2.1/32',
+    'fe80::/64',
+    '::/64',
     '',
   ]);
 });
