@@ -1,9 +1,4 @@
-/* A string or a comment without its end matches too, so that no text is searched twice. */
-const string = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?/.source;
-const stringOrComment = new RegExp(String.raw`${string}|//[^\r\n]*|/\*[^]*?(?:\*/|$)`, 'g');
-const stringOrLastComma = new RegExp(String.raw`${string}|,(?=\s*[\]}])`, 'g');
-
-const blank = (found: string): string => (found.startsWith('"') ? found : found.replace(/[^\r\n]/g, ' '));
+import stripJsonComments from 'strip-json-comments';
 
 /**
  * JSON with spaces in place of its comments and trailing commas, so that all positions stay. Any other text is returned
@@ -11,7 +6,7 @@ const blank = (found: string): string => (found.startsWith('"') ? found : found.
  */
 export function withoutJsonComments(text: string): string {
   try {
-    const json = text.replace(stringOrComment, blank).replace(stringOrLastComma, blank);
+    const json = stripJsonComments(text, { trailingCommas: true });
     return json === text || typeof JSON.parse(json) === 'object' ? json : text;
   } catch {
     return text;

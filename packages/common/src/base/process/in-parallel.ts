@@ -1,18 +1,13 @@
+import pLimit from 'p-limit';
+
 /**
  * Works on up to `atOnce` items at a time, and returns the results in the items' order. It rejects with the
- * first error, while the other workers continue with the remaining items.
+ * first error, while the work on the remaining items continues.
  */
-export async function inParallel<Item, Result>(
+export function inParallel<Item, Result>(
   items: Iterable<Item>,
   atOnce: number,
   work: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
-  const all = [...items];
-  const waiting = all.entries();
-  const results: Result[] = [];
-  const worker = async (): Promise<void> => {
-    for (const [index, item] of waiting) results[index] = await work(item);
-  };
-  await Promise.all(Array.from({ length: Math.min(atOnce, all.length) }, worker));
-  return results;
+  return pLimit(atOnce).map([...items], (item) => work(item));
 }

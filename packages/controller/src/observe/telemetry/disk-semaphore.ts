@@ -1,4 +1,4 @@
-import { Semaphore } from '../../base/store/semaphore.js';
+import pLimit from 'p-limit';
 
 /**
  * Node.js does all file operations in four threads, in order of arrival, so the store must not wait behind thousands
@@ -6,9 +6,9 @@ import { Semaphore } from '../../base/store/semaphore.js';
  */
 export const journalsAtOnce: number = 64;
 
-const semaphore = new Semaphore(journalsAtOnce);
+const semaphore = pLimit(journalsAtOnce);
 
 /** Runs file operations of a journal when it is their turn. `work` must not call this again. */
 export function withDiskSlot<T>(work: () => Promise<T>): Promise<T> {
-  return semaphore.run(work);
+  return semaphore(work);
 }

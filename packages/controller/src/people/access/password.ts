@@ -1,6 +1,6 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
 import { ShoalError } from '@shoal/common';
-import { Semaphore } from '../../base/store/semaphore.js';
+import pLimit from 'p-limit';
 
 /**
  * A stored password: scrypt (RFC 7914) with its parameters, so that they can be increased later. Bytes are in
@@ -22,15 +22,15 @@ const hashBytes = 32;
 const atOnce = 2;
 const maxWaiting = 16;
 
-const semaphore = new Semaphore(atOnce);
+const semaphore = pLimit(atOnce);
 
 async function withSlot<T>(work: () => Promise<T>): Promise<T> {
-  if (semaphore.waiting >= maxWaiting) {
+  if (semaphore.pendingCount >= maxWaiting) {
     throw new ShoalError('login-busy', 'Too many logins at the same time', {
       hint: 'Try again in a few seconds.',
     });
   }
-  return await semaphore.run(work);
+  return await semaphore(work);
 }
 
 function derive(password: string, salt: Buffer, { cost, blockSize, parallelization }: typeof parameters) {

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { isCheckout, ShoalError, type ShoalErrorJson } from '@shoal/common';
-import { Semaphore } from '../../../base/store/semaphore.js';
+import pLimit from 'p-limit';
 import type { TaskInput, TaskName, TaskOutput } from './segment-tasks.js';
 
 export interface WorkerRequest {
@@ -17,7 +17,7 @@ export const workerCount: number = Math.min(Math.max(availableParallelism(), 2),
 /** A thread ends after this time without work, ms, and frees its memory. */
 const idleMs = 60_000;
 
-const semaphore = new Semaphore(workerCount);
+const semaphore = pLimit(workerCount);
 /** With the timers that end them; the most recently used one is the last. */
 const idle = new Map<Worker, NodeJS.Timeout>();
 
@@ -26,7 +26,7 @@ export function inWorker<Name extends TaskName>(
   name: Name,
   input: TaskInput<Name>,
 ): Promise<TaskOutput<Name>> {
-  return semaphore.run(async () => {
+  return semaphore(async () => {
     const worker = take();
     const answer = await ask(worker, { name, input });
     release(worker);
