@@ -7,6 +7,8 @@ import { renderManual } from './manual/render.ts';
  */
 export default defineConfig({
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+  // The same decoder, but with the browser's own tables.
+  resolve: { alias: { '@exodus/bytes/encoding-lite.js': '@exodus/bytes/encoding-browser.js' } },
   plugins: [{ name: 'manual', writeBundle: ({ dir }) => renderManual(`${dir}/manual`) }],
   build: {
     // One script, which browsers cache until the next version.

@@ -2,6 +2,10 @@ import { opendir, readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { escapeText } from '@shoal/common';
 
+/*
+ * Node 20 has no glob, and libraries give a meaning to `?`, `[` and `{`, which are plain characters in these paths.
+ */
+
 /** Whether a path with `*` can match several files. */
 export function isPattern(path: string): boolean {
   return path.includes('*');

@@ -1,5 +1,6 @@
 // The part of D-Bus that querying systemd needs (D-Bus specification 0.43, "Message Protocol"): calls with
 // string arguments, and answers with one string, object path, boolean or number, directly or in a variant.
+// Each D-Bus library on npm would add several megabytes to every agent's memory.
 
 /** A method call with string arguments. */
 export interface BusCall {

@@ -1,6 +1,8 @@
 import { listError } from './entry.js';
 import { assignVariables, Inventory } from './inventory.js';
 
+/* INI libraries read a line as one key and value, but Ansible's lines have a host and several variables. */
+
 /** Reads Ansible's INI format. A list with one host per line is its simplest case. */
 export function iniInventory(text: string, source: string): Inventory {
   const inventory = new Inventory(source);

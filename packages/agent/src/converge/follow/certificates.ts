@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { splitPem } from '@shoal/common';
 import type { ServiceInForce } from '../model/state.js';
 import { contentOf, filesIn } from './followed.js';
 
@@ -31,7 +32,7 @@ export async function certificatesOf(services: readonly ServiceInForce[]): Promi
 }
 
 function endOf(text: string): number | undefined {
-  const [pem] = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(text) ?? [];
+  const [pem] = splitPem(text);
   if (pem === undefined) return undefined;
   try {
     const end = Date.parse(new X509Certificate(pem).validTo);

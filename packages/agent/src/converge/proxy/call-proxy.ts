@@ -1,6 +1,14 @@
 import { chmod, mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { coded, messageOf, parseAddress, SerialQueue, sha256, writeFileAtomic } from '@shoal/common';
+import {
+  coded,
+  messageOf,
+  parseAddress,
+  SerialQueue,
+  sha256,
+  splitPem,
+  writeFileAtomic,
+} from '@shoal/common';
 import { StepError } from '../../host/step-error.js';
 import { fetchText } from '../../observe/host/service-metrics.js';
 import { changeUnit } from '../../supervise/systemctl.js';
@@ -144,8 +152,9 @@ export class CallProxy {
     const text =
       ca === 'cluster' ? clusterCa() : await readFile(ca, 'utf8').catch((e) => refuse(messageOf(e)));
     // The file may also have a key.
-    const found = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-    const pem = `${(found ?? refuse('it has no certificate in PEM')).join('\n')}\n`;
+    const found = splitPem(text);
+    if (found.length === 0) refuse('it has no certificate in PEM');
+    const pem = `${found.join('\n')}\n`;
     const name = `ca-${sha256(pem).slice(0, 12)}.pem`;
     await this.#write(name, pem);
     return name;

@@ -5,6 +5,8 @@ import type { RenderedArchive } from '../model/rendered.js';
 import { ArchiveLinks } from './archive-links.js';
 import { zipEntries } from './zip.js';
 
+/* The host's tar lists an archive because it also unpacks it: a library could see other entries than it does. */
+
 /** What an archive's listing contains. */
 export interface ArchiveContents {
   readonly entries: number;

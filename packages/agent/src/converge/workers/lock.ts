@@ -1,3 +1,5 @@
+/* Unlike with p-limit, a waiter can give up or go first, and a free lock is taken without a pause. */
+
 /** Has at most `capacity` holders. The others wait in order of arrival, and can give up. */
 export class Lock {
   readonly #capacity: number;

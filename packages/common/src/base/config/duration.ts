@@ -1,6 +1,8 @@
 import { ShoalError } from '../errors/shoal-error.js';
 import type { JsonSchema } from './validator.js';
 
+/* The package ms reads only one unit, and parse-duration skips text that it doesn't understand. */
+
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** Pattern of a duration, for JSON schemas. */

@@ -20,6 +20,11 @@ import { isDiskFull } from './disk-space.js';
 import { readIfExists } from './read-if-exists.js';
 import { diskError } from './write-file-atomic.js';
 
+/*
+ * Node has no flock. proper-lockfile judges a lock by its age, so it takes the lock from a process that is only
+ * paused.
+ */
+
 /** An exclusive lock on a data directory. */
 export interface DirectoryLock {
   /** Releases the lock. Can be called twice. */

@@ -3,6 +3,8 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { ShoalError } from '../errors/shoal-error.js';
 
+/* The package write-file-atomic doesn't sync the folder, so its new name can be lost in a power failure. */
+
 /** Options of `writeFileAtomic`. */
 export interface WriteFileOptions {
   /** Permissions of the new file, independent of the umask. Default: 0o600. */

@@ -1,5 +1,7 @@
 import { ShoalError } from '../../base/errors/shoal-error.js';
 
+/* The package canonicalize needs Node 22, and signatures depend on these exact bytes. */
+
 /**
  * Canonical JSON (RFC 8785, JCS), so that equal values have the same bytes to hash and sign. Members are
  * sorted by UTF-16 code units, and numbers are written as in ECMAScript. Undefined members are left out, and

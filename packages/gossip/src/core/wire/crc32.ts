@@ -1,3 +1,5 @@
+/* The core runs without Node's modules, so it can't use the CRC of zlib. */
+
 const POLYNOMIAL = 0xedb88320;
 
 const TABLE: Int32Array = Int32Array.from({ length: 256 }, (_, start) => {

@@ -2,6 +2,7 @@ import { WireError } from './wire-error.js';
 
 /*
  * LZW as memberlist uses it: codes packed from the least significant bit, 8-bit literals, widths of 9 to 12.
+ * It is written here because the core imports nothing, and Node's zlib has no LZW.
  * `next` is the code that the table will assign; it counts the code of the first literal after a clear as well.
  */
 const CLEAR = 256;

@@ -2,6 +2,8 @@ import { copyOf } from './bytes.js';
 import { decodeUtf8 } from './utf8.js';
 import { WireError } from './wire-error.js';
 
+/* Libraries decode raw values as UTF-8 text, but memberlist puts both names and binary data into them. */
+
 /** Thrown when the bytes end before the value does; on a stream it means "read on". */
 export class EndOfBytes extends WireError {
   override readonly name: string = 'EndOfBytes';

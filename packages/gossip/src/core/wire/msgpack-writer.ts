@@ -1,5 +1,7 @@
 import { encodeUtf8 } from './utf8.js';
 
+/* Libraries write bytes as `bin`, which memberlist's dialect doesn't have. */
+
 /** What a writer begins with; enough for any datagram's message with full tags. */
 const SPARE_BYTES = 1024;
 
